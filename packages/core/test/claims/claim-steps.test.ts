@@ -50,3 +50,35 @@ test("a release waits for the attempt that is under way, which gets no token, an
   expect(await steps.tryAcquire(later(), taking, async () => {})).toBeUndefined();
   expect(taking).toHaveBeenCalledOnce();
 });
+
+test("pipelined, a release goes at once, and again after every attempt that it may have overtaken", async () => {
+  const steps = new ClaimSteps("the store", { pipelined: true });
+  const [first, second] = [slowAnswer(), slowAnswer()];
+  const free = vi.fn<() => Promise<void>>(async () => {});
+  const attempts = [first, second].map(({ take }) => steps.tryAcquire(later(), take));
+  const released = steps.release(free);
+  second.give(7n);
+  await new Promise(setImmediate);
+  expect(free).toHaveBeenCalledOnce();
+  first.give(7n);
+  await released;
+  expect(free).toHaveBeenCalledTimes(2);
+  expect(await Promise.all(attempts)).toEqual([undefined, undefined]);
+  await steps.release(free);
+  expect(free).toHaveBeenCalledTimes(3);
+});
+
+test("an attempt that is late or fails is withdrawn before the next one begins, and no other is", async () => {
+  const done: string[] = [];
+  const steps = new ClaimSteps(() => new Error("late"), { withdraw: async () => void done.push("withdraw") });
+  const { take, give } = slowAnswer();
+  await expect(steps.tryAcquire(monotonicNow() + 5, take)).rejects.toThrow("late");
+  const failed = steps.tryAcquire(later(), () => Promise.reject(new Error(`after ${done.join()}`)));
+  const refused = steps.tryAcquire(later(), async () => void done.push("refused"));
+  expect(done).toEqual([]);
+  give(7n);
+  await expect(failed).rejects.toThrow("after withdraw");
+  await refused;
+  await steps.release(async () => {});
+  expect(done).toEqual(["withdraw", "withdraw", "refused"]);
+});
