@@ -1,8 +1,12 @@
-import type { FencingToken } from "@dlock/core";
-import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
-import type { ClaimCommands } from "./claim-commands.js";
+import type { FencingToken, Signal } from "@dlock/core";
+import { type ClaimRequest, monotonicNow, onAbort } from "@dlock/core/adapter";
+import { toLockError } from "../client/errors/lock-error.js";
+import type { Layout } from "../client/keys/layout.js";
+import { lockKeysOf } from "../client/keys/lock-keys.js";
 import type { Deployment, Unacknowledged } from "./deployment.js";
-import type { QueuePlace } from "./queue-place.js";
+import { newClaimName, type Standing } from "./names/claim-name.js";
+import { QueuePlace } from "./queue-place.js";
+import { claimError } from "./script-error.js";
 import type { TryReply } from "./scripts/try-reply.js";
 import type { TryArgs } from "./scripts/try.js";
 
@@ -16,6 +20,8 @@ const validToken = /^[1-9]\d{0,18}$/;
 const mostRepeats = 3;
 /** ms before its deadline at which an attempt says what it knows: at the deadline itself, nobody would hear it. */
 const reportMargin = 20;
+/** ms that the withdrawal of a hold may wait for a connection. */
+const withdrawTimeout = 4_000;
 
 /** One request for the lock. */
 interface Request {
@@ -32,37 +38,37 @@ interface Request {
 
 /** The requests of one claim for its lock: runs the script `try` until there is a token or a refusal. */
 export class Acquisition {
+  /** The claim in the layout in which it asks. */
+  standing: Standing;
+  /** Every standing that the claim has had. */
+  readonly standings: Standing[] = [];
+  /** The number of requests that may have taken the lock for this claim. After the first one, the server may know of it. */
+  requests = 0;
   readonly #deployment: Deployment;
-  readonly #commands: ClaimCommands;
   readonly #request: ClaimRequest;
-  readonly #place: QueuePlace;
+  readonly #released: Signal;
+  /** Without the mark of a layout. */
+  readonly #name: string;
+  #place: QueuePlace | undefined;
   /** Fence of a hold that was taken back, perhaps without an answer: it does not count any more. */
   #withdrawn: string | undefined;
   /** Fence of the hold that the claim was told to have. */
   #won: string | undefined;
   /** Reason why Redis could not be reached at the last attempt. */
   #unreachable: string | undefined;
-  #requests = 0;
-  #isStopped = false;
-  /** Ends the wait for a connection. */
-  #stopConnecting: (() => void) | undefined;
 
-  constructor(deployment: Deployment, commands: ClaimCommands, request: ClaimRequest, place: QueuePlace) {
+  /** No request is sent after `released` has aborted. */
+  constructor(deployment: Deployment, request: ClaimRequest, released: Signal) {
     this.#deployment = deployment;
-    this.#commands = commands;
     this.#request = request;
-    this.#place = place;
+    this.#released = released;
+    this.#name = newClaimName(deployment.process, request);
+    this.standing = this.#standingIn(deployment.layout);
   }
 
-  /** The number of requests that were sent. After the first one, the server may know of the claim. */
-  get requests(): number {
-    return this.#requests;
-  }
-
-  /** No request is sent from now on. */
-  stop(): void {
-    this.#isStopped = true;
-    this.#stopConnecting?.();
+  /** Made when it is needed: a claim for a free lock has none. */
+  get place(): QueuePlace {
+    return (this.#place ??= new QueuePlace(this.#deployment, this.#request.key));
   }
 
   /**
@@ -70,34 +76,65 @@ export class Acquisition {
    * `proposed` is left out after a wait for a connection: it was not made from the clock of the server that answers then.
    */
   ask(deadline: number, repeats = 0, proposed?: FencingToken): Promise<FencingToken | undefined> {
-    if (!this.#deployment.connections.isReady(this.#commands.keys.slot))
+    if (!this.#deployment.connections.isReady(this.standing.keys.slot))
       return this.#connected(deadline).then(() => this.#send(deadline, repeats));
     this.#unreachable = undefined;
     return this.#send(deadline, repeats, proposed);
   }
 
+  /** Returns true if the claim asks in this layout. A claim that never asked may begin anywhere. */
+  joins(layout: Layout): boolean {
+    if (this.requests === 0) this.standing = this.#standingIn(layout);
+    return this.standing.layout === layout;
+  }
+
+  /** The claim gives up. The script `release` removes its place at the server. */
+  leave(): void {
+    this.#place?.leave(this.standings);
+  }
+
   /** Returns the fence of a hold as a token. Throws when it is none. */
   tokenOf(fence: string): FencingToken {
-    if (!validToken.test(fence)) throw this.#commands.error("gave what is no fencing token", { retryable: false });
-    return BigInt(fence);
+    if (validToken.test(fence)) return BigInt(fence);
+    throw claimError(this.#request.key, "gave what is no fencing token", { retryable: false });
+  }
+
+  #standingIn(layout: Layout): Standing {
+    const known = this.standings.find((one) => one.layout === layout);
+    if (known !== undefined) return known;
+    // The user has no right to the keys of any other.
+    if (layout.neighbour === undefined) this.standings.length = 0;
+    const keys = lockKeysOf(this.#deployment.settings.namespace + this.#request.key, layout);
+    const standing = { layout, keys, claimName: layout.mark + this.#name };
+    this.standings.push(standing);
+    return standing;
+  }
+
+  /** A claim joins the queue only when the channel was opened: before, nobody could notify it. */
+  get #mode(): TryArgs["mode"] {
+    if (!this.#request.join) return "once";
+    if (this.#deployment.settings.order === "none") return "barge";
+    return this.#deployment.hasOpenedChannel(this.standing.layout) ? "join" : "once";
   }
 
   #send(deadline: number, repeats: number, proposed?: FencingToken): Promise<FencingToken | undefined> {
-    if (this.#isStopped) return Promise.resolve(undefined);
+    if (this.#released.aborted) return Promise.resolve(undefined);
     const deployment = this.#deployment;
-    const place = this.#place;
-    const { keys, layout, claimName } = this.#commands;
-    const wasUncalled = repeats === 0 && place.waitsUncalled;
-    const mode = place.asking();
-    this.#requests++;
+    const { standing } = this;
+    const { keys, layout, claimName } = standing;
+    const mode = this.#mode;
+    const place = mode === "join" ? this.place : this.#place;
+    const wasUncalled = repeats === 0 && place?.waitsUncalled === true;
+    place?.asking(standing, mode);
+    this.requests++;
     const request = { mode, deadline, repeats, wasUncalled, askedAt: monotonicNow() };
-    const { ticket, polls } = place;
+    const [ticket, polls] = [place?.ticket, place?.polls ?? mode === "barge"];
     const serverDeadline = deployment.connections.serverTime(keys.slot, deadline);
     const args = { claimName, ttl: this.#request.ttl, deadline: serverDeadline, mode, ticket, polls, proposed };
     return deployment.tryAcquire(keys, args, deadline).then(
       (reply) => {
         if (reply.outcome !== "held" || reply.fence === this.#withdrawn) return this.#notHeld(reply, request);
-        if (this.#requests === 1) place.notNeeded();
+        if (this.requests === 1) place?.notNeeded(standing);
         if (reply.serverMicros !== undefined)
           deployment.connections.clockOf(keys.slot).learn(reply.serverMicros, request.askedAt);
         this.#won = reply.fence;
@@ -105,7 +142,7 @@ export class Acquisition {
       },
       async (error: unknown) => {
         if (!(await deployment.lacksNewRights(error, layout, keys.lock))) throw error;
-        this.#commands.stand(deployment.layout);
+        this.standing = this.#standingIn(deployment.layout);
         return this.ask(deadline, repeats);
       },
     );
@@ -116,32 +153,33 @@ export class Acquisition {
     { mode, deadline, repeats, wasUncalled, askedAt }: Request,
   ): Promise<FencingToken | undefined> {
     const { connections, settings } = this.#deployment;
+    const { keys, layout } = this.standing;
     if ("fence" in reply) {
       const token = this.tokenOf(reply.fence);
       // Enough replicas have this hold since an earlier request. Only its new end may be unknown to them, as after a renewal.
       if (reply.fence === this.#won) return token;
-      return this.#withdraw(token, "refusal" in reply ? reply.refusal : undefined);
+      return this.#withdraw(reply.fence, "refusal" in reply ? reply.refusal : undefined);
     }
-    connections.clockOf(this.#commands.keys.slot).learn(reply.serverMicros, askedAt);
-    if (this.#isStopped) return undefined;
+    connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
+    if (this.#released.aborted) return undefined;
     if (reply.outcome === "late") {
       if (monotonicNow() < deadline && repeats < mostRepeats) return this.ask(deadline, repeats + 1);
-      throw this.#commands.error("got the request after its deadline", { noEffect: true });
+      throw claimError(this.#request.key, "got the request after its deadline", { noEffect: true });
     }
     if (reply.elsewhere) {
-      const { neighbour } = this.#commands.layout;
-      if (neighbour !== undefined) {
-        this.#commands.stand(neighbour);
-        this.#deployment.wentTo(neighbour);
+      if (layout.neighbour !== undefined) {
+        this.standing = this.#standingIn(layout.neighbour);
+        this.#deployment.wentTo(layout.neighbour);
       }
       if (repeats < mostRepeats) return this.ask(deadline, repeats + 1);
     } else if (this.#request.join && settings.order === "fifo" && mode === "once") {
       // Whoever waits no longer than it takes to subscribe learns in time that the lock is held.
       const reportAt = deadline - reportMargin;
-      await this.#place.openChannel(reportAt);
+      await this.#unlessReleased(this.#deployment.channelIn(layout).open(reportAt));
       if (monotonicNow() < reportAt) return this.ask(deadline, repeats);
     }
-    this.#place.refused(reply, askedAt, wasUncalled);
+    if (this.#place === undefined) this.place.asking(this.standing, mode);
+    this.place.refused(this.standing, reply, askedAt, wasUncalled);
     return undefined;
   }
 
@@ -152,9 +190,8 @@ export class Acquisition {
   async #connected(deadline: number): Promise<void> {
     const known = this.#unreachable;
     const toleratesFailure = (error: unknown) => this.#request.join && String(error) === known;
-    const gaveUp = new Promise<void>((resolve) => (this.#stopConnecting = resolve));
     try {
-      await Promise.race([this.#deployment.connections.ready(deadline, { toleratesFailure }), gaveUp]);
+      await this.#unlessReleased(this.#deployment.connections.ready(deadline, { toleratesFailure }));
       this.#unreachable = undefined;
     } catch (error) {
       this.#unreachable = String(error);
@@ -162,20 +199,22 @@ export class Acquisition {
     }
   }
 
-  /** Takes back a hold that too few replicas have: it does not count. `refusal`: what the server said, if it does not let us ask them. */
-  async #withdraw(token: FencingToken, refusal: unknown): Promise<never> {
-    const fence = String(token);
-    this.#withdrawn = fence;
-    const { ticket, polls } = this.#place;
-    await this.#commands.run(this.#deployment.scripts.undo, {
-      claimName: this.#commands.claimName,
-      ticket,
-      polls,
-      fence,
+  /** A release waits for the attempt, so the attempt stops waiting then. */
+  #unlessReleased(wait: Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const stopListening = onAbort(this.#released, resolve);
+      void wait.then(resolve, reject).then(stopListening);
     });
-    if (refusal !== undefined) throw this.#commands.toLockError(refusal);
-    throw this.#commands.error(
-      `has fewer than ${this.#deployment.settings.replicas} replicas that acknowledged the hold in time`,
-    );
+  }
+
+  /** Takes back a hold that too few replicas have: it does not count. `refusal`: what the server said, if it does not let us ask them. */
+  async #withdraw(fence: string, refusal: unknown): Promise<never> {
+    const { connections, scripts, settings } = this.#deployment;
+    const { keys, claimName } = this.standing;
+    this.#withdrawn = fence;
+    const args = { claimName, ticket: this.#place?.ticket, polls: this.#place?.polls === true, fence };
+    await connections.run(scripts.undo, keys, args, monotonicNow() + withdrawTimeout);
+    const tooFew = `has fewer than ${settings.replicas} replicas that acknowledged the hold in time`;
+    throw refusal === undefined ? claimError(this.#request.key, tooFew) : toLockError(refusal, this.#request.key);
   }
 }

@@ -89,6 +89,11 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     this.#besideFirstUntil = layout === firstLayout ? monotonicNow() + memoryOfFirst : 0;
   }
 
+  /** True once the channel of this layout was opened, or could not be. */
+  hasOpenedChannel(layout: Layout): boolean {
+    return this.#channels.get(layout)?.attempted === true;
+  }
+
   /** Returns the channel on which claims hear from processes that use this layout. */
   channelIn(layout: Layout): Channel {
     const known = this.#channels.get(layout);

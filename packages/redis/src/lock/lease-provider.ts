@@ -20,10 +20,9 @@ import type { DriverName } from "../client/driver/driver-name.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import { toLockError } from "../client/errors/lock-error.js";
 import { diagnoseServers } from "../client/server-findings.js";
-import { scriptLockError } from "./script-error.js";
+import { scriptError } from "./script-error.js";
 import { type Layout, presentLayout } from "../client/keys/layout.js";
 import { lockKeysOf } from "../client/keys/lock-keys.js";
-import { newClaimName } from "./names/claim-name.js";
 import { forceReleaseScript, type HoldName } from "./scripts/force-release.js";
 import { type Inspection, inspectScript } from "./scripts/inspect.js";
 import { revokeScript } from "./scripts/revoke.js";
@@ -70,7 +69,7 @@ export class LeaseProvider implements LockProvider {
 
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new RedisClaim(this.#deployment, request, newClaimName(this.#deployment.process, request));
+    return new RedisClaim(this.#deployment, request);
   }
 
   async inspect(key: string): Promise<LockStatus> {
@@ -146,7 +145,7 @@ export class LeaseProvider implements LockProvider {
     } catch (error) {
       if (await this.#deployment.lacksNewRights(error, layout, keys.lock))
         return this.#run(script, key, args, this.#deployment.layout);
-      throw scriptLockError(error, keys, { key }) ?? toLockError(error, key);
+      throw scriptError(error, keys, { key });
     }
   }
 

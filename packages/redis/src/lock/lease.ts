@@ -1,6 +1,7 @@
-import { monotonicNow, delay } from "@dlock/core/adapter";
-import type { ClaimCommands } from "./claim-commands.js";
+import { type ClaimRequest, monotonicNow, delay } from "@dlock/core/adapter";
 import type { Deployment } from "./deployment.js";
+import type { Standing } from "./names/claim-name.js";
+import { claimError } from "./script-error.js";
 import type { RenewReply } from "./scripts/renew.js";
 
 /** ms by which the server's clock may be ahead of what is known of it: about a round trip. */
@@ -11,23 +12,21 @@ const renewalTimeout = 10_000;
 /** Renews the lease of one claim. It remembers what was asked for, because a renewal that makes the lease shorter must not come late. */
 export class Lease {
   readonly #deployment: Deployment;
-  readonly #commands: ClaimCommands;
+  readonly #key: string;
   /** ms that the lease may last from the last request on, answered or not. */
   #longest: number;
   /** The request for a shorter lease that was not answered yet. `until`: monotonic ms, after which it cannot take effect any more. */
   #shorter = { ttl: Number.POSITIVE_INFINITY, until: 0 };
 
-  /** `ttl`: ms of the first lease. */
-  constructor(deployment: Deployment, commands: ClaimCommands, ttl: number) {
+  constructor(deployment: Deployment, { key, ttl }: ClaimRequest) {
     this.#deployment = deployment;
-    this.#commands = commands;
+    this.#key = key;
     this.#longest = ttl;
   }
 
   /** Restarts the lease at `ttl` ms. `alone`: no other claim can hold beside this one. Rejects with the driver's error. */
-  async renew(ttl: number, alone: boolean): Promise<RenewReply> {
+  async renew({ keys, claimName }: Standing, ttl: number, alone: boolean): Promise<RenewReply> {
     const { connections, publishing, renewals } = this.#deployment;
-    const { keys, claimName } = this.#commands;
     const now = monotonicNow();
     const deadline = now + Math.min(Math.max(ttl / 3, 5), renewalTimeout);
     await connections.ready(deadline);
@@ -46,7 +45,7 @@ export class Lease {
       connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
       reply = await ask();
     }
-    if (reply.outcome === "late") throw this.#commands.error("got the renewal after its deadline", { noEffect: true });
+    if (reply.outcome === "late") throw claimError(this.#key, "got the renewal after its deadline", { noEffect: true });
     if (shortens) this.#shortened(ttl);
     return reply;
   }

@@ -6,26 +6,36 @@ import { brokenCounterError } from "./scripts/lib/fencing-token.js";
 import { endlessHoldError } from "./scripts/lib/group-holds.js";
 import { otherLimitError, otherTypeError } from "./scripts/lib/lock-string.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
+import { toLockError } from "../client/errors/lock-error.js";
 
 const ownErrors = new RegExp(
   `^(${otherLimitError}|${otherTypeError}|${brokenCounterError}|${endlessHoldError}) (\\S+)`,
 );
 
-/** Returns the error for what a script refused because a key of the lock is in use for something else; `undefined` if it failed in another way. */
-export function scriptLockError(
+/** Returns what a script or the driver rejected with as an error of dlock. A script refuses if a key of the lock is in use for something else. */
+export function scriptError(
   error: unknown,
   keys: LockKeys,
   { key, limit }: { readonly key: string; readonly limit?: number | undefined },
-): LockError | undefined {
+): LockError {
   const said = isNativeError(error) ? error.message : "";
   const [, code, found = ""] = ownErrors.exec(said) ?? [];
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
   if (code === brokenCounterError) return counterError(key, keys.fence, found, error);
   if (code === endlessHoldError) return endlessHold(key, keys.lock, error);
   if (code === undefined && errorCodeOf(error) === "WRONGTYPE") return companionTypeError(key, keys, error);
-  if (code !== otherTypeError) return undefined;
+  if (code !== otherTypeError) return toLockError(error, key);
   const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${found} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
+}
+
+/** Returns the error that `redis <what> about "<key>"`. */
+export function claimError(
+  key: string,
+  what: string,
+  { retryable = true, noEffect = false }: { readonly retryable?: boolean; readonly noEffect?: boolean } = {},
+): LockBackendError {
+  return new LockBackendError(`redis ${what} about "${key}"`, { key, retryable, noEffect });
 }
 
 /** No token can follow the counter. Only people can repair it: they have to know how large the tokens were. */

@@ -1,10 +1,36 @@
 import type { LockMode } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
-import { randomName } from "./random-names.js";
+import type { Layout } from "../../client/keys/layout.js";
+import type { LockKeys } from "../../client/keys/lock-keys.js";
+
+/** A claim as one layout knows it. */
+export interface Standing {
+  readonly layout: Layout;
+  readonly keys: LockKeys;
+  readonly claimName: string;
+}
 
 /** Returns a new name for one process. Behind the mark of a layout, it starts every claim name of the process, and is the name of its channel. */
 export function newProcessName(): string {
   return crypto.randomUUID().replaceAll("-", "");
+}
+
+/** Names that are made at once: random bits cost more than the rest of a claim where they are fetched one by one. */
+const stock = 256;
+
+const bits = new Uint32Array(2 * stock);
+let used = bits.length;
+
+/** Returns 64 random bits, as 13 digits in base 36. */
+function randomName(): string {
+  if (used === bits.length) {
+    crypto.getRandomValues(bits);
+    used = 0;
+  }
+  const [high = 0, low = 0] = [bits[used++], bits[used++]];
+  // 33 bits fit in seven digits, and 31 in six.
+  const first = (2 * high + (low & 1)).toString(36).padStart(7, "0");
+  return first + (low >>> 1).toString(36).padStart(6, "0");
 }
 
 /** The label of the claim before: nearly always the next one has the same. */

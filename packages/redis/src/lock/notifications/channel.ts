@@ -88,10 +88,9 @@ export class Channel {
     if (oldest !== undefined && this.#abandoned.size > mostAbandoned) this.#abandoned.delete(oldest);
   }
 
-  /** Resolves when the channel is subscribed, or could not be. Never rejects. */
-  async open(): Promise<void> {
-    this.#opening ??= this.#open();
-    await this.#opening;
+  /** Resolves when the channel is subscribed, or could not be; at `until` (monotonic ms) in any case. Never rejects. */
+  open(until: number): Promise<void> {
+    return settledBy((this.#opening ??= this.#open()), until);
   }
 
   /** The servers may be others than before. */
@@ -119,12 +118,7 @@ export class Channel {
   async #open(): Promise<void> {
     this.#subscribeToPrimaries();
     const firstAttempts = Promise.all([...this.#subscriptions.values()].map(({ firstAttempt }) => firstAttempt));
-    await withDeadline(
-      async () => void (await firstAttempts),
-      monotonicNow() + openTimeout,
-      () => new Error("late"),
-      { background: false },
-    ).catch(() => {});
+    await settledBy(firstAttempts, monotonicNow() + openTimeout);
     this.#attempted = true;
   }
 
@@ -208,4 +202,10 @@ export class Channel {
   #wakeAll(): void {
     for (const wakeUp of this.#waiting.values()) wakeUp.now();
   }
+}
+
+/** Resolves when the promise has settled, or at `until` (monotonic ms). */
+async function settledBy(promise: Promise<unknown>, until: number): Promise<void> {
+  const late = () => new Error("late");
+  await withDeadline(() => promise, until, late, { background: false }).catch(() => {});
 }

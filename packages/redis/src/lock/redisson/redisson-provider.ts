@@ -16,7 +16,6 @@ import {
   type LeaseClaim,
   listLocks,
   monotonicNow,
-  WakeUp,
 } from "@dlock/core/adapter";
 import type { DriverName } from "../../client/driver/driver-name.js";
 import type { ConnectionSource, ServerConnection } from "../../client/driver/driver.js";
@@ -28,9 +27,9 @@ import { type LockKeys, lockKeysOf } from "../../client/keys/lock-keys.js";
 import type { Settings } from "../../config/redis-options.js";
 import { Deployment } from "../deployment.js";
 import { lockNames } from "../lock-names.js";
-import { labelOf, newClaimName } from "../names/claim-name.js";
+import { labelOf } from "../names/claim-name.js";
 import { RedisClaim } from "../redis-claim.js";
-import { isOtherType, scriptLockError } from "../script-error.js";
+import { isOtherType, scriptError } from "../script-error.js";
 import type { HoldName } from "../scripts/force-release.js";
 import { LockChannels } from "./lock-channels.js";
 import { channelOf, fencedLockLayout, lockLayout } from "./redisson-names.js";
@@ -63,8 +62,8 @@ export class RedissonProvider implements LockProvider {
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     const { lock, slot } = this.#keysOf(request.key);
-    const [channel, wakeUp] = [channelOf(lock), new WakeUp()];
-    const claim = new RedisClaim(this.#deployment, request, newClaimName(this.#deployment.process, request), wakeUp);
+    const claim = new RedisClaim(this.#deployment, request);
+    const [channel, { wakeUp }] = [channelOf(lock), claim.acquisition.place];
     let released = false;
     return {
       get revoked() {
@@ -165,7 +164,7 @@ export class RedissonProvider implements LockProvider {
         this.#deployment.connections.run(script, keys, args, monotonicNow() + defaultBackendTimeout),
       );
     } catch (error) {
-      throw scriptLockError(error, keys, { key }) ?? toLockError(error, key);
+      throw scriptError(error, keys, { key });
     }
   }
 }
