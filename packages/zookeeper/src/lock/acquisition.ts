@@ -1,5 +1,5 @@
 import { type FencingToken, type LockBackendError, LockError } from "@dlock/core";
-import { type ClaimRequest, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
 import { isSetupMismatch, toLockError } from "../client/lock-error.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
@@ -10,17 +10,15 @@ import type { ClaimLife } from "./claim-life.js";
 import type { ClaimNode } from "./claim-node.js";
 import { lookAgain, type QueuePosition } from "./queue-position.js";
 
-/** The attempts of one claim to get its lock. An attempt goes on in the background when its caller has given up. */
+/** The attempts of one claim to get its lock. `ClaimSteps` runs them one after the other. */
 export class Acquisition {
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
   readonly #node: ClaimNode;
   readonly #position: QueuePosition;
   readonly #life: ClaimLife;
-  /** The attempt that runs. Later calls join it. */
-  #attempt: Promise<FencingToken | undefined> | undefined;
-  /** Monotonic ms until which a caller waits for the attempt. */
-  #wantedUntil = Number.NEGATIVE_INFINITY;
+  /** True if the last attempt began without a node. */
+  #wasNew = false;
 
   constructor(
     deployment: Deployment,
@@ -34,38 +32,16 @@ export class Acquisition {
     this.#life = life;
   }
 
-  /** Resolves with the token, or with `undefined` if the claim has to wait. Rejects by the deadline (monotonic ms). */
-  async tryUntil(deadline: number): Promise<FencingToken | undefined> {
-    if (this.#life.isReleased) return undefined;
-    this.#wantedUntil = Math.max(this.#wantedUntil, deadline);
-    const attempt = (this.#attempt ??= this.#try().finally(() => (this.#attempt = undefined)));
-    return withDeadline(
-      () => attempt,
-      deadline,
-      () => this.#lateError("did not answer in time"),
-      { background: false },
-    );
-  }
-
-  /** Resolves when no attempt runs. */
-  async settled(): Promise<void> {
-    await this.#attempt?.catch(() => {});
-  }
-
-  /** If no caller waits any more, the attempt removes what it has made. */
-  async #try(): Promise<FencingToken | undefined> {
+  /** Resolves with the token, or with `undefined` if the claim has to wait. Begins no request after the deadline (monotonic ms). */
+  async attempt(deadline: number): Promise<FencingToken | undefined> {
     const life = this.#life;
-    const isNew = this.#node.location === undefined;
-    life.canChangeSession = isNew;
+    this.#wasNew = life.canChangeSession = this.#node.location === undefined;
     try {
-      const token = await this.#ask();
-      if (isNew) this.#checkWanted();
+      const token = await this.#ask(deadline);
       // It has left nothing, and need not be released: nothing else would end its interest in the session.
       if (token === undefined && !this.#request.join && !life.isReleased) this.#leaveSession();
-      return life.isReleased ? undefined : token;
+      return token;
     } catch (error) {
-      const isLate = monotonicNow() >= reportDeadline(this.#wantedUntil);
-      if (isNew && isLate && !life.isReleased) await this.#undo();
       throw toLockError(error, this.#request.key);
     } finally {
       life.canChangeSession = false;
@@ -73,18 +49,34 @@ export class Acquisition {
     }
   }
 
+  /** Removes the node that the last attempt has made: it would become a hold of which nobody knows. A node that waited before keeps its place. */
+  async withdraw(): Promise<void> {
+    const { session, isReleased, isLost } = this.#life;
+    if (!this.#wasNew || isReleased || isLost || session === undefined) return;
+    this.#node.stopChecking();
+    this.#life.token = undefined;
+    await this.#position.leave(session);
+  }
+
+  /** Returns the error for an attempt that has come to its deadline. */
+  lateError(what = "did not answer in time"): LockBackendError {
+    const { lastError: cause } = this.#deployment.session;
+    return claimError(this.#request.key, what, { noEffect: this.#life.session === undefined, cause });
+  }
+
   /**
    * Asks until there is an answer, over as many connections as that takes. If the attempt began without a node, also over as many
    * sessions.
    */
-  async #ask(): Promise<FencingToken | undefined> {
+  async #ask(deadline: number): Promise<FencingToken | undefined> {
     const life = this.#life;
+    const { key } = this.#request;
     while (!life.isReleased) {
-      if (life.isLost) throw this.#error("has taken the node of a claim away", { noEffect: true });
-      this.#checkWanted();
+      if (life.isLost) throw claimError(key, "has taken the node of a claim away", { noEffect: true });
+      if (monotonicNow() >= deadline) throw this.lateError("answered too late");
       try {
-        const session = life.session ?? (await this.#deployment.session.ready(this.#wantedUntil));
-        if (!session.isReady) await session.ready(reportDeadline(this.#wantedUntil));
+        const session = life.session ?? (await this.#deployment.session.ready(deadline));
+        if (!session.isReady) await session.ready(reportDeadline(deadline));
         if (life.isReleased) break;
         if (life.session === undefined) this.#begin(session);
         const answer = await this.#look(session);
@@ -96,8 +88,8 @@ export class Acquisition {
         if (life.canChangeSession && life.session?.lost.aborted) this.#leaveSession();
         else if (!failedWith(error, "CONNECTION_LOSS") || life.session === undefined) throw error;
         // An outage, as the configuration has worked before. An earlier request may have arrived, so its effect is not known.
-        else if (isSetupMismatch(error)) throw this.#error("cannot be reached", { cause: error });
-        else if (monotonicNow() >= reportDeadline(this.#wantedUntil)) throw this.#lateError("did not answer in time");
+        else if (isSetupMismatch(error)) throw claimError(key, "cannot be reached", { cause: error });
+        else if (monotonicNow() >= reportDeadline(deadline)) throw this.lateError();
       }
     }
     return undefined;
@@ -144,28 +136,5 @@ export class Acquisition {
       // Whoever made the lock node keeps ours in it. That keeps nobody out, since all refuse such a lock node, until somebody gives us the right.
       if (this.#life.session) this.#node.abandon(this.#life.session);
     }
-  }
-
-  async #undo(): Promise<void> {
-    this.#node.stopChecking();
-    this.#life.token = undefined;
-    try {
-      if (this.#life.session) await this.#position.leave(this.#life.session);
-    } catch {
-      // The session is over, and the node with it.
-    }
-  }
-
-  #checkWanted(): void {
-    if (monotonicNow() >= this.#wantedUntil) throw this.#lateError("answered too late");
-  }
-
-  #lateError(what: string): LockBackendError {
-    const { lastError: cause } = this.#deployment.session;
-    return this.#error(what, { noEffect: this.#life.session === undefined, cause });
-  }
-
-  #error(what: string, options: Parameters<typeof claimError>[2]): LockBackendError {
-    return claimError(this.#request.key, what, options);
   }
 }

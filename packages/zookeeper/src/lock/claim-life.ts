@@ -7,8 +7,6 @@ import { type RememberedNode, rememberNode } from "./own-nodes.js";
 export class ClaimLife {
   /** Set when the lock was granted. */
   token: FencingToken | undefined;
-  /** Set when the claim is to end. Nothing is granted or lost after that. */
-  isReleased = false;
   /** True while the claim has nothing to lose with its session: it is about to begin again in another one. */
   canChangeSession = false;
   /** Tells the claim that it has to ask again. */
@@ -16,6 +14,16 @@ export class ClaimLife {
   readonly #lost = new PlainSignal();
   #session: Session | undefined;
   #stopListening: () => void = () => {};
+  readonly #released: Signal;
+
+  constructor(released: Signal) {
+    this.#released = released;
+  }
+
+  /** True when the claim is to end. Nothing is granted or lost after that. */
+  get isReleased(): boolean {
+    return this.#released.aborted;
+  }
 
   /** Aborts when the node is gone, or will be gone as soon as the servers learn of the end of its session. Not after a release. */
   get lost(): Signal {

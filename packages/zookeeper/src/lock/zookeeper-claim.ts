@@ -1,5 +1,12 @@
 import { type FencingToken, type Signal } from "@dlock/core";
-import { checkFloor, type ClaimRequest, monotonicNow, withDeadline, type SessionClaim } from "@dlock/core/adapter";
+import {
+  checkFloor,
+  type ClaimRequest,
+  ClaimSteps,
+  monotonicNow,
+  withDeadline,
+  type SessionClaim,
+} from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
 import type { Namespace } from "./namespace/namespace.js";
 import { toLockError } from "../client/lock-error.js";
@@ -22,11 +29,13 @@ export class ZooKeeperClaim implements SessionClaim {
   readonly downgrade?: () => Promise<boolean>;
   readonly #namespace: Namespace;
   readonly #request: ClaimRequest;
-  readonly #life = new ClaimLife();
+  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.lateError(), {
+    withdraw: () => this.#acquisition.withdraw(),
+  });
+  readonly #life = new ClaimLife(this.#steps.released);
   readonly #node: ClaimNode;
   readonly #position: QueuePosition;
   readonly #acquisition: Acquisition;
-  #leaving: Promise<void> | undefined;
 
   constructor(deployment: Deployment, request: ClaimRequest) {
     const { namespace, settings } = deployment;
@@ -67,7 +76,7 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
-    return this.#acquisition.tryUntil(deadline);
+    return this.#steps.tryAcquire(deadline, () => this.#acquisition.attempt(deadline));
   }
 
   waitTurn(signal: Signal): Promise<void> {
@@ -88,13 +97,11 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   release(): Promise<void> {
-    this.#life.isReleased = true;
-    this.#leaving ??= this.#leave().catch((error: unknown) => {
-      // The next call tries again.
-      this.#leaving = undefined;
-      throw error;
-    });
-    return this.#leaving;
+    const left = this.#steps.release(() => this.#leave());
+    this.#node.stopChecking();
+    this.#life.wakeUp.now();
+    // Without a session nothing was sent, and nothing will be: an attempt that waits for one holds nobody up.
+    return this.#life.session === undefined ? Promise.resolve() : left;
   }
 
   /** Resolves with true if the claim still holds after the work. The work has to begin with `ClaimNode.verify`. */
@@ -140,10 +147,6 @@ export class ZooKeeperClaim implements SessionClaim {
 
   async #leave(): Promise<void> {
     const life = this.#life;
-    this.#node.stopChecking();
-    this.#life.wakeUp.now();
-    // Without a session nothing was sent, and nothing will be.
-    if (life.session !== undefined) await this.#acquisition.settled();
     await this.#node.settled();
     const { session } = life;
     try {
