@@ -15,6 +15,7 @@ import {
   startMariadb,
   startPostgres,
 } from "@dlock/testbed";
+import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { newKey, newTable } from "../helpers/server.js";
 
@@ -24,6 +25,9 @@ const authority = await CertificateAuthority.create();
 const certificate = await authority.issue();
 writeFileSync(join(folder, "ca.pem"), authority.ca);
 const ca = `sslrootcert=${encodeURIComponent(join(folder, "ca.pem"))}`;
+/** false: the driver is older than 8.14, and cannot bind a log-in. `oldest-pg.test.ts` has the refusal. */
+const canBind = "enableChannelBinding" in new pg.Client();
+const binding = `channel_binding=${canBind ? "require" : "prefer"}`;
 
 async function works(where: string | { readonly url: string; readonly tls: object }): Promise<void> {
   const locks = await createLocks(where);
@@ -54,7 +58,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
   afterAll(() => database.stop());
 
   test.each([
-    ["Neon", `sslmode=require&channel_binding=require&${ca}`],
+    ["Neon", `sslmode=require&${binding}&${ca}`],
     ["Neon, for Prisma", `connect_timeout=15&sslmode=require&pgbouncer=true&${ca}`],
     ["Supabase, for Prisma", `pgbouncer=true&connection_limit=1&pool_timeout=20&sslmode=require&${ca}`],
     ["Amazon RDS", `sslmode=verify-full&${ca}`],
@@ -69,7 +73,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
   ])("takes the URL of %s", async (_, query) => works(`${url}?${query}`));
 
   test("takes an authority beside a URL that asks for no more than TLS", async () => {
-    for (const query of ["sslmode=require", "ssl=true", "sslmode=require&channel_binding=require"])
+    for (const query of ["sslmode=require", "ssl=true", `sslmode=require&${binding}`])
       await works({ url: `${url}?${query}`, tls: { ca: authority.ca } });
     await expect(createLocks({ url: `${url}?sslmode=verify-full`, tls: { ca: authority.ca } })).rejects.toThrow("tls");
   });
@@ -106,7 +110,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
   });
 });
 
-test("who wants the log-in bound gives the password to nobody who asks for it in clear", async () => {
+test.runIf(canBind)("who wants the log-in bound gives the password to nobody who asks for it in clear", async () => {
   let heard = "";
   const server = createServer({ ...certificate, ALPNProtocols: ["postgresql"] }, (socket) => {
     socket.on("error", () => {});

@@ -77,8 +77,14 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
 
 describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgPoolParts }>("pg"))(
   "$copy",
-  ({ driver }) => {
+  ({ copy, driver }) => {
     const file = "families/postgres/driver/pg.ts";
+
+    test.skipIf(copy === "pg 8.2.0")("shows whether it binds a log-in, and how it begins TLS", () => {
+      const client = new driver.Client({ ssl: {}, enableChannelBinding: true, sslnegotiation: "direct" });
+      rests(file, "a client shows enableChannelBinding", client.enableChannelBinding === true);
+      rests(file, "a client shows sslNegotiation", client.sslNegotiation === "direct");
+    });
 
     test("shows the settings of a pool, and what it makes its clients of", () => {
       const { options, Client } = new driver.Pool({ host: "db.example", password: "secret" });
@@ -115,7 +121,7 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
             connection.describe({ type: "P" });
             connection.execute({});
             connection.close({ type: "S", name: "one" });
-            connection.sync();
+            connection.stream.write(Buffer.from("S\0\0\0\x04", "latin1"));
             connection.stream.uncork();
           },
           handleRowDescription: ({ fields }) => heard.push(fields.map(({ name }) => name)),

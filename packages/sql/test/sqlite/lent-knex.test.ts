@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { LockConfigError } from "@dlock/core";
 import { type KnexLike, sqlProvider, type VersionProvider } from "@dlock/sql";
 import createKnex from "knex";
@@ -8,7 +9,11 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ask, claim, directory } from "../helpers/store.js";
 
 const require = createRequire(import.meta.url);
-const Base = require("knex/lib/dialects/better-sqlite3/index.js") as typeof Knex.Client;
+const dialect = join(dirname(require.resolve("knex/package.json")), "lib/dialects/better-sqlite3/index.js");
+/** false: knex 0.95.0, which has no dialect for better-sqlite3. */
+const hasDialect = existsSync(dialect);
+const Base = hasDialect ? (require(dialect) as typeof Knex.Client) : createKnex.Client;
+const withDialect = test.runIf(hasDialect);
 
 /** The client of an application whose knex is on libsql. */
 class Libsql extends Base {
@@ -31,7 +36,7 @@ function lend(knex: KnexLike): VersionProvider {
   return provider;
 }
 
-test("an application that fills its pool keeps its locks", async () => {
+withDialect("an application that fills its pool keeps its locks", async () => {
   const { knex } = application({ pool: { min: 0, max: 1 }, acquireConnectionTimeout: 100 });
   const provider = lend(knex);
   const transaction = await knex.transaction();
@@ -43,7 +48,7 @@ test("an application that fills its pool keeps its locks", async () => {
   await transaction.rollback();
 });
 
-test("a transaction in place of a knex is refused: its rollback would undo locks", async () => {
+withDialect("a transaction in place of a knex is refused: its rollback would undo locks", async () => {
   const { knex } = application();
   const transaction = await knex.transaction();
   expect(() => lend(transaction)).toThrow(LockConfigError);
@@ -60,12 +65,12 @@ test("a knex of another database, and what is no knex, is refused", () => {
     expect(() => lend(other as KnexLike)).toThrow(LockConfigError);
 });
 
-test("a knex in memory is refused: nobody else would see the locks", async () => {
+withDialect("a knex in memory is refused: nobody else would see the locks", async () => {
   const { knex } = application({ connection: { filename: ":memory:" } });
   await expect(lend(knex).connect()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "knex", value: ":memory:" });
 });
 
-test("only the connection that was opened here is closed", async () => {
+withDialect("only the connection that was opened here is closed", async () => {
   const { knex } = application();
   const provider = lend(knex);
   await ask(claim(provider, "key"));
@@ -73,7 +78,7 @@ test("only the connection that was opened here is closed", async () => {
   expect(await knex.raw("SELECT count(*) AS rows FROM dlock_leases WHERE key = 'key'")).toEqual([{ rows: 1 }]);
 });
 
-test("the application's naming, its integers and its async configuration do not reach the locks", async () => {
+withDialect("the application's naming, its integers and its async configuration do not reach the locks", async () => {
   const file = join(directory(), "application.db");
   const { knex } = application({
     connection: async () => ({ filename: file, options: { safeIntegers: true } }),
@@ -92,31 +97,34 @@ test("the application's naming, its integers and its async configuration do not 
   });
 });
 
-test("a full disk is a retryable LockBackendError that leaves the last state, and what the application does to new connections is done to this one", async () => {
-  let pages = 1_000;
-  const { knex } = application({
-    pool: {
-      afterCreate: (connection: { exec(sql: string): void }, done: (error?: Error) => void) => {
-        connection.exec(`PRAGMA max_page_count = ${pages}`);
-        done();
+withDialect(
+  "a full disk is a retryable LockBackendError that leaves the last state, and what the application does to new connections is done to this one",
+  async () => {
+    let pages = 1_000;
+    const { knex } = application({
+      pool: {
+        afterCreate: (connection: { exec(sql: string): void }, done: (error?: Error) => void) => {
+          connection.exec(`PRAGMA max_page_count = ${pages}`);
+          done();
+        },
       },
-    },
-  });
-  const first = lend(knex);
-  const holder = claim(first, "key");
-  await ask(holder);
-  pages = 1;
-  const second = lend(knex);
-  const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`)));
-  const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
-  expect(failures.length).toBeGreaterThan(100);
-  for (const { reason } of failures) {
-    expect(reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true, cause: { code: "SQLITE_FULL" } });
-  }
-  expect(await holder.renew(1_000)).toBe(true);
-  await holder.release();
-  expect(await ask(claim(second, "key"))).toBeTypeOf("bigint");
-});
+    });
+    const first = lend(knex);
+    const holder = claim(first, "key");
+    await ask(holder);
+    pages = 1;
+    const second = lend(knex);
+    const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`)));
+    const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
+    expect(failures.length).toBeGreaterThan(100);
+    for (const { reason } of failures) {
+      expect(reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true, cause: { code: "SQLITE_FULL" } });
+    }
+    expect(await holder.renew(1_000)).toBe(true);
+    await holder.release();
+    expect(await ask(claim(second, "key"))).toBeTypeOf("bigint");
+  },
+);
 
 test("knex says nothing on the console", async () => {
   const said = (["log", "warn", "error", "info", "debug"] as const).map((name) => vi.spyOn(console, name));

@@ -1,4 +1,5 @@
 import type { ConnectionOptions } from "node:tls";
+import { LockConfigError } from "@dlock/core";
 import { delay } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../contract/database.js";
 import { codeOf } from "../../transport/error-code.js";
@@ -13,6 +14,8 @@ interface OwnSettings {
   /** That of a knex of the application. */
   readonly stream?: StreamSetting;
   readonly mustBind?: boolean;
+  /** That of a URL. It does not depend on the version of the driver, which knows nothing of the TLS here. */
+  readonly directTls?: boolean;
 }
 
 /** Leaves values as the server wrote them: the application's parsers commonly turn bigints into numbers. */
@@ -40,11 +43,13 @@ export class PostgresDriverConnection implements DriverConnection {
 
   constructor(driver: PgDriver, settings: object, name?: string) {
     this.#client = new driver.Client({ ...settings, stream: this.#stream });
-    const { host, port, ssl, sslNegotiation } = this.#client;
-    const { stream, mustBind = false } = settings as OwnSettings;
+    const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.#client;
+    const { stream, mustBind = false, directTls = sslNegotiation === "direct" } = settings as OwnSettings;
+    if (mustBind && !enableChannelBinding)
+      throw new LockConfigError("channel_binding", "require", "pg 8.14 or later beside it: npm install pg@latest");
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
     this.#single = typeof stream === "object";
-    this.#address = { host, port, tls: tlsOf(ssl), direct: sslNegotiation === "direct", dial };
+    this.#address = { host, port, tls: tlsOf(ssl), direct: directTls, dial };
     this.#stream.address = this.#address;
     this.#stream.mustBind = mustBind;
     // The stream sees to it: what the driver asks and hears in clear would not be looked at.

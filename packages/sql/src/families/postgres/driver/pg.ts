@@ -14,7 +14,9 @@ export interface PgClient {
   readonly port: number;
   /** Undocumented, here and in `connection`: false keeps the driver from asking for TLS. */
   ssl: unknown;
+  /** Undocumented, both: the settings of these names, in a version that knows them. */
   readonly sslNegotiation?: unknown;
+  readonly enableChannelBinding?: unknown;
   readonly connection: { ssl: unknown };
   /** Undocumented: `query_timeout` is read for each query, `application_name` at the log-in. */
   readonly connectionParameters: { query_timeout?: unknown; application_name?: unknown };
@@ -47,13 +49,12 @@ export interface PgQuery {
 
 /** Undocumented: what a query sends itself with. */
 export interface PgConnection {
-  readonly stream: { cork(): void; uncork(): void };
+  readonly stream: { cork(): void; write(message: Buffer): unknown; uncork(): void };
   close(statement: { readonly type: "S"; readonly name: string }): void;
   parse(statement: { readonly name?: string | undefined; readonly text: string }): void;
   bind(portal: { readonly statement?: string | undefined; readonly values: readonly unknown[] }): void;
   describe(portal: { readonly type: "P" }): void;
   execute(portal: object): void;
-  sync(): void;
 }
 
 /** The setting `stream`: a socket that is not connected, or the function that makes it. */

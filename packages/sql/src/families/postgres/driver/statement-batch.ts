@@ -3,6 +3,12 @@ import { ProtocolError } from "../../transport/protocol-error.js";
 import type { PgConnection, PgQuery } from "./pg.js";
 import type { StatementName, StatementNames } from "./statement-names.js";
 
+/**
+ * The message Sync. `connection.sync()` of pg 8.2.0 sends a Flush behind it, which stops the server's timers for an idle session: the locks
+ * of a process that stands still would never end.
+ */
+const sync = Buffer.from("S\0\0\0\x04", "latin1");
+
 /** Statements that are sent together. `pg` runs it like a query of its own, and calls its methods as the answers come. */
 export class StatementBatch implements PgQuery {
   /** Is called once, with an error or with the reply to each statement. */
@@ -41,7 +47,7 @@ export class StatementBatch implements PgQuery {
       connection.execute({});
     }
     // The server skips all that stands between a failed statement and this.
-    connection.sync();
+    connection.stream.write(sync);
     connection.stream.uncork();
   }
 

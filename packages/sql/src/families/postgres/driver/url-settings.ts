@@ -28,12 +28,21 @@ export function postgresSettings({ url, tls, password }: NamedServer): () => Pro
   const binding = bindingOf(read("channel_binding"), wanted !== undefined);
   const connectionTimeoutMillis = timeoutOf(read("connect_timeout"));
   return async () => {
-    // In the URL: for the driver it goes before settings that stand beside it, even if it has no password.
-    if (password !== undefined) parameters.set("password", await password());
-    const connectionString = parameters.size > 0 ? `${address}?${parameters.toString()}` : address;
+    const login = password === undefined ? address : withPassword(address, await password());
+    const connectionString = parameters.size > 0 ? `${login}?${parameters.toString()}` : login;
     const ssl = (await wanted?.()) ?? false;
-    return { connectionString, ssl, sslnegotiation: negotiation, connectionTimeoutMillis, ...binding };
+    const directTls = negotiation === "direct";
+    return { connectionString, ssl, sslnegotiation: negotiation, directTls, connectionTimeoutMillis, ...binding };
   };
+}
+
+/**
+ * Returns the address with the password behind its user. For the driver this place goes before a setting beside the URL even if it is
+ * empty, and in early versions before a parameter too.
+ */
+function withPassword(address: string, password: string): string {
+  const login = /\/\/(?:([^:/]*)(?::[^/]*)?@)?/;
+  return address.replace(login, (_, user: string = "") => `//${user}:${encodeURIComponent(password)}@`);
 }
 
 /** Returns a function that resolves with the TLS options for the next connection; `undefined`: no TLS. */

@@ -1,0 +1,59 @@
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { type AddressInfo, createServer } from "node:net";
+import { sqlProvider } from "@dlock/sql";
+import { requestFor, soon, until, win } from "@dlock/testbed/kit";
+import type pg from "pg";
+import { expect, onTestFinished, test } from "vitest";
+import { postgresDriver } from "../../src/families/postgres/driver/driver.js";
+import { newKey, openServers } from "../helpers/server.js";
+
+const oldest = createRequire(import.meta.url)("pg-oldest") as typeof pg;
+const [postgres] = await openServers("postgres");
+
+async function connectionTo(url: string) {
+  const connection = postgresDriver.open(oldest, await postgresDriver.settingsOf({ url })(), { checksHost: true });
+  onTestFinished(() => connection.destroy());
+  return connection;
+}
+
+test.runIf(postgres).each(["for-update", "advisory"] as const)(
+  "%s: the lock of a silent holder ends",
+  async (strategy) => {
+    const link = await postgres!.database.link();
+    const [silent, other] = [link.url, postgres!.database.url].map((connectionString) =>
+      sqlProvider(new oldest.Pool({ connectionString }), { strategy }),
+    );
+    onTestFinished(async () => {
+      link.heal();
+      await Promise.all([silent!.close(), other!.close()]);
+      await link.close();
+    });
+    const key = newKey();
+    await win(silent!.claim(requestFor(key, { ttl: 1_000 })));
+    link.freeze();
+    const next = other!.claim(requestFor(key));
+    await until(async () => (await next.tryAcquire(soon())) !== undefined);
+    await next.release();
+  },
+);
+
+test("a log-in that has to be bound is refused, with the version that can bind it", async () => {
+  const opening = connectionTo("postgres://127.0.0.1/db?sslmode=require&channel_binding=require");
+  await expect(opening).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "channel_binding" });
+  await expect(opening).rejects.toThrow("pg 8.14 or later");
+});
+
+test("a connection begins with TLS if the URL says so", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  const firstByte = new Promise((resolve) =>
+    server.on("connection", (socket) => socket.on("error", () => {}).once("data", (data) => resolve(data[0]))),
+  );
+  const { port } = server.address() as AddressInfo;
+  const connection = await connectionTo(`postgres://app@127.0.0.1:${port}/db?sslmode=require&sslnegotiation=direct`);
+  connection.connect().catch(() => {});
+  const tlsHandshake = 22;
+  expect(await firstByte).toBe(tlsHandshake);
+});
