@@ -1,5 +1,7 @@
 // Checks what one uncontended lock costs, by figures that do not depend on the machine: objects in this process, commands and bytes at the server.
 import { createHook } from "node:async_hooks";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 /** The most of each for one pair of `acquire` and `release`. Whoever raises a bound says why in the commit. */
 const bounds = {
@@ -8,10 +10,16 @@ const bounds = {
   "memory: promises": 16,
   "memory: async resources": 1,
   "redis: commands": 9,
+  "redis: bytes in the old generation": 2_000,
   "redis: bytes to the server": 950,
   "redis: bytes from the server": 30,
 };
 const pairs = 1_000;
+
+// As in a process that has just started. There V8 decides for good whether the objects of a lock are worth the old generation.
+setFlagsFromString("--no-opt");
+setFlagsFromString("--expose-gc");
+const collect = runInNewContext("gc");
 
 const created = { AbortControllers: 0, timers: 0, promises: 0, "async resources": 0 };
 // Before dlock is loaded, which may keep a reference to it.
@@ -49,14 +57,30 @@ async function atRedis() {
   const before = await counters(redis.client);
   await use(locks, pairs);
   const after = await counters(redis.client);
+  const promoted = await bytesPromoted(locks);
   await locks.close();
   await redis.stop();
   const used = Object.fromEntries(Object.entries(after).map(([name, value]) => [name, value - before[name]]));
-  return judge("redis", used);
+  return judge("redis", { ...used, "bytes in the old generation": promoted });
 }
 
 async function use(locks, times) {
   for (let pair = 0; pair < times; pair++) await (await locks.acquire("a key of usual length")).release();
+}
+
+/** Returns the bytes that only a full collection frees. Counts in parts, between which none is due. */
+async function bytesPromoted(locks) {
+  const old = () => getHeapSpaceStatistics().find((space) => space.space_name === "old_space").space_used_size;
+  let bytes = 0;
+  for (let part = 0; part < 5; part++) {
+    collect();
+    bytes -= old();
+    await use(locks, pairs / 5);
+    // An object moves there when it survives the second time.
+    for (let time = 0; time < 2; time++) collect({ type: "minor" });
+    bytes += old();
+  }
+  return bytes;
 }
 
 /** The counters of the server, which count a script and each command in it. */

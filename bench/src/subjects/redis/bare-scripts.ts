@@ -26,8 +26,8 @@ export const open: OpenLocker = async (url) => {
   return {
     acquire: async (key) => {
       const [keys, claimName] = [lockKeysOf(key), newClaimName(process, owned)];
-      const ask = async () =>
-        tryScript.decode(await run(tryScript.call(keys, { ...request, claimName }))).outcome === "held";
+      const args = { ...request, claimName };
+      const ask = async () => tryScript.decode(await run(tryScript.call(keys, args)), args).outcome === "held";
       while (!(await ask())) await turns.next(claimName);
       return () => run(releaseScript.call(keys, { claimName }));
     },

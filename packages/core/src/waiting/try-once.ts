@@ -3,7 +3,7 @@ import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import { lateAnswer } from "./late-answer.js";
-import type { Waiter } from "./waiter.js";
+import type { Ending, Waiter } from "./waiter.js";
 
 /**
  * Asks once for a waiter, without a place in any queue, and again if the connection broke under the question. Calls `refuse` when the lock is not
@@ -15,9 +15,9 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter, refuse: () =>
   let isDoubtful = false;
   try {
     const claim = holds.open(request, { join: false });
-    waiter.explain = () => holds.notFree(request, claim.claim.holder);
-    waiter.left = (ending) =>
+    const left = (ending: Ending) =>
       (ending === "failed" || isDoubtful) && ending !== "took" && holds.releases.abandon(claim, request.backendTimeout);
+    waiter.servedBy(() => holds.notFree(request, claim.claim.holder), left);
     const grant = await claim.tryAcquireAfresh(deadline).catch((error: unknown) => {
       // A connection that nobody used for long may be dead, which only a request finds out: the next one takes another connection.
       if (!waiter.waiting || !isRetryable(error) || hadNoEffect(error) || monotonicNow() >= deadline) throw error;

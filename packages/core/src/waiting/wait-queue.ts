@@ -57,8 +57,8 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
     const terms = termsOf(request);
     const group = this.#groups.get(terms) ?? new WaiterGroup(request, terms);
     this.#groups.set(terms, group);
-    waiter.explain = () => this.#silence.explain(waiter) ?? this.#holds.notFree(request, this.#holder);
-    waiter.left = () => this.#leave(group, waiter);
+    const explain = () => this.#silence.explain(waiter) ?? this.#holds.notFree(request, this.#holder);
+    waiter.servedBy(explain, () => this.#leave(group, waiter));
     group.join(waiter, this.#holds.emitter);
     this.#unserved?.push({ waiter, group });
     this.#silence.watch(group);

@@ -66,6 +66,12 @@ export class Waiter implements Listed {
     return this.#outcome !== undefined;
   }
 
+  /** Sets `explain` and `left`. Callers do not assign their functions themselves: CONTRIBUTING.md says why. */
+  servedBy(explain: () => LockError, left: (ending: Ending) => void): void {
+    this.explain = explain;
+    this.left = left;
+  }
+
   /** Reports that the lock was not free, once for each waiter. */
   reportContended(emitter: Emitter): void {
     if (this.#contended) return;

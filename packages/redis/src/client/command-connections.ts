@@ -138,7 +138,7 @@ export class CommandConnections implements Connectable {
     const server = this.serverOf(keys.slot);
     const mark = this.#scripts.sending(server, script);
     return client.run(call, mark === undefined).then(
-      (raw) => script.decode(raw),
+      (raw) => script.decode(raw, args),
       (error: unknown) => {
         if (mark === undefined || !isUnknownScript(error)) throw this.explain(error);
         this.#scripts.lost(server, script, mark);

@@ -58,7 +58,7 @@ export class ReplicatedCommands {
       this.#pending.set(server, requests);
       if (!this.#busy.has(server)) void this.#serve(server);
     });
-    return { reply: script.decode(reply), ...replication };
+    return { reply: script.decode(reply, args), ...replication };
   }
 
   close(): void {

@@ -47,9 +47,9 @@ export class RedisClaim implements LeaseClaim {
     this.#alone = request.mode === "exclusive" && request.limit === 1;
     const { order, replicas } = deployment.settings;
     if (order !== "fifo") return;
-    this.waitTurn = (signal) => this.acquisition.place.wakeUp.wait(signal);
+    this.waitTurn = this.#waitTurn.bind(this);
     // Without a queue, other processes would never find the lock free. And replicas have to acknowledge a new hold, behind which no release may wait.
-    if (this.#alone && replicas === 0) this.handOver = (next, deadline) => this.#handOver(next, deadline);
+    if (this.#alone && replicas === 0) this.handOver = this.#handOver.bind(this);
   }
 
   get tokenClock(): number | undefined {
@@ -102,6 +102,10 @@ export class RedisClaim implements LeaseClaim {
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  #waitTurn(signal: Signal): Promise<void> {
+    return this.acquisition.place.wakeUp.wait(signal);
   }
 
   #handOver(next: Claim, deadline: number): Promise<FencingToken | undefined> {

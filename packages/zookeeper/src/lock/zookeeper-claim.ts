@@ -55,7 +55,7 @@ export class ZooKeeperClaim implements SessionClaim {
       position: this.#position,
       life: this.#life,
     });
-    if (settings.order === "fifo" && request.limit === 1) this.downgrade = () => this.#downgrade();
+    if (settings.order === "fifo" && request.limit === 1) this.downgrade = this.#downgrade.bind(this);
   }
 
   get lost(): Signal {

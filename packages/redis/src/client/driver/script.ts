@@ -24,7 +24,7 @@ interface Codec<Args, Reply> {
   /** Default: `allKeys`. */
   readonly keys?: (keys: LockKeys, args: Args) => readonly string[];
   readonly argv: (args: Args) => ScriptCall["argv"];
-  readonly reply: (raw: unknown) => Reply;
+  readonly reply: (raw: unknown, args: NoInfer<Args>) => Reply;
 }
 
 /** A Lua script and its codec: named arguments become KEYS and ARGV, the raw reply becomes a typed value. */
@@ -45,8 +45,8 @@ export class Script<Args, Reply> implements ScriptSource {
     return { script: this, slot: keys.slot, keys: keysFor(keys, args), argv: argv(args) };
   }
 
-  /** Returns what the server replied, as a typed value. */
-  decode(raw: unknown): Reply {
-    return this.#codec.reply(raw);
+  /** Returns what the server replied to a call with these arguments, as a typed value. */
+  decode(raw: unknown, args: Args): Reply {
+    return this.#codec.reply(raw, args);
   }
 }

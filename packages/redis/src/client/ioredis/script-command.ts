@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import type { Command } from "ioredis";
 import type { ScriptCall } from "../driver/script.js";
 
@@ -19,15 +20,16 @@ class ScriptCommand {
   readonly promise: Promise<unknown>;
   /** Set by the driver. */
   isTraced = false;
-  resolve!: (reply: unknown) => void;
+  resolve = (reply: unknown): void => this.#resolve(decode(reply));
   reject!: (error: unknown) => void;
+  #resolve!: (reply: unknown) => void;
   readonly #text: string;
 
   constructor({ script: { sha }, keys, argv }: ScriptCall) {
     this.args = [sha];
-    this.#text = encode(["evalsha", sha, keys.length, ...keys, ...argv]);
+    this.#text = `*${3 + keys.length + argv.length}\r\n${startOf(sha, keys)}${argv.map(encode).join("")}`;
     this.promise = new Promise((resolve, reject) => {
-      this.resolve = (reply) => resolve(decode(reply));
+      this.#resolve = resolve;
       this.reject = reject;
     });
   }
@@ -40,11 +42,20 @@ class ScriptCommand {
   setReplyContext(): void {}
 }
 
-/** Returns a command as the protocol has it. */
-function encode(parts: readonly (string | number)[]): string {
-  let text = `*${parts.length}\r\n`;
-  for (const part of parts) text += `$${Buffer.byteLength(String(part))}\r\n${part}\r\n`;
-  return text;
+/** The start of the command before: a quorum sends the same one to each of its servers. */
+let latest = { sha: "", keys: [] as readonly string[], text: "" };
+
+/** Returns the parts of a command before its ARGV, encoded. */
+function startOf(sha: string, keys: readonly string[]): string {
+  if (sha !== latest.sha || keys.length !== latest.keys.length || keys.some((key, at) => key !== latest.keys[at]))
+    latest = { sha, keys, text: ["evalsha", sha, keys.length, ...keys].map(encode).join("") };
+  return latest.text;
+}
+
+/** Returns a part of a command as the protocol has it. */
+function encode(part: string | number): string {
+  const text = String(part);
+  return `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 }
 
 /** Returns a reply with texts in place of bytes. */

@@ -10,7 +10,7 @@ export function catchNowAndInTicks(read: () => void, failed: (error: unknown) =>
   // `nextTick` needs no `this`, and is put back below.
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
-  process.nextTick = <Args extends unknown[]>(callback: (...args: Args) => unknown, ...args: Args): void =>
+  const catching = <Args extends unknown[]>(callback: (...args: Args) => unknown, ...args: Args): void =>
     nextTick(() => {
       try {
         callback(...args);
@@ -18,6 +18,7 @@ export function catchNowAndInTicks(read: () => void, failed: (error: unknown) =>
         failed(error);
       }
     });
+  process.nextTick = catching;
   try {
     read();
   } catch (error) {

@@ -134,7 +134,13 @@ function endOfShortAnswer(received: Buffer, at: number): number {
   for (let digit = received[end] ?? 0; digit >= zero && digit <= nine; digit = received[++end] ?? 0)
     number = 10 * number + digit - zero;
   const digits = end - at - 1;
-  if (digits === 0 || digits > 4 || received[end] !== carriageReturn || received[end + 1] !== lineEnd) return at;
+  if (
+    digits === 0 ||
+    digits > (kind === colon ? 20 : 4) ||
+    received[end] !== carriageReturn ||
+    received[end + 1] !== lineEnd
+  )
+    return at;
   if (kind === colon) return end + 2;
   const after = end + 2 + number + 2;
   return after <= received.length ? after : at;

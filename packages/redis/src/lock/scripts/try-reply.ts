@@ -35,9 +35,15 @@ export interface TryRefusal {
 /** Bits of the flags in a refusal: the script writes them, `decodeTry` reads them. */
 export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8, rejoined: 16, elsewhere: 32 };
 
+/** µs by which a proposed token may differ from the server's clock. */
+export const farthestProposal = 1_000_000;
+
 /** Returns the raw reply of the script `try` as a typed value. */
-export function decodeTry(raw: unknown): TryReply {
+export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigint | undefined }): TryReply {
   if (typeof raw === "string") return { outcome: "held", fence: raw };
+  // Any other number is no reply of this script, and must not count as a hold.
+  if (typeof raw === "number" && Math.abs(raw - Number(proposed)) < farthestProposal)
+    return { outcome: "held", fence: String(proposed), serverMicros: raw };
   const items = raw as readonly (number | string)[];
   if (items.length === 2 && typeof items[1] === "string")
     return { outcome: "held", fence: items[1], serverMicros: Number(items[0]) };

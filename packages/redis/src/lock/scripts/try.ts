@@ -4,13 +4,10 @@ import { endlessHoldError, groupHoldsLua, longestHold } from "./lib/group-holds.
 import { handOverLua, longestWait } from "./lib/hand-over.js";
 import { lockStringLua, otherLimitError } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { decodeTry, flagBits, type TryReply } from "./try-reply.js";
+import { decodeTry, farthestProposal, flagBits, type TryReply } from "./try-reply.js";
 
 /** µs for which the processes of another release are expected to come again. */
 const neighbourhood = 60_000_000;
-
-/** µs by which a proposed token may differ from the server's clock. */
-const farthestProposal = 1_000_000;
 
 /** Arguments of the script `try`. */
 export interface TryArgs {
@@ -41,7 +38,8 @@ export interface TryArgs {
  *       6 "1": this process cannot be notified; may be left out otherwise
  *       7 a proposed fence, which may be left out: a free lock gets it if it exceeds the counter, and is within a second of the clock
  * Reply the fence, as a string: held, for the full ttl from now or for longer
- *       {now, fence}: the same, of a free lock for which a fence was proposed
+ *       now: the same, with the fence that was proposed
+ *       {now, fence}: the same, of a free lock for which another fence was proposed
  *       {now}: came too late, nothing was done
  *       {now, ms until a place may come free by itself or a negative pttl, rank in the queue or -1, ticket, flags, reason}: not now. The
  *       reason says why nobody may notify the claim, and is "" where somebody will
@@ -64,7 +62,7 @@ if (found == 0 or found == 1 and redis.call('EXISTS', KEYS[7]) == 1) and not str
   local fence = proposed and math.abs(proposed - now) < ${farthestProposal} and freshFence(proposed, found == 0, true) or freshFence(now, found == 0)
   if fence then
     local reply = redis.pcall('SET', KEYS[1], claim .. '|' .. fence, 'PX', ttl)
-    return reply.err and reply or proposed and {now, fence} or fence
+    return reply.err and reply or fence == ARGV[7] and now or proposed and {now, fence} or fence
   end
 end
 ttl = tonumber(ttl)
