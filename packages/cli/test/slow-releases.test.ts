@@ -4,15 +4,16 @@ import { sleep, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 import { opened, sqlite } from "./dlock.js";
 
-const releases = process.env["DLOCK_TEST_ALL"] ? 1_000 : 8;
-/** Each key has one forced release at a time. `for-update` needs a connection for each claim. */
-const keys = process.env["DLOCK_TEST_ALL"] ? 40 : 8;
+const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
+const releases = isAll ? 1_000 : 8;
+/** Each key has one forced release at a time, which takes a third of the ttl. */
+const keysOf = (name: string) => Math.min(releases, /for-update|advisory/.test(name) ? 50 : 100);
 const ttl = 3_000;
 
 const database = (open: typeof startPostgres, limit: Record<string, string>, strategy: string) => async () => ({
   url: (await opened(open(limit))).url,
   strategy,
-  ...(strategy !== "version" && { connections: keys + 5 }),
+  ...(strategy !== "version" && { connections: keysOf(strategy) + 5 }),
 });
 const many = { max_connections: "250" };
 const backends: readonly (readonly [
@@ -66,13 +67,13 @@ async function contend([one, other, operator]: readonly Locks[], key: string, ro
 }
 
 // The laws about forced releases run on all of them each time.
-const isWanted = (name: string) => releases > keys || ["sqlite", "migrate"].includes(name);
+const isWanted = (name: string) => isAll || ["sqlite", "migrate"].includes(name);
 
 test.each(backends.filter(([name, needs]) => isWanted(name) && (needs === undefined || isSelected(needs))))(
   "under forced releases no two sections overlap: %s",
   { retry: 0 },
   async (name, _, open) => {
-    const where = await open();
+    const [where, keys] = [await open(), keysOf(name)];
     const clients = await Promise.all(["one", "other", "operator"].map((owner) => createLocks(where, { owner })));
     onTestFinished(async () => void (await Promise.all(clients.map((locks) => locks.close()))));
     const seen = await Promise.all(
@@ -80,7 +81,7 @@ test.each(backends.filter(([name, needs]) => isWanted(name) && (needs === undefi
     );
     const sum = (field: keyof (typeof seen)[number]) => seen.reduce((all, each) => all + each[field], 0);
     const total = { forced: sum("forced"), overlaps: sum("overlaps"), uncertain: sum("uncertain") };
-    if (releases > keys) console.log(name, JSON.stringify(total));
+    if (isAll) console.log(name, JSON.stringify(total));
     expect(total).toEqual({ forced: releases, overlaps: 0, uncertain: 0 });
   },
 );

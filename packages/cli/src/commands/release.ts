@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks } from "@dlock/core";
+import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks, type LockStatus } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 import { formatDuration } from "../terminal/duration.js";
 import { exitStatus } from "../terminal/exit-status.js";
@@ -21,19 +21,33 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    if (holders.length > 0 && !(yes && json)) {
+    if (holders.length === 0) return endNothing(status, options);
+    if (!(yes && json)) {
       const lines = [...statusLines({ ...status, holders, waiters: [] }), plan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
     }
-    if (holders.length > 0 && !yes && !(await confirm())) return exitStatus.no;
+    if (!yes && !(await confirm())) return exitStatus.no;
 
     const results = await end(locks, key, holders, options);
     const ended = results.flatMap((result) => result.ended);
+    if (ended.length === 0) return endNothing({ ...status, holders: [] }, options);
     if (json) await print(toJson({ key, ended, certain: results.every(({ certain }) => certain) }));
-    else if (ended.length > 0) await print(results.flatMap((result) => outcome(key, result)).join("\n"));
-    else report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
-    return ended.length > 0 ? exitStatus.ok : exitStatus.no;
+    else await print(results.flatMap((result) => outcome(key, result)).join("\n"));
+    return exitStatus.ok;
   });
+}
+
+/** Says that no hold fits, and names the holders that may have the token all the same. Resolves with the exit status. */
+async function endNothing({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
+  const doubts = holders
+    .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
+    .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
+  if (json) await print(toJson({ key, ended: [], certain: doubts.length === 0 }));
+  else if (doubts.length === 0)
+    report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
+  else
+    report(`nothing was released, but token ${token} may be ${doubts.join(", or ")}: use that token, or --any`, json);
+  return exitStatus.no;
 }
 
 /** Ends the holds by their tokens, because somebody else may have got the lock while the question was open. */
@@ -62,8 +76,8 @@ function plan(holders: readonly HolderStatus[], grace: number): string {
 function outcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
   const how = (owner: string): string =>
     certain
-      ? `the hold of ${owner} has ended: it was given up, or ran out`
-      : `the lock was taken away from ${owner}, which may still work without knowing it`;
+      ? `the hold of ${owner} has ended: its holder was told, or it ran out`
+      : `the hold of ${owner} has ended without a word from its holder, which may still work`;
   return ended.map(({ owner }) => printable(`${key}  ${how(owner)}`));
 }
 

@@ -6,10 +6,7 @@ export type ForceReleaseOptions = (
   | { readonly fencingToken: FencingToken; readonly any?: undefined }
   | { readonly any: true; readonly fencingToken?: undefined }
 ) & {
-  /**
-   * ms that a holder gets to give the lock up, before it is taken away; default 30 000. A holder hears of it at its next renewal. With its ttl or more,
-   * the result is certain.
-   */
+  /** ms that a holder gets to give the lock up, before it is taken away; default 30 000. A holder hears of it at its next renewal. */
   readonly grace?: number | undefined;
 };
 
@@ -18,8 +15,8 @@ export interface ForceReleaseResult {
   /** The holds that were found, and are over now. Empty if there was none. */
   readonly ended: readonly HolderStatus[];
   /**
-   * true: each of them was given up by its holder or ran out, so its signal had aborted before anybody else could get the lock. false: one was taken
-   * away, and its holder may still work without knowing it; or none was found, but a present holder may have the token (on ZooKeeper).
+   * true: the signal of each holder has aborted: the holder has confirmed that, or its lease has run out. false: a holder may still work without knowing
+   * it, because its hold was taken away or ended without a word from it; or none was found, but a present holder may have the token (`tokenMayDiffer`).
    */
   readonly certain: boolean;
 }

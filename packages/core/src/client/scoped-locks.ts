@@ -121,7 +121,9 @@ export class ScopedLocks implements Locks {
     this.#coordinator.checkOpen(wholeKey);
     const call = provider.inspect?.bind(provider);
     if (!call) throw new LockConfigError("inspect", key, "a backend whose provider can inspect", wholeKey);
-    return askBackend(async () => statusWithJson(await call(wholeKey)), this.#defaults.backendTimeout, wholeKey);
+    // The caller may go on to `forceRelease` with a token of the answer.
+    const look = async () => statusWithJson(await call(wholeKey, { keepTokens: true }));
+    return askBackend(look, this.#defaults.backendTimeout, wholeKey);
   }
 
   async *list(pattern = "*"): AsyncGenerator<LockStatus, void> {

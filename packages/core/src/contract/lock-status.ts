@@ -6,7 +6,7 @@ export interface HolderStatus {
   readonly owner: string;
   readonly mode: LockMode;
   readonly fencingToken: FencingToken;
-  /** true: the backend does not store the token, and the holder's own may be smaller. Only a provider that is asked to `keepTokens` tells that. */
+  /** true: the holder's own token may be smaller, as on ZooKeeper and in a quorum. A provider has to tell that only if it is asked to `keepTokens`. */
   readonly tokenMayDiffer?: true | undefined;
   /** When the hold began, in ms since 1970 by the clock of the backend; on ZooKeeper, when its claim began to wait. Left out where that is not known. */
   readonly since?: number | undefined;

@@ -15,6 +15,7 @@ import { driftMargin } from "../time/drift-margin.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { HoldContext } from "./hold-context.js";
 import { HoldMode } from "./hold-mode.js";
+import { signReceipt } from "./receipt.js";
 
 /**
  * One hold, which several sections may share. Members that `Lock` has too do what is said there. It ends in one of three
@@ -45,6 +46,8 @@ export class Hold implements Listed, KeepAliveListener {
   #releaseSince: number | undefined;
   /** Set while a hold that was revoked waits for its sections to end. */
   #lastChance: DeadlineTimer | undefined;
+  /** Resolves when whoever revoked the hold was told that its signal has aborted, or cannot be told. */
+  #signing: Promise<void> | undefined;
 
   constructor(context: HoldContext, request: LockRequest, claim: TrackedClaim, grant: Grant) {
     this.context = context;
@@ -144,6 +147,8 @@ export class Hold implements Listed, KeepAliveListener {
 
   /** A hold that was revoked keeps others out while its sections end, but one that hangs must not keep a session's lock for ever. */
   lost(reason: LockLostError): void {
+    if (reason.revoked)
+      this.#signing = settledWithin(this.#request.backendTimeout, [signReceipt(this.context.provider, this)]);
     if (reason.revoked && this.#shares > 0) {
       this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
       this.#lastChance.set(monotonicNow() + this.ttl / 2);
@@ -167,7 +172,10 @@ export class Hold implements Listed, KeepAliveListener {
     this.#lastChance?.clear();
     this.#lastChance = undefined;
     this.#end();
-    this.context.releases.abandon(this.#claim, this.#request.backendTimeout);
+    const abandon = (): void => this.context.releases.abandon(this.#claim, this.#request.backendTimeout);
+    // The operator stops waiting for the receipt soon after the hold is gone.
+    if (this.#signing === undefined) abandon();
+    else void this.context.releases.track(this.#signing.then(abandon));
   }
 
   /** Leaves the claim to the next waiter of this process. Releases it if that is not possible. */

@@ -16,7 +16,7 @@ async function held(...methods: readonly (keyof LockProvider)[]) {
     ...offered,
   });
   const lock = await holder.acquire("k");
-  return { holder, operator, lock, fencingToken: lock.fencingToken };
+  return { provider, holder, operator, lock, fencingToken: lock.fencingToken };
 }
 
 test("a holder that hangs keeps others out for half of its ttl after it was told", async () => {
@@ -28,6 +28,25 @@ test("a holder that hangs keeps others out for half of its ttl after it was told
   expect((await operator.inspect("k")).holders).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(1_500);
   expect(await forced).toMatchObject({ ended: [{ owner: "web:1", fencingToken }], certain: true });
+});
+
+test("a hold that something else ends during the wait is over, but the result is not certain", async () => {
+  const { provider, operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
+  const forced = operator.forceRelease("k", { fencingToken });
+  await vi.advanceTimersByTimeAsync(1_000);
+  await provider.forceRelease!("k");
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: false });
+  expect(lock.signal.aborted).toBe(false);
+  for await (const status of provider.list!("*")) expect.unreachable(`${status.key} is left behind`);
+});
+
+test("the lease of a holder that does not answer runs out, and that is certain", async () => {
+  const { holder, operator } = await held("inspect", "revoke", "evict");
+  await holder.acquire("silent", { ttl: 5_000, autoRenew: false });
+  const forced = operator.forceRelease("silent", { any: true });
+  await vi.advanceTimersByTimeAsync(5_500);
+  expect(await forced).toMatchObject({ ended: [{ owner: "web:1" }], certain: true });
 });
 
 test("a holder of the same locks is told at once, and close does not leave its hold behind", async () => {

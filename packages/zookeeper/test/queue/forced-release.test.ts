@@ -36,6 +36,30 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     expect(hasEnded).toBe(false);
     expect(await holder.renew(20_000)).toBe(false);
     await holder.release();
+    // A claim without core signs no receipt.
+    expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: false });
+  });
+
+  test("ends a hold by the token that inspect has shown, and the holder confirms it", async () => {
+    const url = `${zookeeper.url}/${name()}`;
+    const [here, there] = [open(url, { sessionTimeout: 20_000 }), open(url, { sessionTimeout: 20_000 })];
+    const [holder, operator] = [await createLocks(here.provider), await createLocks(there.provider)];
+    const [lock, other] = [await holder.acquire("k"), here.claim("other")];
+    lock.signal.addEventListener("abort", () => void lock.release());
+    const floor = await win(other);
+    await other.raise(floor + 1_000_000n);
+    const { fencingToken } = (await operator.inspect("k")).holders[0]!;
+    expect(fencingToken).toBeGreaterThan(lock.fencingToken);
+    // The holder finds its receipt only by a token that it has seen too.
+    await holder.inspect("k");
+    await other.raise(floor + 2_000_000n);
+    const forced = operator.forceRelease("k", { fencingToken });
+    await until(() =>
+      lock.extend().then(
+        () => false,
+        () => true,
+      ),
+    );
     expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: true });
   });
 

@@ -20,7 +20,6 @@ export const forceDefects: Readonly<Record<string, Defect>> = {
   "frees a lock before its holder knows": {
     harness: () => withMethods(({ evict }) => ({ revoke: evict })),
     breaks: "force/told-first",
-    also: { "and calls that certain": ["force/silent-holder"] },
   },
   "evicts whoever holds": {
     harness: () => withMethods((provider) => ({ evict: async (key) => void (await provider.forceRelease!(key)) })),

@@ -157,7 +157,7 @@ function merged(seen: readonly HolderStatus[], needed: number): HolderStatus {
     owner,
     mode,
     fencingToken,
-    ...(seen.some((one) => one.tokenMayDiffer) && { tokenMayDiffer: true }),
+    ...(seen.some((one) => one.tokenMayDiffer || one.fencingToken < fencingToken) && { tokenMayDiffer: true }),
     ...(since !== undefined && { since }),
     ...(Number.isFinite(expiresIn) && { expiresIn }),
   };
