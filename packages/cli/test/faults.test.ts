@@ -1,12 +1,15 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { requestFor, win } from "@dlock/testbed/kit";
+import { zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { tableOfPs } from "../src/processes/process-table.js";
 import { dlock, folder, livingIn, opened, program, sqlite, start, stubborn } from "./dlock.js";
 
-const rounds = process.env["DLOCK_TEST_ALL"] ? 25 : 1;
-const together = 5;
+const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
+const rounds = isAll ? 25 : 1;
+const together = 8;
 
 interface Place {
   readonly url: string;
@@ -29,8 +32,10 @@ const places = [
   ["sqlite", async (): Promise<Place> => ({ url: sqlite() })],
 ] as const;
 
+type Fault = "frozen link" | "SIGKILL" | "SIGSTOP";
+
 /** Resolves with what the next command has seen alive of the first one. */
-async function survivors({ url, link }: Place, key: string, fault: "frozen link" | "SIGKILL" | "SIGSTOP") {
+async function survivors({ url, link }: Place, key: string, fault: Fault) {
   const pids = `${folder()}/pids`;
   const way = fault === "frozen link" ? await link?.() : undefined;
   const first = start(way?.url ?? url, "run", key, "--ttl", "4s", "--", "sh", "-c", stubborn(pids));
@@ -42,6 +47,20 @@ async function survivors({ url, link }: Place, key: string, fault: "frozen link"
   first.child.kill("SIGCONT");
   expect((await first.ended).status).toBe(fault === "SIGKILL" ? "SIGKILL" : 124);
   return stdout.trim();
+}
+
+async function expectNoSurvivors(name: string, place: Place, faults: readonly Fault[]) {
+  const runs = faults.flatMap((fault) => Array.from({ length: rounds }, () => fault)).entries();
+  const dead = new Map<string, number>();
+  const lane = async () => {
+    for (const [index, fault] of runs) {
+      // The next command has found four pids, and none of them alive.
+      expect(await survivors(place, `k${index}`, fault), fault).toBe("4");
+      dead.set(fault, (dead.get(fault) ?? 0) + 1);
+    }
+  };
+  await Promise.all(Array.from({ length: together }, lane));
+  if (rounds > 1) console.log(name, [...dead].map(([fault, count]) => `${fault}: ${count} of ${rounds}`).join(", "));
 }
 
 describe.each(places.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
@@ -60,19 +79,22 @@ describe.each(places.filter(([name]) => name === "sqlite" || isSelected(name)))(
 
   test("the command and its children are dead before the next one starts", async () => {
     const place = await open();
-    const faults = ["SIGKILL", "SIGSTOP", ...(place.link ? (["frozen link"] as const) : [])] as const;
-    const runs = faults.flatMap((fault) => Array.from({ length: rounds }, () => fault));
-    const dead = new Map<string, number>();
-    for (let from = 0; from < runs.length; from += together) {
-      const part = runs.slice(from, from + together);
-      const seen = await Promise.all(part.map((fault, index) => survivors(place, `k${from + index}`, fault)));
-      // The next command has found four pids, and none of them alive.
-      expect(seen).toEqual(part.map(() => "4"));
-      for (const fault of part) dead.set(fault, (dead.get(fault) ?? 0) + 1);
-    }
-    if (rounds > 1) console.log(name, [...dead].map(([fault, count]) => `${fault}: ${count} of ${rounds}`).join(", "));
+    await expectNoSurvivors(name, place, ["SIGKILL", "SIGSTOP", ...(place.link ? (["frozen link"] as const) : [])]);
   });
 });
+
+const byConnection = [
+  ["postgres", "advisory", openPostgres],
+  ["postgres", "for-update", openPostgres],
+  ["mariadb", "advisory", openMariadb],
+  ["mariadb", "for-update", openMariadb],
+] as const;
+
+test.each(byConnection.slice(0, isAll ? undefined : 1).filter(([name]) => isSelected(name)))(
+  "on %s with %s, the connection outlives a dlock that is killed: the command is dead before the next one starts",
+  async (name, strategy, open) =>
+    expectNoSurvivors(`${name} ${strategy}`, await onServer(open(), `?strategy=${strategy}`), ["SIGKILL"]),
+);
 
 test.runIf(isSelected("postgres"))("where a hold ends with its process, dlock once stays for the tick", async () => {
   const { url } = await onServer(openPostgres(), "?strategy=advisory");
@@ -84,14 +106,25 @@ test.runIf(isSelected("postgres"))("where a hold ends with its process, dlock on
   expect((await first.ended).status).toBe(0);
 });
 
-test.runIf(isSelected("postgres"))("where the lock is free at the death of dlock, the watcher warns", async () => {
-  const { url } = await onServer(openPostgres(), "?strategy=advisory");
-  expect(await dlock(url, "run", "k", "--", "true")).toMatchObject({ status: 0, stderr: "" });
-  const running = start(url, "run", "k", "--", "sh", "-c", "echo began; exec sleep 300");
-  await running.printed("began");
-  running.child.kill("SIGKILL");
-  expect((await running.ended).stderr).toContain("may have run beside the next holder");
-});
+test.runIf(isSelected("zookeeper"))(
+  "on ZooKeeper, dlock release names the hold that an older token may mean",
+  async () => {
+    const { url } = await onServer(openZooKeeper(), "/older");
+    const provider = zookeeperProvider({ url });
+    onTestFinished(() => provider.close());
+    const claim = provider.claim(requestFor("k", { owner: "web:1" }));
+    const fencingToken = await win(claim);
+    await claim.raise!(fencingToken + 1_000_000n);
+    const release = (...args: string[]) => dlock(url, "release", "k", "--yes", ...args);
+    const [said, json] = await Promise.all([
+      release("--token", `${fencingToken}`),
+      release("--token", `${fencingToken}`, "--json"),
+    ]);
+    expect(JSON.parse(json.stdout)).toEqual({ key: "k", ended: [], certain: false });
+    const [, shown] = /may be the hold of web:1, which shows token (\d+) now/.exec(said.stderr) ?? [];
+    expect([said.status, (await release("--token", `${shown}`, "--grace", "0")).status]).toEqual([1, 0]);
+  },
+);
 
 test("when its watcher is killed, dlock kills the command itself", async () => {
   const pids = `${folder()}/pids`;

@@ -16,8 +16,6 @@ in DLOCK_URL or in the file.`;
 const aboutCommand = `
 The command gets DLOCK_KEY and DLOCK_FENCING_TOKEN. If the lock is lost, the command
 and its children are killed. What it leaves in the background ends with it.
-With the SQL strategies for-update and advisory, kill -9 of dlock frees the lock at
-once, and the next command may begin before this one is dead.
 
 Exit status: that of the command, or
   124  the lock was lost, and the command was ended

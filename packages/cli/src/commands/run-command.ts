@@ -21,14 +21,17 @@ export async function runCommand(argv: readonly string[], options: BackendOption
     process.on(signal, () => (command.isRunning ? command.forward(signal) : stopped.abort(statusOf(signal))));
 
   return withLocks(options, async (locks) => {
-    const { exclusion, alive } = locks.guarantees;
-    if (exclusion === "process")
+    if (locks.guarantees.exclusion === "process")
       throw new LockConfigError("url", "memory:", "a backend that other processes share, such as sqlite:./locks.db");
-    const watcher = await Watcher.start();
     let status: number | undefined;
     const task = async (lock: Lock): Promise<void> => {
-      stopped.signal.throwIfAborted();
-      status = statusOfEnd(await runHeld(lock, command, watcher, alive === "connection"), argv, options);
+      const watcher = await Watcher.start();
+      try {
+        stopped.signal.throwIfAborted();
+        status = statusOfEnd(await runHeld(lock, command, watcher), argv, options);
+      } finally {
+        watcher.finish();
+      }
     };
     try {
       return (await take(locks, task, stopped.signal)) ?? status ?? exitStatus.failed;
@@ -37,8 +40,6 @@ export async function runCommand(argv: readonly string[], options: BackendOption
       if (status !== undefined && isLockError(error)) return status;
       if (stopped.signal.aborted) return stopped.signal.reason as number;
       throw error;
-    } finally {
-      watcher.finish();
     }
   });
 }

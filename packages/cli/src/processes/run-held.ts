@@ -15,18 +15,13 @@ export interface Loss {
 
 /**
  * Runs the command, and resolves when none of its processes is left. A hold that is renewed is certain for two thirds of its ttl or more. With one third
- * left the command gets SIGTERM, and with one sixth SIGKILL. `endsWithProcess`: as in `WatchPlan`.
+ * left the command gets SIGTERM, and with one sixth SIGKILL.
  */
-export async function runHeld(
-  lock: Lock,
-  command: Command,
-  watcher: Watcher,
-  endsWithProcess: boolean,
-): Promise<CommandEnd | Loss> {
+export async function runHeld(lock: Lock, command: Command, watcher: Watcher): Promise<CommandEnd | Loss> {
   const step = (): number => Math.min(lock.ttl, longestSpan) / 6;
   const planNow = (): WatchPlan => {
     const end = machineNow() + lock.certainFor();
-    return { marks: command.marks, terminateAt: end - 2 * step(), killAt: end - step(), endsWithProcess };
+    return { marks: command.marks, terminateAt: end - 2 * step(), killAt: end - step() };
   };
   let plan = planNow();
   if (plan.terminateAt <= machineNow()) return { reason: `the hold on "${lock.key}" was about to end when it began` };

@@ -6,8 +6,6 @@ export interface WatchPlan {
   /** When the command gets SIGTERM, unless a later plan comes; 0: dlock itself asks for the end. */
   readonly terminateAt: number;
   readonly killAt: number;
-  /** true: the lock is free as soon as dlock is dead, so the command gets no time to end then. */
-  readonly endsWithProcess: boolean;
 }
 
 /** The exit status of a watcher that has ended the command because its time was over. */

@@ -9,8 +9,6 @@ let plan: WatchPlan | undefined;
 let timer: NodeJS.Timeout | undefined;
 let killAt = Number.POSITIVE_INFINITY;
 let isEnding = false;
-/** true: dlock is dead, and its lock was free at once. */
-let isLate = false;
 
 function follow(next: WatchPlan): void {
   plan = next;
@@ -31,20 +29,13 @@ async function end(status: number): Promise<void> {
   if (isEnding) return;
   isEnding = true;
   if (plan !== undefined) await endTree(new ProcessTree(plan.marks), () => killAt);
-  if (!isLate) process.exit(status);
-  const warning =
-    "dlock: its death has freed the lock at once, so the command may have run beside the next holder; the strategy version prevents that";
-  process.stderr.on("error", () => {}).write(`${warning}\n`, () => process.exit(status));
+  process.exit(status);
 }
 
 // A service manager sends its signal to all processes at once.
 for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2"]) process.on(signal, () => {});
 createInterface({ input: process.stdin })
   .on("line", (line) => follow(JSON.parse(line) as WatchPlan))
-  .on("close", () => {
-    isLate = plan?.endsWithProcess === true;
-    if (isLate) killAt = 0;
-    void end(0);
-  });
+  .on("close", () => void end(0));
 // dlock may be dead already.
 process.stdout.on("error", () => {}).write("ready\n");

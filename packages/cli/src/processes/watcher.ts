@@ -1,10 +1,14 @@
-import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { type ChildProcessByStdio, spawn, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
+import { existsSync, fstatSync, readdirSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { overdueStatus, type WatchPlan } from "./watch-plan.js";
 
-/** The process that ends the command: `watcher-program.ts`. */
+/**
+ * The process that ends the command: `watcher-program.ts`. It inherits the sockets of dlock, and never uses them. So a lock that lives by its connection
+ * stays when dlock is killed, until the watcher has ended too.
+ */
 export class Watcher {
   /** `"overdue"`: it has ended the command, because no new plan came in time. `"died"`: it has not done its work. */
   readonly ended: Promise<"done" | "overdue" | "died">;
@@ -12,8 +16,10 @@ export class Watcher {
 
   private constructor() {
     const program = fileURLToPath(new URL("watcher-program.js", import.meta.url));
+    const stdio: StdioOptions = ["pipe", "pipe", "inherit", ...openSockets()];
     // Without an environment: NODE_OPTIONS is meant for the command.
-    this.#process = spawn(process.execPath, [program], { detached: true, stdio: ["pipe", "pipe", "inherit"], env: {} });
+    const child = spawn(process.execPath, [program], { detached: true, stdio, env: {} });
+    this.#process = child as ChildProcessByStdio<Writable, Readable, null>;
     // `ended` tells of its death.
     this.#process.stdin.on("error", () => {});
     this.ended = once(this.#process, "exit").then(
@@ -22,7 +28,7 @@ export class Watcher {
     );
   }
 
-  /** Resolves when the watcher reads plans. */
+  /** Resolves when the watcher reads plans. Call it when the lock is held: then its connection is open. */
   static async start(): Promise<Watcher> {
     const watcher = new Watcher();
     const first = await Promise.race([once(watcher.#process.stdout, "data"), watcher.ended]);
@@ -38,4 +44,17 @@ export class Watcher {
   finish(): void {
     this.#process.stdin.end();
   }
+}
+
+/** Returns the file descriptors of the sockets of this process, but for stdin, stdout and stderr. */
+function openSockets(): readonly number[] {
+  const open = readdirSync(existsSync("/proc/self/fd") ? "/proc/self/fd" : "/dev/fd").map(Number);
+  return open.filter((descriptor) => {
+    try {
+      return descriptor > 2 && fstatSync(descriptor).isSocket();
+    } catch {
+      // That of the folder itself is closed by now.
+      return false;
+    }
+  });
 }
