@@ -1,110 +1,424 @@
-import { createLocks } from "@dlock/core";
+import { readFileSync } from "node:fs";
 import {
+  type Backend,
+  freePort,
   isSelected,
-  openZooKeeper,
+  redisTls,
   startMariadb,
   startPgbouncer,
-  startPostgres,
-  startRedis,
+  startRedisCluster,
   startRedisQuorum,
+  startRedisSentinel,
 } from "@dlock/testbed";
-import { describe, expect, test } from "vitest";
-import { dlock, opened } from "./dlock.js";
+import { afterAll, expect, test } from "vitest";
+import { dlock, folder, opened, sqlite } from "./dlock.js";
+import * as servers from "./misconfigured-servers.js";
 
-/** Resolves with the exit status, and the lines that are not ok. */
-async function doctor(url: string) {
-  const { status, stdout, stderr } = await dlock(url, "doctor");
-  expect(stderr).toBe("");
-  return { status, lines: stdout.split("\n").filter((line) => /^(?:warn|fail) /.test(line)) };
+/** A URL, or the content of a configuration file; `undefined`: this machine cannot have such a server. */
+type Where = string | { readonly url: string; readonly tls: object } | undefined;
+/** The heading in docs/errors.md, if it has one; what is wrong; the line of dlock doctor; the server. */
+type Row = readonly [code: string, what: string, line: RegExp, open: () => Promise<Where>];
+
+const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
+const costly = (...rows: readonly Row[]) => (isAll ? rows : []);
+const { ca } = servers.authority;
+const [trusting, certified] = [{ ca }, { ca, ...servers.certificate }];
+const sound = /^ok +rights /;
+
+async function quorumWithout(dead: number) {
+  const { nodes } = await opened(startRedisQuorum(3));
+  for (const node of nodes.slice(0, dead)) await node.server.kill();
+  return `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
 }
 
-async function expectLine(url: string, line: RegExp) {
-  const status = line.source.startsWith("fail") ? 1 : 0;
-  expect(await doctor(url)).toEqual({ status, lines: expect.arrayContaining([expect.stringMatching(line)]) });
+async function secureRedis(tls: object, certificate = servers.certificate) {
+  const { config, extras } = redisTls(ca, certificate, { clients: true });
+  return { url: (await servers.ownRedis(config, extras)).secureUrl, tls };
 }
 
-describe.runIf(isSelected("redis"))("on Redis, dlock doctor", () => {
-  test("has nothing to say about a sound server", async () => {
-    expect(await doctor((await opened(startRedis({ appendonly: "yes" }))).url)).toEqual({ status: 0, lines: [] });
-  });
+const redisWith = async (config: Record<string, string>) => (await servers.ownRedis(config)).url;
+const onRedis: readonly Row[] = [
+  ["", "nothing", /^ok +persistence /, async () => (await servers.redis()).url],
+  ["", "no persistence", /^warn +persistence .*appendonly yes/, () => redisWith({ appendonly: "no" })],
+  [
+    "EVICTION",
+    "eviction",
+    /^fail +eviction .*allkeys-lru.*noeviction/,
+    () => redisWith({ maxmemory: "50mb", "maxmemory-policy": "allkeys-lru" }),
+  ],
+  [
+    "LOCK_CONFIG",
+    "a wrong password",
+    /^fail +configuration .*password/,
+    async () => (await servers.redis()).url.replace("//", "//nobody:wrong@"),
+  ],
+  ["NO_CHANNEL", "no channels", /^warn +waiting .*ACL SETUSER/, () => servers.redisUser("resetchannels")],
+  ["", "no INFO", /^warn +rights .*\+info/, () => servers.redisUser("-info")],
+  ["LOCK_BACKEND", "missing rights", /^fail +rights .*README of @dlock\/redis/, () => servers.redisUser("-set")],
+  [
+    "LOCK_BACKEND",
+    "a server that is down",
+    /^fail +reachable .*start the server/,
+    async () => `redis://127.0.0.1:${await freePort()}`,
+  ],
+  [
+    "",
+    "a replica",
+    /^fail +replica .*primary/,
+    async () => {
+      const { client, url } = await servers.ownRedis();
+      await client.call("REPLICAOF", "127.0.0.1", await freePort());
+      return url;
+    },
+  ],
+  ["", "a member that is down", /^warn +reachable .*127\.0\.0\.1:\d+/, () => quorumWithout(1)],
+  [
+    "",
+    "a wrong clock",
+    /^warn +clock .*m ahead/,
+    async () => {
+      const { server, url } = await servers.ownRedis({}, { clock: true });
+      server.clock!.move(600_000);
+      return url;
+    },
+  ],
+  ...costly(
+    [
+      "FORMER_RIGHTS",
+      "the rights of the first release",
+      /^warn +rights .*~\{\*\}\?dlock/,
+      () => servers.redisUser("resetkeys", "~dlock:*", "~{*}:dlock:*", "resetchannels", "&dlock1.*"),
+    ],
+    ["NO_CHANNEL", "no SUBSCRIBE", /^warn +waiting .*\+subscribe/, () => servers.redisUser("-subscribe")],
+    ["", "nothing in a cluster", sound, async () => (await opened(startRedisCluster(2))).url],
+    [
+      "",
+      "nothing in a cluster, with node-redis",
+      sound,
+      async () => `${(await opened(startRedisCluster(2))).url}?driver=node-redis`,
+    ],
+    ["NO_CHANNEL", "no PUBLISH", /^warn +waiting .*\+publish/, () => servers.redisUser("-publish")],
+    [
+      "LOCK_BACKEND",
+      "silence",
+      /^fail +reachable .*firewalls/,
+      async () => `redis://127.0.0.1:${await servers.listening((client) => client.resume())}`,
+    ],
+    [
+      "LOCK_BACKEND",
+      "protected mode",
+      /^fail +reachable .{0,200}protected mode.{0,200}give Redis a password$/,
+      async () => {
+        const denied = "-DENIED Redis is running in protected mode because no password is set".padEnd(
+          1_065,
+          " and so on",
+        );
+        return `redis://127.0.0.1:${await servers.listening((client) => client.resume().end(`${denied}\r\n`))}`;
+      },
+    ],
+    [
+      "LOCK_BACKEND",
+      "too many clients",
+      /^fail +reachable .*max number of clients.*raise the limit/,
+      async () => {
+        const { client, url } = await servers.ownRedis();
+        await client.config("SET", "maxclients", 1);
+        return url;
+      },
+    ],
+    [
+      "LOCK_BACKEND",
+      "a cluster without slots",
+      /^fail .*no slots yet.*--cluster create/,
+      () => servers.clusterNode({}, false),
+    ],
+    [
+      "LOCK_BACKEND",
+      "an announced address",
+      /^fail +reachable .*which the cluster announces.*announce addresses/,
+      async () => servers.clusterNode(await servers.announcedElsewhere(), true),
+    ],
+    [
+      "LOCK_BACKEND",
+      "the announced address of one node",
+      /^fail +reachable .*which the cluster announces.*announce addresses/,
+      async () => {
+        const { nodes } = await opened(startRedisCluster(2, { "cluster-node-timeout": "60000" }));
+        await nodes[1]!.client.config("SET", "cluster-announce-port", await freePort());
+        const announced = async () => String(await nodes[0]!.client.cluster("NODES"));
+        await expect.poll(announced, { timeout: 60_000 }).not.toContain(`:${nodes[1]!.port}@`);
+        return nodes[0]!.url.replace("redis:", "redis+cluster:");
+      },
+    ],
+    [
+      "LOCK_BACKEND",
+      "an address of a sentinel",
+      /^fail +reachable .*which the sentinels name.*announce addresses/,
+      async () => {
+        const { sentinel } = await opened(startRedisSentinel());
+        await sentinel.client.call("SENTINEL", "MONITOR", "lost", "127.0.0.1", await freePort(), 1);
+        return `redis+sentinel://127.0.0.1:${sentinel.port}/lost`;
+      },
+    ],
+    [
+      "LOCK_BACKEND",
+      "a majority that is down",
+      /^fail +reachable .*of 3 members.*start the server/,
+      () => quorumWithout(2),
+    ],
+    [
+      "REFUSED",
+      "a member that refuses",
+      /^warn +reachable .*password/,
+      async () => {
+        const { nodes } = await opened(startRedisQuorum(3));
+        await nodes[0]!.client.config("SET", "requirepass", "secret");
+        return `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
+      },
+    ],
+    ["", "nothing, with TLS", sound, () => secureRedis(certified)],
+    ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*\bcert\b/, () => secureRedis(trusting)],
+    [
+      "LOCK_CONFIG",
+      "an expired certificate",
+      /^fail +configuration .*expired/,
+      async () => secureRedis(certified, await servers.authority.issue({ validFor: -60_000 })),
+    ],
+    [
+      "LOCK_CONFIG",
+      "the certificate of another host",
+      /^fail +configuration .*another host/,
+      async () => secureRedis(certified, await servers.authority.issue({ hosts: ["other"] })),
+    ],
+  ),
+];
 
-  test.each([
-    [{ appendonly: "no" }, /warn +persistence .*appendonly yes/],
-    [{ maxmemory: "50mb", "maxmemory-policy": "allkeys-lru" }, /fail +eviction .*allkeys-lru.*noeviction/],
-  ])("names what is wrong with %o", async (config, line) => {
-    await expectLine((await opened(startRedis(config))).url, line);
-  });
+const urlOf = async (...statements: string[]) => (await servers.database(...statements)).url;
+const securePostgres = async (tls: object) => ({ url: (await servers.securePostgres()).url, tls });
+const onPostgres: readonly Row[] = [
+  ["", "no fsync", /^warn +persistence .*fsync = on/, () => urlOf()],
+  ["LOCK_CONFIG", "missing rights", /^fail .*GRANT/, async () => (await servers.database()).asRole],
+  [
+    "TABLE_OPEN",
+    "an open table",
+    /^warn +schema .*REVOKE/,
+    () => urlOf("ALTER DEFAULT PRIVILEGES GRANT UPDATE ON TABLES TO NAME"),
+  ],
+  [
+    "TABLE_ELSEWHERE",
+    "a second table",
+    /^fail +schema .*other.*set schema/,
+    async () => {
+      const url = await urlOf("CREATE SCHEMA other");
+      await servers.withTables(url);
+      await servers.withTables(`${url}?schema=other`);
+      return url;
+    },
+  ],
+  [
+    "READ_ONLY",
+    "a read-only database",
+    /^fail .*read-only/,
+    async () => {
+      const url = await urlOf();
+      await servers.withTables(url);
+      await (
+        await servers.postgres()
+      ).query(`ALTER DATABASE ${url.split("/").at(-1)} SET default_transaction_read_only = on`);
+      return url;
+    },
+  ],
+  ...costly(
+    [
+      "TABLE_OF_ROLE",
+      "the schema of a role",
+      /^warn +schema .*\?schema=/,
+      async () => {
+        const { asRole } = await servers.database("CREATE SCHEMA AUTHORIZATION NAME");
+        await servers.withTables(`${asRole}?schema=${new URL(asRole).username}`);
+        return asRole;
+      },
+    ],
+    [
+      "READ_ONLY",
+      "a read-only database without tables",
+      /^fail .*read-only/,
+      () => urlOf("ALTER DATABASE NAME SET default_transaction_read_only = on"),
+    ],
+    [
+      "LOCK_CONFIG",
+      "a wrong password",
+      /^fail +configuration .*password/,
+      async () => (await servers.database()).asRole.replace("secret", "wrong"),
+    ],
+    [
+      "LOCK_BACKEND",
+      "too many connections",
+      /^fail .*too many connections.*raise the limit/,
+      async () => (await servers.database("ALTER ROLE NAME CONNECTION LIMIT 0")).asRole,
+    ],
+    ["", "nothing, with TLS", sound, () => securePostgres(certified)],
+    [
+      "LOCK_CONFIG",
+      "no TLS at the client",
+      /^fail +configuration .*sslmode/,
+      async () => (await servers.securePostgres()).url,
+    ],
+    [
+      "LOCK_CONFIG",
+      "no TLS at the server",
+      /^fail +configuration .*TLS/,
+      async () => ({ url: await urlOf(), tls: trusting }),
+    ],
+    ["LOCK_CONFIG", "an unknown authority", /^fail +configuration .*\bca\b/, () => securePostgres({})],
+    ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*\bcert\b/, () => securePostgres(trusting)],
+  ),
+];
 
-  test("names a replica, a wrong password, missing rights, and a server that is down", async () => {
-    const [redis, primary] = await Promise.all([opened(startRedis()), opened(startRedis())]);
-    const user = async (name: string, ...rights: string[]) => {
-      await redis.client.call("ACL", "SETUSER", name, "on", ">secret", "~*", "&*", "+@all", ...rights);
-      return redis.url.replace("//", `//${name}:secret@`);
-    };
-    await expectLine(redis.url.replace("//", "//nobody:wrong@"), /fail +configuration .*password/);
-    await expectLine(await user("deaf", "resetchannels"), /warn +waiting .*ACL SETUSER/);
-    await expectLine(await user("blind", "-info"), /warn +rights .*\+info/);
-    await expectLine(await user("lame", "-set"), /fail +rights /);
-    await redis.client.call("REPLICAOF", primary.host, String(primary.port));
-    await expectLine(redis.url, /fail .*replica/);
-    await primary.server.kill();
-    await expectLine(primary.url, /fail +reachable .*start the server/);
-  });
+const pooled = async (rest: string) => (await opened(startPgbouncer(await servers.postgres()))).url + rest;
+const onPgbouncer: readonly Row[] = [
+  ["", "nothing", /^ok +pooler .*works behind it/, () => pooled("")],
+  ["LOCK_CONFIG", "a strategy that needs its connection", /^fail .*pooler/, () => pooled("?strategy=advisory")],
+];
 
-  test("names the member of a quorum that is down", async () => {
-    const { nodes } = await opened(startRedisQuorum(3));
-    await nodes[0]!.server!.kill();
-    const url = `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
-    await expectLine(url, new RegExp(`warn +reachable .*${nodes[0]!.port}`));
-  });
+const secureMariadb = async (tls: object) => ({ url: await servers.mariadbUser("X509"), tls });
+const onMariadb: readonly Row[] = [
+  [
+    "READ_ONLY",
+    "a read-only server",
+    /^fail .*read-only/,
+    async () => {
+      const server = await opened(startMariadb());
+      await servers.withTables(server.url);
+      await server.query("SET GLOBAL read_only = 1");
+      return server.url;
+    },
+  ],
+  ...costly(
+    ["", "nothing, with TLS", sound, () => secureMariadb(certified)],
+    ["LOCK_CONFIG", "no TLS at the client", /^fail +configuration .*TLS/, () => servers.mariadbUser("SSL")],
+    ["LOCK_CONFIG", "an unknown authority", /^fail +configuration .*\bca\b/, () => secureMariadb({})],
+    ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*certificate/, () => secureMariadb(trusting)],
+    ["GALERA", "a node of Galera", /^fail +cluster .*Galera.*one node/, servers.galeraNode],
+    ["GROUP_REPLICATION", "several primaries", /^fail +cluster .*several primaries.*one node/, servers.groupMember],
+  ),
+];
 
-  test("names a clock that is wrong", async () => {
-    const redis = await opened(startRedis({}, { clock: true }));
-    redis.server.clock!.move(600_000);
-    await expectLine(redis.url, /warn +clock .*m ahead/);
+const chroot = async (rest: string) => `${(await servers.zookeeper()).url}/${rest}`;
+const secureZooKeeper = async (tls: object) => ({ url: `${(await servers.zookeeper()).secureUrl}/tls`, tls });
+const onZooKeeper: readonly Row[] = [
+  ["", "nothing", /^ok +version /, () => chroot("sound")],
+  ["NODE_WITHOUT_SESSION", "a copied node", /^fail +nodes +"copied"/, () => withCopiedNode("copy")],
+  ...costly(
+    [
+      "ACL_OPEN",
+      "open nodes above the locks",
+      /^warn +rights .*setAcl/,
+      async () => {
+        await (await servers.zookeeper()).tree.create("/open");
+        return (await chroot("open?acl=creator")).replace("//", "//alice:secret@");
+      },
+    ],
+    [
+      "ACL_UNREADABLE",
+      "hidden rights above the locks",
+      /^warn +rights .*may not read.*grant/,
+      async () => {
+        await servers.unreadableNode("/hidden");
+        return (await chroot("hidden/app?acl=creator")).replace("//", "//alice:secret@");
+      },
+    ],
+    [
+      "LOCK_BACKEND",
+      "the nodes of another user",
+      /^fail .*NO_AUTH/,
+      async () => {
+        await dlock((await chroot("owned?acl=creator")).replace("//", "//alice:secret@"), "doctor");
+        return chroot("owned");
+      },
+    ],
+    [
+      "TTL_RAISED",
+      "a limit on sessions",
+      /^warn +configuration .*sessionTimeout/,
+      () => chroot("long?sessionTimeout=40000"),
+    ],
+    ["", "nothing, with TLS", sound, () => secureZooKeeper(certified)],
+    ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*\bcert\b/, () => secureZooKeeper(trusting)],
+  ),
+];
+
+async function withCopiedNode(name: string) {
+  const { tree } = await servers.zookeeper();
+  for (const path of ["", "/copied", "/copied/lock-0000000000"]) await tree.create(`/${name}${path}`);
+  return chroot(name);
+}
+
+const onSqlite: readonly Row[] = [
+  ["", "nothing", /^ok +version +SQLite 3\.\d+/, async () => sqlite()],
+  ...costly(
+    ["", "nothing in the schema", /^ok +schema .*locks\.db/, async () => sqlite()],
+    [
+      "LOCK_CONFIG",
+      "a missing folder",
+      /^fail +configuration .*(?:folder|directory)/,
+      async () => `sqlite:${folder()}/missing/locks.db`,
+    ],
+    [
+      "LOCK_CONFIG",
+      "a file of another kind",
+      /^fail +configuration .*database/,
+      async () => `sqlite:${servers.file("locks.db", "text ".repeat(100))}`,
+    ],
+  ),
+];
+
+const table = {
+  redis: onRedis,
+  postgres: onPostgres,
+  pgbouncer: onPgbouncer,
+  mariadb: onMariadb,
+  zookeeper: onZooKeeper,
+  sqlite: onSqlite,
+};
+afterAll(servers.stopShared);
+
+for (const [backend, rows] of Object.entries(table)) {
+  if (backend !== "sqlite" && !isSelected(backend as Backend)) continue;
+  test.for(rows)(`on ${backend}, dlock doctor says what is wrong: $1`, async ([, , line, open], { skip }) => {
+    const where = (await open()) ?? skip();
+    const named =
+      typeof where === "string" ? ["--url", where] : ["--config", servers.file("dlock.json", JSON.stringify(where))];
+    const { status, stdout, stderr } = await dlock("", "doctor", ...named);
+    const lines = stdout.split("\n");
+    expect(lines).toContainEqual(expect.stringMatching(line));
+    // One cause has one line.
+    const failures = line.source.startsWith("^fail") ? 1 : 0;
+    expect(lines.filter((one) => one.startsWith("fail"))).toHaveLength(failures);
+    expect({ status, stderr }).toEqual({ status: failures, stderr: "" });
   });
+}
+
+test.runIf(isSelected("redis"))("dlock doctor has no warning about a sound Redis", async () => {
+  expect((await dlock((await servers.redis()).url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
 });
 
-describe.runIf(isSelected("postgres"))("on PostgreSQL, dlock doctor", () => {
-  test("names missing rights, an open table, a second table, and a database that is read-only", async () => {
-    const postgres = await opened(startPostgres());
-    await postgres.query("CREATE ROLE guest LOGIN PASSWORD 'secret'");
-    await expectLine(postgres.url.replace(/\/\/[^@]*@/, "//guest:secret@"), /fail .*GRANT/);
-    await expectLine(postgres.url, /warn +persistence .*fsync = on/);
-    await postgres.query("GRANT UPDATE ON ALL TABLES IN SCHEMA public TO guest");
-    await expectLine(postgres.url, /warn +schema .*guest/);
-    await postgres.query("CREATE SCHEMA other");
-    await (await createLocks(`${postgres.url}?schema=other`, { connect: true })).close();
-    await expectLine(postgres.url, /fail .*other/);
-    await postgres.query("DROP SCHEMA other CASCADE");
-    await postgres.query(
-      `ALTER DATABASE ${new URL(postgres.url).pathname.slice(1)} SET default_transaction_read_only = on`,
-    );
-    await expectLine(postgres.url, /fail .*read-only/);
-  });
-
-  test.runIf(isSelected("pgbouncer"))("names a pooler in front of a strategy that needs its connection", async () => {
-    const pooler = await opened(startPgbouncer(await opened(startPostgres())));
-    expect((await doctor(pooler.url)).status).toBe(0);
-    await expectLine(`${pooler.url}?strategy=advisory`, /fail .*pooler/);
-  });
-});
-
-test.runIf(isSelected("mariadb"))("on MariaDB, dlock doctor names a server that is read-only", async () => {
-  const mariadb = await opened(startMariadb());
-  expect((await doctor(mariadb.url)).status).toBe(0);
-  await mariadb.query("SET GLOBAL read_only = 1");
-  await expectLine(mariadb.url, /fail .*read-only/);
-});
-
-test.runIf(isSelected("zookeeper"))("on ZooKeeper, dlock doctor names a node without a session", async () => {
-  const zookeeper = await opened(openZooKeeper());
-  const url = `${zookeeper.url}/doctor`;
-  expect(await doctor(url)).toEqual({ status: 0, lines: [] });
-  const { tree } = zookeeper;
-  await tree.create("/doctor/copied");
-  await tree.create("/doctor/copied/lock-0000000000");
-  await expectLine(url, /fail +nodes +"copied"/);
+test.runIf(isSelected("zookeeper"))("dlock release removes a node without a session", async () => {
+  const url = await withCopiedNode("mended");
   expect((await dlock(url, "release", "copied", "--any", "--yes")).status).toBe(0);
-  expect((await doctor(url)).status).toBe(0);
+  expect((await dlock(url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
+});
+
+test.runIf(isAll)("each entry of docs/errors.md has a row, unless no setting of a server causes it", () => {
+  const ofPrograms =
+    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS)$/;
+  const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME)$/;
+  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT)$/;
+  const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED)$/;
+  const page = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
+  const codes = (page.match(/(?<=^### )\w+/gm) ?? []).filter(
+    (code) => ![ofPrograms, ofOptions, ofOtherProcesses, ofEvents].some((kind) => kind.test(code)),
+  );
+  const tried = Object.values(table).flatMap((rows) => rows.map(([code]) => code));
+  expect(new Set(tried)).toEqual(new Set(["", ...codes]));
 });

@@ -17,17 +17,19 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
   try {
     await (await createLocks(provider, { connect: true })).close();
   } catch (error) {
-    const isMistake = isLockError(error) && error.code === "LOCK_CONFIG";
-    return [isMistake ? failure("configuration", error) : failure("reachable", withAdvice(error))];
+    if (isLockError(error) && error.code === "LOCK_CONFIG") return [failure("configuration", error)];
+    return [failure(/takes no writes|is a replica/.test(String(error)) ? "replica" : "reachable", error)];
   }
   const server = (await provider.diagnose?.().catch((error: unknown) => [failure("server", error)])) ?? [];
   const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend answers" }, ...server];
-  // A lock would only wait in vain for the server to take writes.
-  if (server.some(({ check, level }) => check === "replica" && level === "fail")) return found;
+  // A lock would only wait in vain.
+  if (server.some(({ check, level }) => ["replica", "reachable"].includes(check) && level === "fail")) return server;
   const clients = [await open(), await open()] as const;
   const trial = await tryLock(provider, ...clients).catch((error: unknown) => [failure("rights", error)]);
   await Promise.all(clients.map((locks) => locks.close()));
-  return [...found, ...trial];
+  // Missing rights make both fail, and one cause has one line.
+  const isRefused = trial.some(({ level }) => level === "fail");
+  return [...found.filter(({ check }) => !isRefused || check !== "server"), ...trial];
 }
 
 /** Does once what an application does. */
@@ -82,18 +84,4 @@ async function listing(locks: Locks, key: string): Promise<readonly Finding[]> {
   } catch (error) {
     return [{ check: "rights", level: "warn", message: `dlock list fails: ${failure("", error).message}` }];
   }
-}
-
-const advice: readonly (readonly [RegExp, string])[] = [
-  [/ECONNREFUSED/, "start the server, or correct the port"],
-  [/ENOTFOUND|EAI_AGAIN/, "correct the name of the host, or the DNS"],
-  [/ETIMEDOUT|EHOSTUNREACH|no answer|did not answer/, "look at firewalls and the network on the way to the server"],
-  [/max number of clients|too many (?:clients|connections)/i, "close connections, or raise the limit of the server"],
-];
-
-/** Errors of the network come from the system, which does not say what to do. */
-function withAdvice(error: unknown): string {
-  const { message } = failure("", error);
-  const [, remedy] = advice.find(([cause]) => cause.test(message)) ?? [];
-  return remedy === undefined ? message : `${message}: ${remedy}`;
 }

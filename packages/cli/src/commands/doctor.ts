@@ -1,5 +1,6 @@
 import { type Finding, openProviders, type ProviderNotice } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
+import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
 import { exitStatus } from "../terminal/exit-status.js";
@@ -13,7 +14,7 @@ export async function doctor({ url, config, json }: BackendOptions): Promise<num
   const notices: ProviderNotice[] = [];
   let status: number = exitStatus.ok;
   const show = async (backend: string | undefined, findings: readonly Finding[]): Promise<void> => {
-    const all = [...findings, ...findingsOf(notices.splice(0), findings)];
+    const all = [...findings, ...findingsOf(notices.splice(0), findings)].map(withAdvice);
     if (!json && backend !== undefined) await print(printable(backend));
     for (const { check, level, message } of all) {
       if (level === "fail") status = exitStatus.no;

@@ -3,7 +3,7 @@ import { defaultBackendTimeout, keepProcessAlive, monotonicNow } from "@dlock/co
 import type { CommandConnections } from "./command-connections.js";
 import type { ServerConnection } from "./driver/driver.js";
 import { isErrorReply } from "./errors/error-reply.js";
-import { toLockError } from "./errors/lock-error.js";
+import { announcedAddressError, toLockError } from "./errors/lock-error.js";
 import { evictionRisk } from "./eviction-warning.js";
 
 /** Resolves with what each primary says about itself in `INFO`. Rejects with an error of dlock. */
@@ -11,9 +11,7 @@ export async function diagnoseServers(connections: CommandConnections): Promise<
   try {
     await keepProcessAlive(connections.ready(monotonicNow() + defaultBackendTimeout));
     const servers = connections.primaries();
-    const findings = servers.map(async (server) =>
-      servers.length === 1 ? ask(server) : namedFindings(server.address, await ask(server)),
-    );
+    const findings = servers.map((server) => (servers.length === 1 ? ask(server) : askNode(server)));
     return (await keepProcessAlive(Promise.all(findings))).flat();
   } catch (error) {
     throw toLockError(error);
@@ -23,6 +21,17 @@ export async function diagnoseServers(connections: CommandConnections): Promise<
 /** Returns the findings of one of several servers. */
 export function namedFindings(name: string, findings: readonly Finding[]): readonly Finding[] {
   return findings.map((finding) => ({ ...finding, message: `${name}: ${finding.message}` }));
+}
+
+/** A cluster counts as connected although some of its nodes cannot be reached. */
+async function askNode(node: ServerConnection): Promise<readonly Finding[]> {
+  try {
+    await node.connect();
+    return namedFindings(node.address, await ask(node));
+  } catch (error) {
+    const { message } = toLockError(announcedAddressError(node.address, "the cluster announces", error));
+    return [{ check: "reachable", level: "fail", message }];
+  }
 }
 
 async function ask(server: ServerConnection): Promise<readonly Finding[]> {

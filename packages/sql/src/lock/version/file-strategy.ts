@@ -1,10 +1,12 @@
 import type { Guarantees } from "@dlock/core";
+import { keepProcessAlive } from "@dlock/core/adapter";
 import type { SqlOptions } from "../../config/options.js";
 import { withHolders } from "../../families/contract/statements/holders.js";
 import { HolderTable } from "../leases/holder-table.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import { SqliteDatabase } from "../../families/sqlite/database.js";
 import type { FileSource } from "../../families/sqlite/file-source.js";
+import { diagnoseSqlite } from "../../families/sqlite/findings.js";
 import { sqliteSettingsOf } from "../../config/sqlite-options.js";
 import { sqliteHolders } from "../../families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
@@ -27,6 +29,8 @@ export function openFile(source: FileSource, options: SqlOptions): LeaseProvider
   const { table, emit } = sqliteSettingsOf(options);
   const holders = sqliteHolders(table);
   const statements = withHolders(sqliteLeases(table), holders);
-  const leases = new LeaseTable(new SqliteDatabase(source, emit), statements, table);
-  return new LeaseProvider(leases, new HolderTable(leases, holders), guarantees, pollInterval);
+  const database = new SqliteDatabase(source, emit);
+  const leases = new LeaseTable(database, statements, table);
+  const provider = new LeaseProvider(leases, new HolderTable(leases, holders), guarantees, pollInterval);
+  return Object.assign(provider, { diagnose: () => keepProcessAlive(diagnoseSqlite(database, table)) });
 }

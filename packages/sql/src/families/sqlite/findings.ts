@@ -1,0 +1,16 @@
+import type { Finding } from "@dlock/core";
+import { defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
+import type { Database } from "../contract/database.js";
+import { tableExists } from "./statements/leases.js";
+
+/** Resolves with what there is to say about an SQLite file. One that cannot hold locks is refused when it is opened. */
+export async function diagnoseSqlite(database: Database, table: string): Promise<readonly Finding[]> {
+  const question = `SELECT sqlite_version() AS version, EXISTS (${tableExists(table)}) AS found`;
+  const { rows } = await database.query(question, {}, { deadline: monotonicNow() + defaultBackendTimeout });
+  const [{ version, found } = {}] = rows;
+  const state = Number(found) === 1 ? "is" : "is missing: the first lock creates";
+  return [
+    { check: "version", level: "ok", message: `SQLite ${String(version)}` },
+    { check: "schema", level: "ok", message: `the table of locks ${state} ${table} in ${database.place}` },
+  ];
+}
