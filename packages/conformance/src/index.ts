@@ -1,5 +1,5 @@
 export { conformance, type TestFunction } from "./runner/conformance.js";
-export type { Alias, Harness, Link, LinkedPeer, Offer, Peer, Server, Timing } from "./harness/harness.js";
+export type { Alias, Harness, Link, LinkedPeer, Offer, Peer, Quorum, Server, Timing } from "./harness/harness.js";
 export { spawnHolder, type Holder } from "./harness/holder.js";
 export { portion } from "./harness/portion.js";
 export type { HolderCommands, SectionSpan, HoldReport } from "./harness/holder-commands.js";

@@ -48,6 +48,8 @@ export class LawContext {
     return `${this.harness.name}-${run}-${++keys}`;
   }
 
+  peer(): Promise<Peer>;
+  peer<Opened extends Peer>(open: () => Promise<Opened>): Promise<Opened>;
   async peer(open: () => Promise<Peer> = this.harness.open): Promise<Peer> {
     const peer = await open();
     this.#peers.push(peer);

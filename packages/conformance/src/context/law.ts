@@ -10,7 +10,8 @@ type HarnessFeature =
   | "server.pause"
   | "spawn"
   | "residue"
-  | "aliases";
+  | "aliases"
+  | "quorum";
 
 /** A sentence that is true for every provider, and a way to check it. */
 export interface Law {
@@ -58,6 +59,7 @@ function hasFeature(harness: Harness, ability: HarnessFeature): boolean {
     case "spawn":
     case "residue":
     case "aliases":
+    case "quorum":
       return harness[ability] !== undefined;
   }
 }

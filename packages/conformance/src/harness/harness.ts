@@ -23,6 +23,16 @@ export interface Harness {
   readonly residue?: (() => Promise<readonly string[]>) | undefined;
   /** Pairs of configurations that lead to the same locks though they look different. */
   readonly aliases?: readonly Alias[] | undefined;
+  /** For a backend whose locks are held by a majority of members. */
+  readonly quorum?: Quorum | undefined;
+}
+
+/** The members of a quorum, one by one. */
+export interface Quorum {
+  /** Each function opens a provider for one member alone. */
+  readonly members: readonly (() => Promise<Peer>)[];
+  /** Opens the whole quorum as `openLinked` of the harness does. `links` has the link to each member, in their order. */
+  readonly openLinked: () => Promise<LinkedPeer & { readonly links: readonly Link[] }>;
 }
 
 /**

@@ -4,6 +4,7 @@ import { cleanup } from "../laws/faults/cleanup.js";
 import { clientProcesses } from "../laws/faults/client-processes.js";
 import { processes } from "../laws/faults/processes.js";
 import { server } from "../laws/faults/server.js";
+import { slowMembers } from "../laws/faults/slow-members.js";
 import { unansweredCalls } from "../laws/faults/unanswered-calls.js";
 import { endings } from "../laws/holding/endings.js";
 import { exclusion } from "../laws/holding/exclusion.js";
@@ -66,6 +67,7 @@ const lawsByArea: readonly Law[] = [
   ...names,
   ...unansweredCalls,
   ...brokenConnections,
+  ...slowMembers,
   ...clientProcesses,
   ...server,
   ...processes,

@@ -10,6 +10,7 @@ import { nameDefects } from "./input/name-defects.js";
 import { textDefects } from "./input/text-defects.js";
 import { modeDefects } from "./modes/mode-defects.js";
 import { permitDefects } from "./modes/permit-defects.js";
+import { quorumDefects } from "./quorums/quorum-defects.js";
 import { forceDefects } from "./server/force-defects.js";
 import { serverDefects } from "./server/server-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
@@ -28,6 +29,7 @@ const defects = Object.entries({
   ...nameDefects,
   ...textDefects,
   ...forceDefects,
+  ...quorumDefects,
 });
 /** This law looks at everything that is thrown into the process. */
 const unhandled = "faults/nothing-unhandled";

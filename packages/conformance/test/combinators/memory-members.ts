@@ -8,6 +8,16 @@ import { HeartbeatClaim } from "../model/session-claim.js";
 /** The guarantees of the members that are combined here. */
 export const memoryGuarantees: Guarantees = memoryProvider().guarantees;
 
+/** The guarantees of a quorum of them. */
+export const quorumGuarantees: Guarantees = {
+  ...memoryGuarantees,
+  exclusion: "quorum",
+  failover: "may-forget",
+  order: "none",
+  waiting: "poll",
+  modes: ["exclusive", "shared"],
+};
+
 /** The parts of the harness that all combinators share. */
 export const members: Pick<Harness, "offers" | "timing"> = {
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise"],
@@ -15,7 +25,7 @@ export const members: Pick<Harness, "offers" | "timing"> = {
 };
 
 type Combine = (members: readonly LockProvider[]) => LockProvider;
-type Lent = Pick<Harness, "open" | "openLinked" | "server" | "residue">;
+type Lent = Pick<Harness, "open" | "openLinked" | "server" | "residue" | "quorum">;
 
 /** Memory stores behind a combinator, with a wire from each peer to each store. The wires are disturbed together. */
 export function memoryMembers(count: number, combine: Combine): Lent {
@@ -29,17 +39,20 @@ export function memoryMembers(count: number, combine: Combine): Lent {
         },
       ),
   );
-  const open = async (): Promise<LinkedPeer> => {
+  const open = async (): Promise<LinkedPeer & { readonly links: readonly Link[] }> => {
     const peers = await Promise.all(networks.map((network) => network.open()));
+    const links = peers.map(({ link }) => link);
     return {
       provider: combine(peers.map(({ provider }) => provider)),
-      link: together(peers.map(({ link }) => link)),
+      link: together(links),
+      links,
       close: async () => void (await Promise.all(peers.map((peer) => peer.close()))),
     };
   };
   return {
     open,
     openLinked: open,
+    quorum: { openLinked: open, members: networks.map((network) => network.open) },
     server: {
       restart: async (options) => void (await Promise.all(networks.map((network) => network.restart(options)))),
       pause: async () => {

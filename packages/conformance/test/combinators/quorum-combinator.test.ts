@@ -1,18 +1,17 @@
 import { conformance, portion } from "@dlock/conformance";
-import type { Guarantees } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { describe } from "vitest";
 import { virtualTest } from "../model/virtual-time.js";
-import { memoryGuarantees, memoryMembers, members, withSessions, withTokenClock } from "./memory-members.js";
+import {
+  memoryMembers,
+  members,
+  quorumGuarantees as guarantees,
+  withSessions,
+  withTokenClock,
+} from "./memory-members.js";
 
-const guarantees: Guarantees = {
-  ...memoryGuarantees,
-  exclusion: "quorum",
-  failover: "may-forget",
-  order: "none",
-  waiting: "poll",
-  modes: ["exclusive", "shared"],
-};
+/** Every kind of quorum meets the laws that are about quorums. */
+const half = (index: number) => (id: string) => id.startsWith("quorum/") || portion(index, 2)(id);
 
 describe("quorum, of leases", () =>
   conformance(
@@ -23,7 +22,7 @@ describe("quorum, of leases", () =>
       name: "quorum",
       guarantees,
     },
-    portion(1, 2),
+    half(1),
   ));
 
 describe("quorum, of leases whose tokens follow a known clock", () =>
@@ -35,7 +34,7 @@ describe("quorum, of leases whose tokens follow a known clock", () =>
       name: "proposing-quorum",
       guarantees,
     },
-    portion(0, 2),
+    half(0),
   ));
 
 describe("quorum, of leases and sessions", () =>
@@ -47,5 +46,5 @@ describe("quorum, of leases and sessions", () =>
       name: "mixed-quorum",
       guarantees: { ...guarantees, alive: "session" },
     },
-    portion(0, 2),
+    half(0),
   ));

@@ -35,18 +35,13 @@ describe("on a quorum of five servers", () =>
         },
       ],
       open: async () => peerOf(group.url),
-      openLinked: async () => {
-        const links = await group.link();
-        const url = `redis+quorum://${links.addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`;
-        const peer = peerOf(url);
-        return {
-          ...peer,
-          link: links,
-          close: async () => {
-            await peer.close();
-            await links.close();
-          },
-        };
+      openLinked,
+      quorum: {
+        openLinked,
+        members: group.nodes.map(({ url }) => async () => {
+          const provider = redisProvider({ url });
+          return { provider, close: () => provider.close() };
+        }),
       },
       spawn: () => spawnHolder(new URL("../child/quorum-peer.mjs", import.meta.url), group.url),
       residue: () => residueOf(group.nodes.map(({ client }) => client)),
@@ -58,10 +53,20 @@ describe("on a quorum of five servers", () =>
         },
       },
     },
-    portion(2, 3),
+    (id) => id.startsWith("quorum/") || portion(2, 3)(id),
   ));
 
 function peerOf(url: string, options?: RedisQuorumOptions) {
   const provider = redisQuorum({ url }, options);
   return { provider, close: async () => provider.close?.() };
+}
+
+async function openLinked() {
+  const links = await group.link();
+  const peer = peerOf(`redis+quorum://${links.addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`);
+  const close = async () => {
+    await peer.close();
+    await links.close();
+  };
+  return { ...peer, link: links, links: links.each, close };
 }

@@ -6,6 +6,7 @@ import { name, soon, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { firstLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { decodeTry } from "../../src/lock/scripts/try-reply.js";
 
 const group = await startRedisQuorum(3, { appendonly: "no" });
 afterAll(() => group.stop());
@@ -77,6 +78,14 @@ describe("a server", () => {
       await take(told);
     }
   });
+});
+
+test("a number counts as a grant only if it is a time near the proposed token", () => {
+  const proposed = 1_800_000_000_000_000n;
+  const held = { outcome: "held", fence: String(proposed), serverMicros: Number(proposed) + 40 };
+  expect(decodeTry(held.serverMicros, { proposed })).toEqual(held);
+  expect(() => decodeTry(1, { proposed })).toThrow();
+  expect(() => decodeTry(held.serverMicros, {})).toThrow();
 });
 
 test("a free lock of a quorum costs two scripts on each server, and its token is not ahead of their clock", async () => {
