@@ -97,7 +97,7 @@ export class Rotation {
 
 function isAble(subject: Subject, { only, work }: Workload): boolean {
   const { kind, waits = true, faults = true } = subject;
-  if (work.task === "load" && work.faulty && !faults) return false;
+  if (work.task === "load" && work.fault !== undefined && !faults) return false;
   if ("start" in subject && work.task !== "load") return false;
   if (only !== undefined && only !== kind) return false;
   // Those who wait by hand do not look after a holder that never came.

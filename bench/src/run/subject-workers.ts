@@ -22,13 +22,10 @@ export class SubjectWorkers {
   /** Resolves with the figures of one measurement. */
   async measure({ work, fresh = false }: Workload, times: Times): Promise<Figures> {
     if (fresh) this.stop();
-    const { processes = 1, delay = 0, faulty = false } = work.task === "load" ? work : {};
+    const { processes = 1, delay = 0, fault } = work.task === "load" ? work : {};
     while (this.#workers.length < processes) this.#workers.push(new Worker(this.#subject));
-    const url = faulty
-      ? await this.#server.faulty?.()
-      : delay > 0
-        ? await this.#server.delayed?.(delay)
-        : this.#server.url;
+    await this.#server.disturb?.(fault);
+    const url = delay > 0 ? await this.#server.delayed?.(delay) : this.#server.url;
     if (url === undefined) throw new Error(`${this.#subject.comparison}: nothing can be disturbed there`);
 
     const before = await this.#server.usage?.();

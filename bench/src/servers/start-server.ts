@@ -11,6 +11,7 @@ import {
   startZooKeeper,
   startZooKeeperEnsemble,
 } from "@dlock/testbed";
+import type { Load } from "../workloads/workload.js";
 import { liveJavaHeap } from "./child-usage.js";
 import { redisUsage, type Usage } from "./redis-usage.js";
 
@@ -22,8 +23,8 @@ export interface BenchServer {
   readonly url: string;
   /** Resolves with a URL that leads there through a link on which every request takes `ms` longer. */
   delayed?(ms: number): Promise<string>;
-  /** Kills one of several servers. Resolves with the URL of all. */
-  faulty?(): Promise<string>;
+  /** Brings the fault about, on several servers. A pause lasts until the next call. */
+  disturb?(fault: Load["fault"]): Promise<void>;
   /** Resolves with what the server has done since it started. */
   usage?(): Promise<Usage>;
   /** Resolves with the bytes that its data take. */
@@ -87,11 +88,11 @@ const starters = {
   },
   "redis-quorum": async (): Promise<BenchServer> => {
     const quorum = await startRedisQuorum(5, { appendonly: "no" });
-    return severalServers(quorum, async () => quorum.nodes[0]);
+    return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
   },
   "zookeeper-ensemble": async (): Promise<BenchServer> => {
     const ensemble = await startZooKeeperEnsemble();
-    return severalServers(ensemble, async () => (await ensemble.followers())[0]);
+    return severalServers(ensemble, async () => (await ensemble.followers()).slice(0, 1));
   },
 };
 
@@ -117,18 +118,22 @@ function behindLinks(server: Linked): BenchServer {
   };
 }
 
-/** `find`: resolves with the one to kill. */
+/** `find`: resolves with those that a majority can spare. */
 function severalServers(
   servers: { readonly url: string; stop(): Promise<void> },
-  find: () => Promise<{ readonly server: Server } | undefined>,
+  find: () => Promise<readonly { readonly server: Server }[]>,
 ): BenchServer {
   let killed: Promise<void> | undefined;
+  let paused: readonly Server[] = [];
+  const disturb = async (fault: Load["fault"]): Promise<void> => {
+    await Promise.all(paused.map((server) => server.resume()));
+    paused = fault === "paused" ? (await find()).map(({ server }) => server) : [];
+    await Promise.all(paused.map((server) => server.pause()));
+    if (fault === "killed") await (killed ??= find().then(([member]) => member?.server.kill()));
+  };
   return {
     url: servers.url,
-    faulty: async () => {
-      await (killed ??= find().then((member) => member?.server.kill()));
-      return servers.url;
-    },
+    disturb,
     stop: () => servers.stop(),
   };
 }

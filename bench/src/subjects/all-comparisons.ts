@@ -42,7 +42,7 @@ const severalServers = ["uncontended-1", "uncontended-8", "faulty-8"];
 
 const everything = workloads
   .map(({ name }) => name)
-  .filter((name) => !["uncontended-32", "clients-16-long", "faulty-8", "requests-25", "requests-100"].includes(name));
+  .filter((name) => !["uncontended-32", "clients-16-long", "paused-1", "faulty-8", ...requests].includes(name));
 
 /** All comparisons, in the order in which they run. */
 export const comparisons: readonly Comparison[] = [
@@ -82,7 +82,7 @@ export const comparisons: readonly Comparison[] = [
     name: "redis-quorum",
     title: "Redis, a majority of five",
     server: "redis-quorum",
-    workloads: severalServers,
+    workloads: [...severalServers, "paused-1"],
     subjects: [
       { ...peer("redlock 5", () => import("./redis/redlock-5.js")), faults: false },
       { ...peer("redis-semaphore", () => import("./redis/redis-semaphore.js")), faults: false },

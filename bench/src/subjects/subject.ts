@@ -15,7 +15,7 @@ interface SubjectTerms {
   readonly kind: "bare" | "scripts" | "dlock" | "peer";
   /** False if it fails where the lock is taken. Default true. */
   readonly waits?: boolean;
-  /** False if it waits for a server that was killed. Default true. */
+  /** False if it waits for a server that was killed or is paused. Default true. */
   readonly faults?: boolean;
 }
 

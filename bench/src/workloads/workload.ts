@@ -15,8 +15,8 @@ export interface Load {
   readonly readers?: boolean;
   /** ms that each request takes longer on its way to the server. */
   readonly delay?: number;
-  /** One of several servers was killed. */
-  readonly faulty?: boolean;
+  /** `killed`: one of several servers was killed, for good. `paused`: as many stand still as a majority can spare. */
+  readonly fault?: "killed" | "paused";
 }
 
 /** Many locks that are held and renewed, or many callers that wait, each for a key of its own. */
