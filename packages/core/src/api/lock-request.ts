@@ -18,6 +18,8 @@ export interface LockRequest {
   readonly autoRenew: boolean;
   readonly maxHold: number;
   readonly waitTimeout: number;
+  /** true: the call resolves with `undefined` when the lock is not free. Its `waitTimeout` is 0. */
+  readonly once: boolean;
   readonly backendTimeout: number;
   readonly signal: Signal | undefined;
   readonly alive: "lease" | undefined;
@@ -79,6 +81,7 @@ export function checkLockRequest(key: string, options: AcquireOptions, defaults:
     autoRenew: checkOneOf("autoRenew", autoRenew, [true, false], key),
     maxHold: checkDuration("maxHold", maxHold, 1, key),
     waitTimeout: once ? 0 : checkDuration("waitTimeout", waitTimeout, 0, key),
+    once,
     backendTimeout: checkBackendTimeout(backendTimeout, key),
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),

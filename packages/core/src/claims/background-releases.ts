@@ -44,12 +44,6 @@ export class BackgroundReleases {
     return this.#end;
   }
 
-  /** Makes `finished` wait for a release. Returns the same promise. */
-  track<Value>(release: Promise<Value>): Promise<Value> {
-    const end = this.begin();
-    return release.finally(end);
-  }
-
   /** Drops what was planned by `abandonAt`, now and later. */
   close(): void {
     this.#closed = true;

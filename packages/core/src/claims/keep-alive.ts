@@ -6,7 +6,6 @@ import { defaultBackendTimeout } from "../time/default-timeout.js";
 import { onAbort } from "../time/on-abort.js";
 import { withDeadline } from "../time/with-deadline.js";
 import { type HoldStart, type HoldTerms, HoldValidity } from "./hold-validity.js";
-import { PendingCalls } from "./pending-calls.js";
 import { Renewal } from "./renewal.js";
 import { renewalTime } from "./renewal-time.js";
 
@@ -27,9 +26,12 @@ export interface KeepAliveListener {
 }
 
 const idle = Promise.resolve();
+const none: readonly Promise<unknown>[] = [];
 
 /** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
 export class KeepAlive extends HoldValidity {
+  /** The calls that may still take effect. Each resolves when its answer came. Nobody may be waiting for it any more. */
+  unanswered: readonly Promise<unknown>[] = none;
   readonly #listener: KeepAliveListener;
   readonly #backendTimeout: number;
   /** Made for the first renewal, or for a hold without any: most holds are over before that. */
@@ -37,7 +39,6 @@ export class KeepAlive extends HoldValidity {
   readonly #nextRenewal = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
   /** Resolves when the next call may be sent. */
   #turn = idle;
-  readonly #calls = new PendingCalls();
   #stopListening: (() => void) | undefined;
 
   constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener: KeepAliveListener = {}) {
@@ -47,11 +48,6 @@ export class KeepAlive extends HoldValidity {
     this.#setTimers(start.asked.at, this.ttl);
     const { lost } = claim;
     if (lost) this.#stopListening = onAbort(lost, () => this.loseAtBackend(lost.reason));
-  }
-
-  /** The calls that may still take effect. Each resolves when its answer came. Nobody may be waiting for it any more. */
-  get unanswered(): readonly Promise<unknown>[] {
-    return this.#calls.pending;
   }
 
   /**
@@ -66,9 +62,7 @@ export class KeepAlive extends HoldValidity {
   /** Runs a step on the claim between two renewals. Rejects with `LockLostError` when the hold is gone then. */
   change(step: () => Promise<void>): Promise<void> {
     const silent = () => this.#silenceError("a change");
-    return this.#forCaller((limit) =>
-      withDeadline(() => this.#calls.track(step()), limit, silent, { background: false }),
-    );
+    return this.#forCaller((limit) => withDeadline(() => this.#track(step()), limit, silent, { background: false }));
   }
 
   protected override stopTimers(): void {
@@ -160,7 +154,7 @@ export class KeepAlive extends HoldValidity {
   /** Waits for the answer until `limit` (monotonic ms). A later answer counts all the same. */
   #renew(renewal: Renewal, limit: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
-      if (!(await this.#calls.track(renewal.send(this.claim)))) this.loseAtBackend();
+      if (!(await this.#track(renewal.send(this.claim)))) this.loseAtBackend();
       // A late answer proves nothing for a hold that has ended by now.
       else if (!this.ended) this.#confirm(renewal, background);
     };
@@ -184,6 +178,14 @@ export class KeepAlive extends HoldValidity {
     if (renewal.overdue) this.#watchExpiry();
     else this.#setTimers(askedAt, renewal.provenTtl);
     this.#listener.renewed?.(monotonicNow() - askedAt);
+  }
+
+  /** Returns the same promise. */
+  #track<Value>(call: Promise<Value>): Promise<Value> {
+    const forget = (): void => void (this.unanswered = this.unanswered.filter((other) => other !== settled));
+    const settled: Promise<unknown> = call.then(forget, forget);
+    this.unanswered = [...this.unanswered, settled];
+    return call;
   }
 
   #silenceError(asked: string): LockBackendError {

@@ -1,8 +1,11 @@
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { monotonicNow } from "../time/clock.js";
-import { withDeadline } from "../time/with-deadline.js";
-import { type ClaimTerms, silenceError } from "./claim-ending.js";
+import { silenceError, withDeadline } from "../time/with-deadline.js";
+import type { ClaimTerms, Grant } from "./tracked-claim.js";
+
+/** A grant that may be one of several on the same claim. */
+export type LocalGrant = Grant & { readonly handoff?: LocalHandoff | undefined };
 
 /**
  * The fencing tokens for the holds of this process that may follow one another on the same claim, without a request to

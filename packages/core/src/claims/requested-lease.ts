@@ -18,47 +18,30 @@ export class RequestedLease {
   readonly autoRenew: boolean;
   /** Monotonic ms after which nothing renews the hold any more. */
   readonly renewUntil: number;
-  #ttl: number;
+  /** ms that were asked for last; the backend may keep another ttl. */
+  ttl: number;
   /** Monotonic ms at which `ttl` was asked for. */
-  #ttlSince: number;
-  #end: number;
+  ttlSince: number;
+  /** Monotonic ms at which core ends the hold. */
+  end = 0;
 
   constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseTerms, askedAt: number) {
     this.autoRenew = autoRenew;
     this.renewUntil = askedAt + maxHold;
-    this.#ttl = ttl;
-    this.#ttlSince = askedAt;
-    this.#end = this.#endFrom(askedAt);
-  }
-
-  /** ms that were asked for last; the backend may keep another ttl. */
-  get ttl(): number {
-    return this.#ttl;
-  }
-
-  /** Monotonic ms at which `ttl` was asked for. */
-  get ttlSince(): number {
-    return this.#ttlSince;
-  }
-
-  /** Monotonic ms at which core ends the hold. */
-  get end(): number {
-    return this.#end;
+    this.ttl = ttl;
+    this.ttlSince = askedAt;
+    this.restart(askedAt);
   }
 
   /** Sets the ttl that a call of `extend` asked for at `askedAt` (monotonic ms). */
   setTtl(ttl: number, askedAt: number): void {
-    this.#ttl = ttl;
-    this.#ttlSince = askedAt;
+    this.ttl = ttl;
+    this.ttlSince = askedAt;
   }
 
   /** Moves the end, after a success of the renewal that was sent at `askedAt` (monotonic ms). */
   restart(askedAt: number): void {
-    this.#end = this.#endFrom(askedAt);
-  }
-
-  #endFrom(askedAt: number): number {
-    const last = Math.max(this.renewUntil, askedAt) + this.#ttl;
-    return this.autoRenew ? last : Math.min(last, leaseEnd(askedAt, this.#ttl));
+    const last = Math.max(this.renewUntil, askedAt) + this.ttl;
+    this.end = this.autoRenew ? last : Math.min(last, leaseEnd(askedAt, this.ttl));
   }
 }

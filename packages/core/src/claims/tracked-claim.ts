@@ -1,16 +1,26 @@
 import { shortestTtl } from "../contract/check.js";
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
-import { hadNoEffect, LockLostError } from "../errors/errors.js";
+import { hadNoEffect, isLockError, isRetryable, LockBackendError, LockLostError } from "../errors/errors.js";
+import { masked } from "../errors/masked.js";
+import { backoff } from "../time/backoff.js";
 import { monotonicNow } from "../time/clock.js";
 import type { TimerOptions } from "../time/deadline-timer.js";
+import { delay } from "../time/delay.js";
 import { Instant } from "../time/instant.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
-import { withDeadline } from "../time/with-deadline.js";
-import { ClaimEnding, type ClaimTerms, type EndingStep, silenceError } from "./claim-ending.js";
+import { silenceError, withDeadline } from "../time/with-deadline.js";
 import { certainUntil, isFresh } from "./lease-validity.js";
-import type { LocalHandoff } from "./local-handoff.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
+
+/** The part of a request that calls to the backend depend on. */
+export interface ClaimTerms {
+  readonly key: string;
+  /** ms */
+  readonly ttl: number;
+  /** ms that one call to the backend may take. */
+  readonly backendTimeout: number;
+}
 
 /** A successful attempt to acquire. */
 export interface Grant {
@@ -21,8 +31,6 @@ export interface Grant {
   readonly doubtfulUntil: number;
   /** Monotonic ms at which the hold begins; default: `asked`. Another hold of this process had the claim before. */
   readonly since?: number | undefined;
-  /** The hand-offs that this grant is one of. */
-  readonly handoff?: LocalHandoff | undefined;
 }
 
 /** An attempt that was sent before its claim was tracked. */
@@ -37,27 +45,27 @@ export interface SentAttempt {
 }
 
 const inForeground = { background: false };
+const inBackground = { background: true };
 
-/** A claim together with its attempts whose outcome is still unknown, which it undoes when it is given up. */
+/**
+ * A claim whose calls have deadlines. It knows its attempts whose outcome is still unknown, and ends the claim at the
+ * backend for certain: also when calls fail, and when such an attempt takes effect later.
+ */
 export class TrackedClaim {
   readonly claim: Claim;
+  /** Why the backend has not confirmed yet that the claim is gone; `undefined`: nobody knows. */
+  releaseFailure: unknown;
   readonly #terms: ClaimTerms;
   readonly #latency: LatencyEstimate;
   readonly #attempts = new UnansweredAttempts();
   #wasGranted = false;
-  /** Set when the claim is given up. */
-  #ending: ClaimEnding | undefined;
+  #givenUp = false;
 
   /** `latency` learns from the answers. */
   constructor(claim: Claim, terms: ClaimTerms, latency: LatencyEstimate = new LatencyEstimate()) {
     this.claim = claim;
     this.#terms = terms;
     this.#latency = latency;
-  }
-
-  /** Why the backend has not confirmed yet that the claim is gone; `undefined`: nobody knows. */
-  get releaseFailure(): unknown {
-    return this.#ending?.failure;
   }
 
   /**
@@ -97,11 +105,11 @@ export class TrackedClaim {
   /**
    * Acquires as `tryAcquire` does, and once more when the answer comes so late that less than half of the ttl is left,
    * for example because a connection had to be made first: the second attempt starts the lease anew. The caller still
-   * has to check that the grant is certain.
+   * has to call `checkCertain`.
    */
   tryAcquireAfresh(deadline: number): Promise<Grant | undefined> {
     return this.tryAcquire(deadline).then((first) =>
-      first === undefined || isFresh(this.claim, first.asked, this.#terms.ttl) || this.#ending !== undefined
+      first === undefined || isFresh(this.claim, first.asked, this.#terms.ttl) || this.#givenUp
         ? first
         : this.#startAnew(first, deadline),
     );
@@ -118,15 +126,21 @@ export class TrackedClaim {
     }
   }
 
+  /** Throws `LockBackendError` for a grant whose hold may have ended by now: it proves nothing any more. */
+  checkCertain({ asked }: Grant): void {
+    const { key, ttl } = this.#terms;
+    if (certainUntil(this.claim, asked, ttl) > monotonicNow()) return;
+    const message = `the answer about "${key}" came too late: its lease of ${ttl} ms or its session was over`;
+    throw new LockBackendError(message, { key, retryable: true });
+  }
+
   /**
    * Gives the claim up. Tries until `until` (monotonic ms), and then in the background until no attempt can take effect
    * any more; then calls `done`. Resolves with `undefined` when the backend confirmed it, else with the error that
    * prevented it. Never rejects.
    */
   release(until: number, options: TimerOptions, done: () => void): Promise<unknown> {
-    const ending = this.#end();
-    const release = this.#releaseStep;
-    return ending.complete(ending.repeat(release, until, options), release, done);
+    return this.#complete(this.#repeat(until, options), done);
   }
 
   /**
@@ -138,44 +152,75 @@ export class TrackedClaim {
     until: number,
     done: () => void,
   ): { readonly confirmed: Promise<unknown>; readonly answer: Promise<Grant | undefined> } {
-    const ending = this.#end();
-    const release = this.#releaseStep;
-    const deadline = ending.answerDeadline(monotonicNow(), until);
+    const deadline = this.#answerDeadline(monotonicNow(), until);
     const answer = next.#attempt(async () => this.claim.handOver?.(next.claim, deadline), deadline);
     const confirmed = answer.then(
       () => undefined,
-      () => ending.repeat(release, until, { background: false }),
+      () => this.#repeat(until, inForeground),
     );
-    return { answer, confirmed: ending.complete(confirmed, release, done) };
+    return { answer, confirmed: this.#complete(confirmed, done) };
   }
 
   /**
    * Gives the claim up as `release` does, but leaves the lease of its hold at the backend until `end` (monotonic ms).
    * One of the `unanswered` calls may still move that end: then it is set again.
    */
-  expire(
-    end: number,
-    until: number,
-    { unanswered, done }: { readonly unanswered: readonly Promise<unknown>[]; readonly done: () => void },
-  ): Promise<unknown> {
-    const ending = this.#end();
+  expire(end: number, until: number, unanswered: readonly Promise<unknown>[], done: () => void): Promise<unknown> {
     const now = monotonicNow();
     for (const call of unanswered) {
       const attempt = this.#attempts.begin(now, now + this.#terms.ttl);
       void call.then(() => this.#attempts.end(attempt));
     }
-    const leave: EndingStep = { run: () => this.#leaveUntil(end), undoesAnswered: false };
-    return ending.complete(ending.repeat(leave, until, { background: false }), leave, done);
+    return this.#complete(this.#repeat(until, inForeground, end), done, end);
   }
 
-  #end(): ClaimEnding {
-    this.#ending ??= new ClaimEnding(this.#terms, this.#attempts, this.#wasGranted ? this.#latency : undefined);
-    return this.#ending;
+  /** Resolves with the outcome of the first tries. Goes on until no attempt can take effect any more, and calls `done` then. */
+  #complete(firstTries: Promise<unknown>, done: () => void, end?: number): Promise<unknown> {
+    this.#givenUp = true;
+    return firstTries.then((failure) => {
+      if (failure === undefined && this.#attempts.size === 0) done();
+      else void this.#undo(failure, end).then(done);
+      return failure;
+    });
   }
 
-  /** An attempt that is answered after the release is undone by the claim itself. */
-  get #releaseStep(): EndingStep {
-    return { run: () => this.claim.release(), undoesAnswered: true };
+  /**
+   * Releases the claim, or leaves its lease until `end`. Repeats that until the backend confirms it, up to `until` (both
+   * monotonic ms). Resolves with `undefined` then, else with the last error. `failures`: the number of tries before.
+   */
+  #repeat(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
+    const askedAt = monotonicNow();
+    const step = () => (end === undefined ? this.claim.release() : this.#leaveUntil(end));
+    const late = () => silenceError(this.#terms.key, askedAt);
+    return withDeadline(step, this.#answerDeadline(askedAt, until), late, options).then(
+      () => {
+        this.releaseFailure = undefined;
+        // A claim that never held may have nothing to say to the backend.
+        if (this.#wasGranted) this.#latency.answered(monotonicNow() - askedAt);
+      },
+      async (error: unknown) => {
+        this.releaseFailure = error;
+        const wait = backoff(failures);
+        // Some values that are thrown throw again when a promise resolves with them.
+        if (isHopeless(error) || monotonicNow() + wait >= until) return masked(error) ?? late();
+        await delay(wait, options);
+        return this.#repeat(until, options, end, failures + 1);
+      },
+    );
+  }
+
+  /** Returns the monotonic ms until which the answer to a call of `now` is waited for. `until`: the end of all tries. */
+  #answerDeadline(now: number, until: number): number {
+    return Math.min(now + this.#terms.backendTimeout, Math.max(until, now + 1));
+  }
+
+  async #undo(failure: unknown, end?: number): Promise<void> {
+    const repeat = () => this.#repeat(monotonicNow() + this.#terms.ttl, inBackground, end);
+    if (isHopeless(failure)) return;
+    if (failure !== undefined) await repeat();
+    if (this.#attempts.size === 0) return;
+    // An attempt without an answer may have taken effect after the last step. One that is answered after a release is undone by the claim itself.
+    if (!(await this.#attempts.over()) || end !== undefined) await repeat();
   }
 
   async #leaveUntil(end: number): Promise<void> {
@@ -184,4 +229,9 @@ export class TrackedClaim {
     if (await this.claim.renew?.(Math.max(left, shortestTtl))) return;
     throw new LockLostError(this.#terms.key, "was ended by the backend");
   }
+}
+
+/** True if the provider says that another try is useless. An error of a driver does not say that. */
+function isHopeless(error: unknown): boolean {
+  return isLockError(error) && !isRetryable(error);
 }

@@ -14,12 +14,13 @@ import { fitsPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import type { ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
-import { asLockError, LockConfigError, LockLostError, LockReentryError } from "../errors/errors.js";
+import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import { invoke } from "../time/with-deadline.js";
+import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
-import { runInSection, runOutside, type Section } from "../waiting/section.js";
+import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
 import { askBackend } from "./ask-backend.js";
 import { forceRelease } from "./force-release.js";
@@ -68,25 +69,17 @@ export class ScopedLocks implements Locks {
     return this.#coordinator.provider.guarantees;
   }
 
-  withLock<Result>(key: string, task: Task<Result>): Promise<Result>;
-  withLock<Result>(key: string, options: AcquireOptions | undefined, task: Task<Result>): Promise<Result>;
   async withLock<Result>(key: string, ...rest: SectionArguments<Result, AcquireOptions>): Promise<Result> {
     const { options, task } = parse(key, rest);
     return runAndRelease(await this.#acquire(key, options), task);
   }
 
-  tryWithLock<Result>(key: string, task: Task<Result>): Promise<{ readonly result: Result } | undefined>;
-  tryWithLock<Result>(
-    key: string,
-    options: TryOptions | undefined,
-    task: Task<Result>,
-  ): Promise<{ readonly result: Result } | undefined>;
   async tryWithLock<Result>(
     key: string,
     ...rest: SectionArguments<Result, TryOptions>
   ): Promise<{ result: Result } | undefined> {
     const { options, task } = parse(key, rest);
-    const lock = await this.#tryAcquire(key, options);
+    const lock = await this.#coordinator.acquire(this.#request(key, options, true));
     return lock && { result: await runAndRelease(lock, task) };
   }
 
@@ -95,7 +88,7 @@ export class ScopedLocks implements Locks {
   }
 
   tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined> {
-    return invoke(() => this.#tryAcquire(key, options));
+    return invoke(() => this.#coordinator.acquire(this.#request(key, options, true)));
   }
 
   async acquireAll(keys: readonly string[], options: AcquireOptions = {}): Promise<LockSet> {
@@ -103,11 +96,13 @@ export class ScopedLocks implements Locks {
     const { waitTimeout = this.#defaults.waitTimeout } = options;
     // Checks all keys before it asks for the first lock: whoever waits for that may be waiting for one that this section has.
     if (Array.isArray(keys))
-      for (const key of keys)
-        if (typeof key === "string")
-          this.#enclosingSection(checkLockRequest(this.#wholeKey(key), options, this.#defaults, false));
+      for (const key of keys) if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
     const withTimeout = { ...options, waitTimeout };
-    const check = (all: readonly string[]) => this.#coordinator.capacity.check(all.map((key) => this.#wholeKey(key)));
+    const check = (all: readonly string[]) =>
+      checkCapacity(
+        this.#coordinator.provider,
+        all.map((key) => this.#wholeKey(key)),
+      );
     return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, check);
   }
 
@@ -169,34 +164,13 @@ export class ScopedLocks implements Locks {
     await keepProcessAlive(closeProvider());
   }
 
-  #acquire(key: string, options: AcquireOptions = {}, held: readonly LockHandle[] = []): Promise<LockHandle> {
-    const request = checkLockRequest(this.#wholeKey(key), options, this.#defaults, false);
-    const section = this.#enclosingSection(request);
-    return section === undefined
-      ? this.#coordinator.acquire(request, held)
-      : this.#coordinator.reenter(request, section);
+  #acquire(key: string, options?: AcquireOptions, held?: readonly LockHandle[]): Promise<LockHandle> {
+    // Only a single try is refused.
+    return this.#coordinator.acquire(this.#request(key, options), held) as Promise<LockHandle>;
   }
 
-  /** Returns the section around this call that has the lock, if any. Throws when the request may not join it. */
-  #enclosingSection(request: LockRequest): Section | undefined {
-    const section = this.#coordinator.enclosingSection(request.key);
-    if (section === undefined) return undefined;
-    const upgrade = section.hold.mode === "shared" && request.mode === "exclusive";
-    if (!request.reentrant || upgrade) throw new LockReentryError(request.key, { upgrade });
-    section.hold.checkLimit(request);
-    section.hold.checkAlive(request.alive);
-    return section;
-  }
-
-  #tryAcquire(key: string, options: TryOptions = {}): Promise<LockHandle | undefined> {
-    const request = checkLockRequest(this.#wholeKey(key), options, this.#defaults, true);
-    const section = request.reentrant ? this.#coordinator.enclosingSection(request.key) : undefined;
-    if (section === undefined) return this.#coordinator.tryAcquire(request);
-    section.hold.checkLimit(request);
-    section.hold.checkAlive(request.alive);
-    return section.hold.mode === "shared" && request.mode === "exclusive"
-      ? Promise.resolve(undefined)
-      : this.#coordinator.tryReenter(request, section);
+  #request(key: string, options: AcquireOptions = {}, once = false): LockRequest {
+    return checkLockRequest(this.#wholeKey(key), options, this.#defaults, once);
   }
 
   #wholeKey(key: unknown): string {
@@ -223,21 +197,15 @@ function parse<Result, Options>(
 }
 
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
-  // Others of this process may have kept it from running since the lock was granted.
-  const over = lock.loss();
-  if (over) {
-    await runOutside(() => awaitConfirmation(lock.release()));
-    throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
-  }
-  let result: Result;
   try {
-    result = await runInSection(lock, () => task(lock));
-  } catch (error) {
+    // Others of this process may have kept it from running since the lock was granted.
+    const over = lock.loss();
+    if (over) throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
+    const result = await runInSection(lock, () => task(lock));
+    const cause = lock.loss();
+    if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
+    return result;
+  } finally {
     await runOutside(() => awaitConfirmation(lock.release()));
-    throw error;
   }
-  const cause = lock.loss();
-  await runOutside(() => awaitConfirmation(lock.release()));
-  if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
-  return result;
 }

@@ -1,13 +1,12 @@
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import { BackgroundReleases } from "../claims/background-releases.js";
-import { LocalHandoff } from "../claims/local-handoff.js";
-import { type Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import { type LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
+import { TrackedClaim } from "../claims/tracked-claim.js";
 import { newClaimId } from "../contract/claim-id.js";
 import { notLeased } from "../contract/claim-request.js";
 import { isLease } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
-import { SwapList } from "../collections/swap-list.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { LockConfigError, LockTimeoutError } from "../errors/errors.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
@@ -29,10 +28,8 @@ export class HoldRegistry implements HoldContext {
   /** How soon the provider answers, learned from all claims. */
   readonly latency: LatencyEstimate = new LatencyEstimate();
   readonly firstAnswer: FirstAnswer;
-  readonly #holds = new SwapList<Hold>();
+  readonly #holds = new TransientMap<Set<Hold>>();
   readonly #successors = new TransientMap<Successor>();
-  /** The holds that callers of this process may pass on among themselves. */
-  readonly #toPassOn = new TransientMap<Hold>();
 
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
@@ -61,51 +58,50 @@ export class HoldRegistry implements HoldContext {
   }
 
   /** Turns a grant into a hold, and returns the first handle of it. */
-  grant(request: LockRequest, claim: TrackedClaim, grant: Grant): LockHandle {
-    const hold =
-      request.localHandoffs > 0 ? this.#holdToPassOn(request, claim, grant) : new Hold(this, request, claim, grant);
-    this.#holds.add(hold);
-    hold.onEnd(() => this.#holds.remove(hold));
+  grant(request: LockRequest, claim: TrackedClaim, grant: LocalGrant): LockHandle {
+    const { key, localHandoffs } = request;
+    if (localHandoffs > 0 && grant.handoff === undefined)
+      grant = { ...grant, handoff: new LocalHandoff(claim.claim, request, grant.token, localHandoffs) };
+    const hold = new Hold(this, request, claim, grant);
+    const ofKey = this.#holds.get(key) ?? new Set();
+    this.#holds.set(key, ofKey.add(hold));
+    hold.onEnd(() => ofKey.delete(hold) && ofKey.size === 0 && this.#holds.delete(key));
     return new LockHandle(hold);
   }
 
-  #holdToPassOn(request: LockRequest, claim: TrackedClaim, grant: Grant): Hold {
-    const { key, localHandoffs } = request;
-    const handoff = grant.handoff ?? new LocalHandoff(claim.claim, request, grant.token, localHandoffs);
-    const hold = new Hold(this, request, claim, { ...grant, handoff });
-    this.#toPassOn.set(key, hold);
-    hold.onEnd(() => this.#toPassOn.get(key) === hold && this.#toPassOn.delete(key));
-    return hold;
-  }
-
-  /** A claim begins to wait. It can get the lock from a hold. */
-  addSuccessor(key: string, successor: Successor): void {
+  /** A claim begins to wait. It can get the lock from a hold, which asks for the fencing tokens of those that may follow it. */
+  addSuccessor({ key, localHandoffs }: LockRequest, successor: Successor): void {
     this.#successors.set(key, successor);
-    this.#toPassOn.get(key)?.expectSuccessor();
+    if (localHandoffs > 0) for (const hold of this.of(key)) hold.handoff?.reserve();
   }
 
   /** A claim does not wait any more. */
-  removeSuccessor(key: string, successor: Successor): void {
-    if (this.#successors.get(key) === successor) this.#successors.delete(key);
+  removeSuccessor(key: string, tracked: TrackedClaim): void {
+    if (this.#successors.get(key)?.tracked === tracked) this.#successors.delete(key);
   }
 
   successorOf(key: string): Successor | undefined {
     return this.#successors.get(key);
   }
 
+  /** True if a hold of the key lives. */
+  has(key: string): boolean {
+    return this.#holds.get(key) !== undefined;
+  }
+
   /** Returns the holds of a key that live. */
   of(key: string): readonly Hold[] {
-    return this.#holds.items.filter((hold) => hold.key === key);
+    return [...(this.#holds.get(key) ?? [])];
   }
 
   /** Returns all holds that live. */
   all(): readonly Hold[] {
-    return this.#holds.items;
+    return this.#holds.keys().flatMap((key) => this.of(key));
   }
 
   /** Makes the error of a wait that ended. Names the holder that the backend told, else one in this process. */
   notFree({ key, waitTimeout }: LockRequest, holder?: string): LockTimeoutError {
-    const [here] = this.of(key);
+    const [here] = this.#holds.get(key) ?? [];
     return new LockTimeoutError(key, waitTimeout, undefined, holder ?? here?.owner);
   }
 }

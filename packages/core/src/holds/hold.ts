@@ -1,28 +1,25 @@
 import type { HoldInfo, LockEvents } from "../api/events.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
-import type { LocalHandoff } from "../claims/local-handoff.js";
-import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
+import type { TrackedClaim } from "../claims/tracked-claim.js";
 import { type LockMode, notLeased } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { removeItem } from "../collections/remove-item.js";
-import type { Listed } from "../collections/swap-list.js";
-import { asLockError, LockConfigError, type LockLostError } from "../errors/errors.js";
+import { asLockError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
 import { driftMargin } from "../time/drift-margin.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { HoldContext } from "./hold-context.js";
-import { HoldMode } from "./hold-mode.js";
 import { signReceipt } from "./receipt.js";
 
 /**
  * One hold, which several sections may share. Members that `Lock` has too do what is said there. It ends in one of three
  * ways: it is released, passed on to a waiter of this process, or abandoned because it is lost.
  */
-export class Hold implements Listed, KeepAliveListener {
-  listIndex = 0;
+export class Hold implements KeepAliveListener {
   readonly key: string;
   readonly owner: string;
   readonly fencingToken: FencingToken;
@@ -30,16 +27,19 @@ export class Hold implements Listed, KeepAliveListener {
   readonly keepAlive: KeepAlive;
   /** true: a caller has to release it. A section does that itself. */
   isLent = true;
-  readonly #request: LockRequest;
-  readonly #mode: HoldMode;
-  readonly #claim: TrackedClaim;
-  readonly #since: number;
+  readonly request: LockRequest;
+  readonly tracked: TrackedClaim;
+  /** `"shared"` as soon as a downgrade may have taken effect. */
+  mode: LockMode;
+  /** `"shared"` when the backend has confirmed that. */
+  certainMode: LockMode;
+  /** The number of handles that rely on it: the lock that was asked for, and those that re-entered. */
+  shares = 0;
   /** Set for a lock that waiters of this process may pass on among themselves. */
-  readonly #handoff: LocalHandoff | undefined;
+  readonly handoff: LocalHandoff | undefined;
+  readonly #since: number;
   /** `undefined`: it has ended. */
   #endListeners: (() => void)[] | undefined = [];
-  /** The number of handles that rely on it: the lock that was asked for, and those that re-entered. */
-  #shares = 0;
   /** The latest monotonic ms up to which a handle asked to leave it at the backend; `undefined`: none did. */
   #leftUntil: number | undefined;
   /** Monotonic ms at which its release began. */
@@ -49,21 +49,17 @@ export class Hold implements Listed, KeepAliveListener {
   /** Resolves when whoever revoked the hold was told that its signal has aborted, or cannot be told. */
   #signing: Promise<void> | undefined;
 
-  constructor(context: HoldContext, request: LockRequest, claim: TrackedClaim, grant: Grant) {
+  constructor(context: HoldContext, request: LockRequest, tracked: TrackedClaim, grant: LocalGrant) {
     this.context = context;
     this.key = request.key;
     this.owner = request.owner;
     this.fencingToken = grant.token;
-    this.#request = request;
-    this.#mode = new HoldMode(request.mode);
-    this.#handoff = grant.handoff;
-    this.#claim = claim;
+    this.request = request;
+    this.mode = this.certainMode = request.mode;
+    this.handoff = grant.handoff;
+    this.tracked = tracked;
     this.#since = grant.since ?? grant.asked.at;
-    this.keepAlive = new KeepAlive(claim.claim, grant, request, this);
-  }
-
-  get mode(): LockMode {
-    return this.#mode.current;
+    this.keepAlive = new KeepAlive(tracked.claim, grant, request, this);
   }
 
   get ttl(): number {
@@ -85,19 +81,6 @@ export class Hold implements Listed, KeepAliveListener {
     return this.keepAlive.loss();
   }
 
-  downgrade(): Promise<void> {
-    const { key, limit } = this.#request;
-    const { claim } = this.#claim;
-    return this.#mode.downgrade({ key, limit, claim, keepAlive: this.keepAlive, isShared: () => this.#shares > 1 });
-  }
-
-  /** Throws `LockConfigError` if a call that would share the hold relies on another number of other holders. */
-  checkLimit({ limit }: Pick<LockRequest, "limit">): void {
-    const used = this.#request.limit;
-    if (used !== limit)
-      throw new LockConfigError("limit", limit, `${used}, which the section around it uses`, this.key);
-  }
-
   /** Throws `LockConfigError` if the caller needs a hold that outlives its process, and this one does not. */
   checkAlive(alive: LockRequest["alive"]): void {
     if (alive === undefined || this.keepAlive.leased) return;
@@ -115,11 +98,6 @@ export class Hold implements Listed, KeepAliveListener {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
-  /** Counts one more handle that relies on the hold. */
-  enter(): void {
-    this.#shares += 1;
-  }
-
   /**
    * Counts one handle less. The last one gives the hold up, or leaves it at the backend until the latest `end`
    * (monotonic ms) that any handle asked for. Resolves with false when the hold was lost, or when the backend did not
@@ -127,14 +105,14 @@ export class Hold implements Listed, KeepAliveListener {
    */
   leave(end?: number): Promise<boolean> {
     if (end !== undefined) this.#leftUntil = Math.max(this.#leftUntil ?? end, end);
-    this.#shares -= 1;
-    if (this.#shares > 0) return Promise.resolve(this.loss() === undefined);
+    this.shares -= 1;
+    if (this.shares > 0) return Promise.resolve(this.loss() === undefined);
     if (this.#lastChance !== undefined) this.#abandon();
     if (this.loss() !== undefined) return Promise.resolve(false);
     const until = this.#leftUntil;
     if (until !== undefined && until > monotonicNow()) return this.#releaseAt(until);
-    const passesClaim = this.#handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
-    return passesClaim ? this.context.releases.track(this.#passClaimOn(this.#handoff)) : this.#release();
+    const passesClaim = this.handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
+    return passesClaim ? this.#passClaimOn(this.handoff).finally(this.context.releases.begin()) : this.#release();
   }
 
   renewed(took: number): void {
@@ -148,8 +126,8 @@ export class Hold implements Listed, KeepAliveListener {
   /** A hold that was revoked keeps others out while its sections end, but one that hangs must not keep a session's lock for ever. */
   lost(reason: LockLostError): void {
     if (reason.revoked)
-      this.#signing = settledWithin(this.#request.backendTimeout, [signReceipt(this.context.provider, this)]);
-    if (reason.revoked && this.#shares > 0) {
+      this.#signing = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
+    if (reason.revoked && this.shares > 0) {
       this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
       this.#lastChance.set(monotonicNow() + this.ttl / 2);
     } else this.#abandon();
@@ -159,12 +137,7 @@ export class Hold implements Listed, KeepAliveListener {
   /** Ends the hold as lost, because the locks were closed. One that nobody relies on any more is being given up. */
   cutOff(): void {
     if (this.#lastChance !== undefined) this.#abandon();
-    else if (this.#shares > 0) this.keepAlive.lose("was ended by close()");
-  }
-
-  /** Asks for the fencing tokens of the holds that may follow on the same claim: a caller of this process waits. */
-  expectSuccessor(): void {
-    this.#handoff?.reserve();
+    else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
   }
 
   /** The hold may not have ended: its release leaves nothing behind, and does no harm to the next holder. */
@@ -172,10 +145,10 @@ export class Hold implements Listed, KeepAliveListener {
     this.#lastChance?.clear();
     this.#lastChance = undefined;
     this.#end();
-    const abandon = (): void => this.context.releases.abandon(this.#claim, this.#request.backendTimeout);
+    const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
     // The operator stops waiting for the receipt soon after the hold is gone.
     if (this.#signing === undefined) abandon();
-    else void this.context.releases.track(this.#signing.then(abandon));
+    else void this.#signing.then(abandon).finally(this.context.releases.begin());
   }
 
   /** Leaves the claim to the next waiter of this process. Releases it if that is not possible. */
@@ -183,11 +156,11 @@ export class Hold implements Listed, KeepAliveListener {
     const token = await keepProcessAlive(handoff.next());
     if (this.loss() !== undefined) return false;
     const successor = this.context.successorOf(this.key);
-    const start = this.mode === "exclusive" ? this.keepAlive.startFor(this.#request.ttl) : undefined;
+    const start = this.mode === "exclusive" ? this.keepAlive.startFor(this.request.ttl) : undefined;
     if (token === undefined || successor === undefined || start === undefined) return this.#release();
     this.#stopRenewing();
     const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
-    return successor.receiveClaim(this.#request, this.#claim, grant) ? this.#released(undefined) : this.#release();
+    return successor.receiveClaim(this.request, this.tracked, grant) ? this.#released(undefined) : this.#release();
   }
 
   /** Passes the lock on in the same request, where the backend can do that and a claim of this process waits. */
@@ -195,9 +168,9 @@ export class Hold implements Listed, KeepAliveListener {
     const done = this.context.releases.begin();
     const until = this.#stopRenewing();
     const successor = this.mode === "exclusive" ? this.context.successorOf(this.key) : undefined;
-    if (successor === undefined || this.#claim.claim.handOver === undefined)
-      return this.#claim.release(until, { background: false }, done).then((error) => this.#released(error));
-    const { confirmed, answer } = this.#claim.passOn(successor.tracked, until, done);
+    if (successor === undefined || this.tracked.claim.handOver === undefined)
+      return this.tracked.release(until, { background: false }, done).then((error) => this.#released(error));
+    const { confirmed, answer } = this.tracked.passOn(successor.tracked, until, done);
     successor.receiveAnswer(answer);
     return confirmed.then((error) => this.#released(error));
   }
@@ -208,10 +181,9 @@ export class Hold implements Listed, KeepAliveListener {
     const done = this.context.releases.begin();
     // A renewal that takes effect after this would lengthen the lease again.
     await settledWithin(until - monotonicNow(), this.keepAlive.unanswered);
-    const { unanswered } = this.keepAlive;
-    const ended = this.#released(await this.#claim.expire(end, until, { unanswered, done }), end);
+    const ended = this.#released(await this.tracked.expire(end, until, this.keepAlive.unanswered, done), end);
     // The release removes what this process keeps of the claim, and the lease, if anything made it longer after all.
-    this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.#claim, this.#request.backendTimeout);
+    this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.tracked, this.request.backendTimeout);
     return ended;
   }
 
@@ -221,7 +193,7 @@ export class Hold implements Listed, KeepAliveListener {
     this.keepAlive.giveUp();
     const now = monotonicNow();
     this.#releaseSince ??= now;
-    return Math.min(deadline, now + this.#request.backendTimeout);
+    return Math.min(deadline, now + this.request.backendTimeout);
   }
 
   /** `error`: why the backend did not confirm the release. `end`: monotonic ms at which it takes effect, if not at once. */

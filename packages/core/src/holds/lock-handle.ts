@@ -7,6 +7,7 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
+import { downgrade } from "./downgrade.js";
 import type { Hold } from "./hold.js";
 
 /** The lock that a caller gets: a share in a hold, which as a rule nobody else shares. */
@@ -23,7 +24,7 @@ export class LockHandle implements Lock {
   constructor(hold: Hold, left?: () => void) {
     this.hold = hold;
     this.#left = left;
-    hold.enter();
+    hold.shares += 1;
   }
 
   get key(): string {
@@ -72,7 +73,7 @@ export class LockHandle implements Lock {
 
   async downgrade(): Promise<void> {
     this.#checkKept();
-    await this.hold.downgrade();
+    await downgrade(this.hold);
   }
 
   async expireIn(ms: number): Promise<boolean> {

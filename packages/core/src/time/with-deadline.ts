@@ -1,5 +1,6 @@
 // Not the global one, which jsdom lacks.
 import { setImmediate } from "node:timers";
+import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 
@@ -63,6 +64,12 @@ export function withDeadline<Answer, Value = Answer>(
       timer.set(deadline);
     });
   });
+}
+
+/** Makes the error for a backend that has not answered since `since` (monotonic ms). */
+export function silenceError(key: string, since: number): LockBackendError {
+  const waited = Math.round(monotonicNow() - since);
+  return new LockBackendError(`the backend did not answer for ${waited} ms about "${key}"`, { key, retryable: true });
 }
 
 /** Calls the function, and turns what it throws into a rejection. */

@@ -4,8 +4,9 @@ import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
 import { afterAnswers } from "../time/with-deadline.js";
+import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
-import type { GroupClaim, WaiterGroup } from "./waiter-group.js";
+import type { WaiterGroup } from "./waiter-group.js";
 
 const never = Number.POSITIVE_INFINITY;
 /** The number of groups with claims, and of claims in each, that tell whether the backend is silent. Thousands of calls may time out, and each of them asks. */
@@ -17,7 +18,7 @@ export class BackendSilence {
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
   /** The claims without an answer, and the groups whose claim was lost without one. Who waits longest comes first. */
-  readonly #open: (GroupClaim | WaiterGroup)[] = [];
+  readonly #open: (QueuedClaim | WaiterGroup)[] = [];
   #failure: unknown;
   #timer: DeadlineTimer | undefined;
   /** Monotonic ms for which the timer is set: no wait is overdue before it. */
@@ -37,20 +38,20 @@ export class BackendSilence {
   }
 
   /** The claim asks a question at `now` (monotonic ms). */
-  asked(claim: GroupClaim, now: number): void {
+  asked(claim: QueuedClaim, now: number): void {
     const isFirst = this.#open.length === 0;
     this.#add(claim, now);
     // The first question has a deadline of its own, after which it fails.
     if (!isFirst && this.#due === never) this.failOverdue();
   }
 
-  failed(asker: GroupClaim | WaiterGroup, error: unknown): void {
+  failed(asker: QueuedClaim | WaiterGroup, error: unknown): void {
     this.#add(asker, monotonicNow());
     this.#failure = error;
   }
 
   /** The group goes on asking in the place of a claim that has no answer yet. */
-  takeOver(claim: GroupClaim, group: WaiterGroup): void {
+  takeOver(claim: QueuedClaim, group: WaiterGroup): void {
     if (claim.unansweredSince === undefined || group.unansweredSince !== undefined) return;
     group.unansweredSince = claim.unansweredSince;
     claim.unansweredSince = undefined;
@@ -58,7 +59,7 @@ export class BackendSilence {
   }
 
   /** The asker has an answer, or will not ask again. */
-  answered(asker: GroupClaim | WaiterGroup): void {
+  answered(asker: QueuedClaim | WaiterGroup): void {
     if (asker.unansweredSince === undefined) return;
     asker.unansweredSince = undefined;
     removeItem(this.#open, asker);
@@ -107,7 +108,7 @@ export class BackendSilence {
     return this.#failure !== undefined || this.#latency.isOverdue(length) ? this.#error(length) : undefined;
   }
 
-  #add(asker: GroupClaim | WaiterGroup, now: number): void {
+  #add(asker: QueuedClaim | WaiterGroup, now: number): void {
     if (asker.unansweredSince !== undefined) return;
     asker.unansweredSince = now;
     this.#open.push(asker);

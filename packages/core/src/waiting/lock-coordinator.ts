@@ -5,16 +5,18 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
 import { SwapList } from "../collections/swap-list.js";
 import { TransientMap } from "../collections/transient-map.js";
-import { LockClosedError } from "../errors/errors.js";
+import { asLockError, LockClosedError, type LockError } from "../errors/errors.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
-import { Capacity } from "./capacity.js";
+import { onAbort } from "../time/on-abort.js";
+import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { safeTtl, shortTtl } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
+import type { FirstAttempt } from "./queued-claim.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
@@ -26,11 +28,11 @@ import { Waiter } from "./waiter.js";
 export class LockCoordinator {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
-  readonly capacity: Capacity;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
-  readonly #queues = new TransientMap<WaitQueue>();
+  readonly #queues = new TransientMap<WaitQueue | FirstAttempt>();
   readonly #waiters = new SwapList<Waiter>();
+  /** The async context of all requests for waiters: a queue outlives the call that opened it, and serves others. */
   readonly #outside = new AsyncResource("LOCK_QUEUE");
   #closed = false;
   #hasShortTtl = false;
@@ -40,42 +42,56 @@ export class LockCoordinator {
     this.emitter = emitter;
     this.#holds = new HoldRegistry(provider, emitter);
     this.#lookup = new StatusLookup(provider);
-    this.capacity = new Capacity(this.#holds, this.#waiters);
   }
 
   /**
-   * Waits for the lock, unless `waitTimeout` is 0. `held`: the locks that cannot end before this call does, beside
-   * those of the sections around it.
+   * Waits for the lock, or for a share in the hold of the section around the call. With `waitTimeout` 0 it makes one
+   * attempt, which leaves no place in a queue. Resolves with `undefined` for a request with `once` only. `held`: the
+   * locks that cannot end before this call does, beside those of the sections around it.
    */
-  acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle> {
-    // Only a single try is refused.
-    return this.#serve(request, (waiter) => {
-      if (request.waitTimeout > 0) this.#join(waiter, held);
-      else void tryOnce(this.#holds, waiter, () => waiter.timeOut());
-    }) as Promise<LockHandle>;
+  async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
+    // For a single try, the hold of its own section is one like any other.
+    const section = request.once && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
+    if (section?.admits(request) === false) return undefined;
+    this.checkOpen(request.key);
+    const waiter = new Waiter(request, () => this.#holds.notFree(request));
+    this.#waiters.add(waiter);
+    beginCall();
+    const firstAnswer = this.#holds.latency.isKnown ? undefined : this.#holds.firstAnswer;
+    firstAnswer?.expect();
+    if (request.ttl < safeTtl && !this.#hasShortTtl) {
+      this.#hasShortTtl = true;
+      this.emitter.warn(shortTtl(request.key, request.ttl));
+    }
+    try {
+      try {
+        if (waiter.waiting) this.#start(waiter, section, held);
+      } catch (error) {
+        // The timers of the waiter end with it.
+        waiter.fail(asLockError(error, request.key));
+      }
+      const lock = await waiter.outcome;
+      if (lock && this.emitter.hears("acquired")) {
+        const waited = monotonicNow() - waiter.since;
+        this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
+      }
+      return lock;
+    } catch (reason) {
+      // The error was made in a timer: here the stack names the caller.
+      if (waiter.overdue !== undefined && reason === waiter.overdue) Error.captureStackTrace(waiter.overdue);
+      if (this.emitter.hears("abandoned"))
+        this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
+      throw reason;
+    } finally {
+      endCall();
+      firstAnswer?.settle();
+      this.#waiters.remove(waiter);
+    }
   }
 
-  /** Makes one attempt, which leaves no place in a queue. Resolves with `undefined` when the lock is not free. */
-  tryAcquire(request: LockRequest): Promise<LockHandle | undefined> {
-    return this.#serve(request, (waiter) => void tryOnce(this.#holds, waiter, () => waiter.refuse()));
-  }
-
-  /** Waits for a share in the hold of the section. */
-  reenter(request: LockRequest, section: Section): Promise<LockHandle> {
-    return this.#serve(request, (waiter) => section.join(waiter)) as Promise<LockHandle>;
-  }
-
-  /**
-   * Takes a share in the hold of the section. Resolves with `undefined` when another call inside the section uses the
-   * hold.
-   */
-  tryReenter(request: LockRequest, section: Section): Promise<LockHandle | undefined> {
-    return this.#serve(request, (waiter) => section.try(waiter));
-  }
-
-  /** Returns the section of `key` that the calling async context runs in. */
-  enclosingSection(key: string): Section | undefined {
-    return enclosingSection(this.#holds, key);
+  /** Throws as `acquire` would for a call that the section around it does not admit. */
+  checkReentry(request: LockRequest): void {
+    enclosingSection(this.#holds, request.key)?.admits(request);
   }
 
   /** Throws `LockClosedError` after `close`. */
@@ -122,56 +138,72 @@ export class LockCoordinator {
       if (waiter.waiting && isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
   }
 
-  async #serve(request: LockRequest, start: (waiter: Waiter) => void): Promise<LockHandle | undefined> {
-    this.checkOpen(request.key);
-    const waiter = new Waiter(request, () => this.#holds.notFree(request));
-    this.#waiters.add(waiter);
-    beginCall();
-    this.#holds.firstAnswer.expect();
-    if (request.ttl < safeTtl && !this.#hasShortTtl) {
-      this.#hasShortTtl = true;
-      this.emitter.warn(shortTtl(request.key, request.ttl));
+  #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
+    const { key, waitTimeout } = waiter.request;
+    if (section !== undefined) return section.join(waiter);
+    if (waitTimeout === 0) return void tryOnce(this.#holds, waiter);
+    const capacity = this.provider.capacityFor?.(key);
+    if (capacity !== undefined) {
+      waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
+      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, this.#waiters);
+      // Looking at the locks around it may have shown that one of them, whose signal the call has, is lost.
+      if (!waiter.waiting) return;
     }
-    try {
+    this.#outside.runInAsyncScope(() => {
+      if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#askAlone(waiter);
+      const queue = this.#queueOf(key);
+      queue.join(waiter);
+      queue.openClaims();
+    });
+  }
+
+  /**
+   * Asks for a lock that nobody else in this process holds or wants. A free lock needs no more. In any other case, and as
+   * soon as a second call comes, a queue goes on with the attempt.
+   */
+  #askAlone(waiter: Waiter): void {
+    const { request } = waiter;
+    const { key, backendTimeout } = request;
+    const attempt: FirstAttempt = { waiter };
+    const isAlone = (): boolean => this.#queues.get(key) === attempt;
+    const enqueue = (): void => void (isAlone() && this.#outside.runInAsyncScope(() => this.#queueOf(key)));
+    this.#queues.set(key, attempt);
+    const explain = (): LockError => {
+      // The queue knows whether the backend is to blame, and gives the waiter its own function.
+      enqueue();
+      return waiter.explain();
+    };
+    waiter.servedBy(explain, (took) => {
+      this.#queues.delete(key);
+      attempt.stopListening?.();
+      if (!took && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
+    });
+    const tracked = this.#holds.open(request, { join: true });
+    // A claim that was only made has had no effect.
+    if (!isAlone()) return;
+    attempt.tracked = tracked;
+    const { lost } = tracked.claim;
+    if (lost) attempt.stopListening = onAbort(lost, enqueue);
+    if (!isAlone()) return;
+    attempt.askedAt = monotonicNow();
+    attempt.answer = tracked.tryAcquireAfresh(Math.min(waiter.deadline, attempt.askedAt + backendTimeout));
+    attempt.answer.then((grant) => {
+      if (grant === undefined || !isAlone() || monotonicNow() >= waiter.deadline) return enqueue();
       try {
-        if (waiter.waiting) start(waiter);
-      } catch (error) {
-        // The timers of the waiter end with it.
-        waiter.fail(error);
+        tracked.checkCertain(grant);
+        waiter.take(() => this.#holds.grant(request, tracked, grant));
+      } catch {
+        enqueue();
       }
-      const lock = await waiter.outcome;
-      if (lock && this.emitter.hears("acquired")) {
-        const waited = monotonicNow() - waiter.since;
-        this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
-      }
-      return lock;
-    } catch (reason) {
-      // The error was made in a timer: here the stack names the caller.
-      if (waiter.overdue !== undefined && reason === waiter.overdue) Error.captureStackTrace(waiter.overdue);
-      if (this.emitter.hears("abandoned"))
-        this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
-      throw reason;
-    } finally {
-      endCall();
-      this.#holds.firstAnswer.settle();
-      this.#waiters.remove(waiter);
-    }
+    }, enqueue);
   }
 
-  #join(waiter: Waiter, held: readonly LockHandle[]): void {
-    const { key } = waiter.request;
-    this.capacity.watch(waiter, () => [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)]);
-    // Looking at the locks around it may have shown that one of them, whose signal the call has, is lost.
-    if (!waiter.waiting) return;
-    const queue = this.#queues.get(key) ?? this.#openQueue(key);
-    queue.join(waiter);
-    // In a context of its own: the queue outlives the call that opened it, and serves others.
-    this.#outside.runInAsyncScope(() => queue.openClaims());
-  }
-
-  #openQueue(key: string): WaitQueue {
+  #queueOf(key: string): WaitQueue {
+    const known = this.#queues.get(key);
+    if (known instanceof WaitQueue) return known;
     const queue = new WaitQueue(key, this.#holds, this.#lookup, () => this.#queues.delete(key));
     this.#queues.set(key, queue);
+    if (known !== undefined) queue.adopt(known);
     return queue;
   }
 }

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { LockReentryError } from "../errors/errors.js";
+import type { LockRequest } from "../api/lock-request.js";
+import { LockConfigError, LockReentryError } from "../errors/errors.js";
 import type { HoldContext } from "../holds/hold-context.js";
 import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
@@ -20,7 +21,8 @@ export class Section {
   readonly lock: LockHandle;
   #outer: Section | undefined;
   #parent: Section | undefined;
-  readonly #waiters = new Set<Waiter>();
+  /** Made for the first of them. */
+  #waiters: Set<Waiter> | undefined;
   /** Set while somebody waits. */
   #holdEnded: (() => void) | undefined;
   /** The number of locks that calls in this section have, and calls in sections inside it. */
@@ -42,12 +44,22 @@ export class Section {
 
   /** The section around this one that shares its hold, and in which somebody waits or may wait. */
   get #sharing(): Section | undefined {
-    while (this.#parent?.lock.ended && this.#parent.#waiters.size === 0) this.#parent = this.#parent.#parent;
+    while (this.#parent?.lock.ended && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
     return this.#parent;
   }
 
   get hold(): Hold {
     return this.lock.hold;
+  }
+
+  /** Returns false for a single try that would wait for itself. Throws for any other call that may not share the hold. */
+  admits({ key, mode, limit, alive, reentrant, once }: LockRequest): boolean {
+    const upgrade = this.hold.mode === "shared" && mode === "exclusive";
+    if (!reentrant || (upgrade && !once)) throw new LockReentryError(key, { upgrade });
+    const used = this.hold.request.limit;
+    if (used !== limit) throw new LockConfigError("limit", limit, `${used}, which the section around it uses`, key);
+    this.hold.checkAlive(alive);
+    return !upgrade;
   }
 
   /**
@@ -61,27 +73,20 @@ export class Section {
     // A listener may have ended the wait, or released what it waits for.
     if (!waiter.waiting) return;
     if (this.#open) return this.#admit(waiter);
-    if (waiter.request.waitTimeout === 0) return waiter.timeOut();
+    if (waiter.request.waitTimeout === 0) return waiter.refuse();
     const suspicious = 2 * this.hold.ttl;
     const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, suspicious)), { background: true });
     warning.set(monotonicNow() + suspicious);
-    this.#waiters.add(waiter);
+    const waiters = (this.#waiters ??= new Set()).add(waiter);
     waiter.left = () => {
       warning.clear();
-      this.#waiters.delete(waiter);
-      if (this.#waiters.size === 0 && this.#holdEnded) this.hold.offEnd(this.#holdEnded);
+      waiters.delete(waiter);
+      if (waiters.size === 0 && this.#holdEnded) this.hold.offEnd(this.#holdEnded);
     };
-    if (this.#waiters.size > 1) return;
+    if (waiters.size > 1) return;
     this.#holdEnded = () => this.#failAll();
     // After all that: the hold may have ended in this very moment.
     this.hold.onEnd(this.#holdEnded);
-  }
-
-  /** Shares the hold with the waiter, or refuses it when another call inside the section uses the hold. */
-  try(waiter: Waiter): void {
-    if (this.#open) return this.#admit(waiter);
-    waiter.reportContended(this.hold.context.emitter);
-    waiter.refuse();
   }
 
   get #open(): boolean {
@@ -117,7 +122,7 @@ export class Section {
 
   #admitNext(): void {
     if (this.hold.ended) return this.#failAll();
-    for (const waiter of this.#waiters) {
+    for (const waiter of this.#waiters ?? []) {
       if (!this.#open) return;
       this.#admit(waiter);
     }
@@ -125,7 +130,7 @@ export class Section {
 
   /** The section keeps the hold for those who wait inside it: the hold ends before them only when it is lost. */
   #failAll(): void {
-    for (const waiter of this.#waiters) waiter.fail(this.hold.loss());
+    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.loss());
   }
 }
 
@@ -142,7 +147,10 @@ export function runOutside<Result>(task: () => Result): Result {
 
 /** Returns the holds of `context` whose sections the calling async context runs in. */
 export function enclosingHolds(context: HoldContext): readonly Hold[] {
-  return [...sectionsOf(context)].filter(({ lock }) => !lock.ended).map(({ hold }) => hold);
+  const holds: Hold[] = [];
+  for (let section = sections.getStore(); section !== undefined; section = section.outer)
+    if (section.hold.context === context && !section.lock.ended) holds.push(section.hold);
+  return holds;
 }
 
 /**
@@ -156,11 +164,4 @@ export function enclosingSection(context: HoldContext, key: string): Section | u
     if (!ended && section.hold.context === context && section.hold.key === key) return section;
   }
   return undefined;
-}
-
-/** The innermost first; some may have ended. */
-function* sectionsOf(context: HoldContext): Generator<Section> {
-  for (let section = sections.getStore(); section !== undefined; section = section.outer) {
-    if (section.hold.context === context) yield section;
-  }
 }

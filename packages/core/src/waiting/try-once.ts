@@ -1,22 +1,16 @@
-import { certainUntil } from "../claims/lease-validity.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
-import { lateAnswer } from "./late-answer.js";
-import type { Ending, Waiter } from "./waiter.js";
+import type { Waiter } from "./waiter.js";
 
-/**
- * Asks once for a waiter, without a place in any queue, and again if the connection broke under the question. Calls `refuse` when the lock is not
- * free. Never rejects.
- */
-export async function tryOnce(holds: HoldRegistry, waiter: Waiter, refuse: () => void): Promise<void> {
+/** Asks once for a waiter, without a place in any queue, and again if the connection broke under the question. Never rejects. */
+export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
   let isDoubtful = false;
   try {
     const claim = holds.open(request, { join: false });
-    const left = (ending: Ending) =>
-      (ending === "failed" || isDoubtful) && ending !== "took" && holds.releases.abandon(claim, request.backendTimeout);
+    const left = (took: boolean) => took || holds.releases.abandon(claim, request.backendTimeout);
     waiter.servedBy(() => holds.notFree(request, claim.claim.holder), left);
     const grant = await claim.tryAcquireAfresh(deadline).catch((error: unknown) => {
       // A connection that nobody used for long may be dead, which only a request finds out: the next one takes another connection.
@@ -32,10 +26,9 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter, refuse: () =>
       waiter.reportContended(holds.emitter);
       // Nothing was taken and no place kept: there is nothing to give up.
       if (!isDoubtful) waiter.left = undefined;
-      refuse();
-    } else if (certainUntil(claim.claim, grant.asked, request.ttl) <= monotonicNow()) {
-      waiter.fail(lateAnswer(request));
+      waiter.refuse();
     } else {
+      claim.checkCertain(grant);
       waiter.take(() => holds.grant(request, claim, grant));
     }
   } catch (error) {

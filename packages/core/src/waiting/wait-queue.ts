@@ -1,14 +1,14 @@
-import type { LockRequest } from "../api/lock-request.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { asLockError, isRetryable, LockBackendError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
+import { onAbort } from "../time/on-abort.js";
 import { LongWaitWarning } from "../warnings/long-wait-warning.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
 import { BackendSilence } from "./backend-silence.js";
-import { QueuedClaim, type QueuedClaimListener } from "./queued-claim.js";
+import { type FirstAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
-import { type GroupClaim, termsOf, WaiterGroup } from "./waiter-group.js";
+import { termsOf, WaiterGroup } from "./waiter-group.js";
 
 /**
  * The number of groups that have claims at a time. Thousands of callers with an `owner` each must not be as many claims:
@@ -17,11 +17,11 @@ import { type GroupClaim, termsOf, WaiterGroup } from "./waiter-group.js";
 const mostAsking = 100;
 
 /**
- * The waiters of this process for one key, in groups with the same options. The queue opens claims for the groups, and
- * decides what each answer means. A waiter gets a claim at the backend only when nobody who came before it is without
+ * The waiters of this process for one key, in groups with the same options. The queue opens claims for the groups, asks
+ * with them, and decides what each answer means. A waiter gets a claim at the backend only when nobody who came before it is without
  * one: so no reader overtakes a writer of the same process.
  */
-export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
+export class WaitQueue {
   readonly #key: string;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
@@ -52,7 +52,7 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
   }
 
   /** Adds a waiter. It gets a claim by the next call of `openClaims`. */
-  join(waiter: Waiter): void {
+  join(waiter: Waiter): WaiterGroup {
     const { request } = waiter;
     const terms = termsOf(request);
     const group = this.#groups.get(terms) ?? new WaiterGroup(request, terms);
@@ -62,6 +62,17 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
     group.join(waiter, this.#holds.emitter);
     this.#unserved?.push({ waiter, group });
     this.#silence.watch(group);
+    return group;
+  }
+
+  /** Goes on with an attempt as if this queue had sent it. */
+  adopt({ waiter, tracked, askedAt, answer, stopListening }: FirstAttempt): void {
+    const group = this.join(waiter);
+    if (tracked === undefined) return;
+    stopListening?.();
+    const claim = new QueuedClaim(tracked);
+    if (askedAt !== undefined) this.#silence.asked(claim, askedAt);
+    this.#start(group, claim, answer);
   }
 
   /** Opens claims for the waiters without one, as far as their groups may have more. */
@@ -69,69 +80,103 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
     for (let group = this.#nextGroup(); group?.mayOpen === true; group = this.#nextGroup()) {
       if (group.claims.length === 0 && this.#asking === mostAsking) return;
       try {
-        const claim = new QueuedClaim(this.#holds.open(group.request, { join: true }), group, this);
-        if (group.claims.push(claim) === 1) this.#asking += 1;
-        if (group.width === 1) this.#holds.addSuccessor(this.#key, claim);
-        claim.start();
+        this.#start(group, new QueuedClaim(this.#holds.open(group.request, { join: true })));
       } catch (error) {
         group.failAll(asLockError(error, this.#key));
       }
     }
   }
 
-  asking(claim: GroupClaim): number {
-    const now = monotonicNow();
-    this.#silence.asked(claim, now);
-    return Math.min(claim.group.lastDeadline, now + claim.group.request.backendTimeout);
+  #start(group: WaiterGroup, claim: QueuedClaim, answer?: Promise<Grant | undefined>): void {
+    const { tracked } = claim;
+    if (group.claims.push(claim) === 1) this.#asking += 1;
+    if (group.width === 1) {
+      this.#holds.addSuccessor(group.request, {
+        tracked,
+        receiveAnswer: (passed) =>
+          void passed.then(
+            (grant) => grant && this.#serve(group, claim, passed),
+            // The claim may hold the lock, and nobody would tell it.
+            () => this.#serve(group, claim),
+          ),
+        receiveClaim: (request, other, grant) =>
+          termsOf(request) === group.terms && this.#isFirst(group) && this.#give(group, other, grant),
+      });
+    }
+    const { lost } = tracked.claim;
+    if (lost) claim.stopListening = onAbort(lost, () => claim.stopped || this.#lost(group, claim, lost.reason));
+    void this.#serve(group, claim, answer);
   }
 
-  refused(claim: GroupClaim): void {
-    this.#answered(claim);
+  /**
+   * Asks for the lock and waits for the turn, until the claim holds the lock or is stopped. A further call for the same
+   * claim takes the place of this one. `sent`: the answer to an attempt that is on its way. Never rejects.
+   */
+  async #serve(group: WaiterGroup, claim: QueuedClaim, sent?: Promise<Grant | undefined>): Promise<void> {
+    if (claim.stopped) return;
+    for (const round = claim.interrupt(); claim.round === round; sent = undefined) {
+      try {
+        const grant = await (sent ?? this.#ask(group, claim));
+        if (claim.round !== round) return;
+        if (grant !== undefined) return this.#granted(group, claim, grant);
+        this.#refused(group, claim);
+        if (!claim.stopped) await claim.waitTurn();
+      } catch (error) {
+        if (claim.round !== round) return;
+        if (isRetryable(error)) this.#reportFailure(group, claim, error);
+        else group.failAll(asLockError(error, this.#key));
+        if (!claim.stopped) await claim.backOff();
+      }
+    }
+  }
+
+  #ask({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
+    const now = monotonicNow();
+    this.#silence.asked(claim, now);
+    // That may have ended the last wait.
+    if (claim.stopped) return undefined;
+    return claim.tracked.tryAcquireAfresh(Math.min(lastDeadline, now + request.backendTimeout));
+  }
+
+  #refused(group: WaiterGroup, claim: QueuedClaim): void {
+    this.#answered(group, claim);
     this.#holder = claim.tracked.claim.holder;
     if (!this.#contended) {
       this.#contended = true;
-      this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, claim.group.request);
+      this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, group.request);
       this.#warning.start();
     }
-    claim.group.reportContended(this.#holds.emitter);
+    group.reportContended(this.#holds.emitter);
   }
 
-  granted(claim: GroupClaim, grant: Grant): void {
-    const { group, tracked } = claim;
-    this.#answered(claim);
-    this.#remove(claim);
+  /** Throws for a grant that came too late: another attempt starts the lease anew. */
+  #granted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
+    const { tracked } = claim;
+    tracked.checkCertain(grant);
+    this.#answered(group, claim);
+    this.#remove(group, claim);
     if (!this.#give(group, tracked, grant)) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
   }
 
-  passedOn({ group }: GroupClaim, request: LockRequest, claim: TrackedClaim, grant: Grant): boolean {
-    return termsOf(request) === group.terms && this.#isFirst(group) && this.#give(group, claim, grant);
-  }
-
-  failed(claim: GroupClaim, error: unknown): void {
-    if (isRetryable(error)) this.#reportFailure(claim.group, claim, error);
-    else claim.group.failAll(asLockError(error, this.#key));
-  }
-
-  /** A failure like any other, after which a new claim takes the place of this one. */
-  lost(claim: GroupClaim, cause: unknown): void {
-    const { group } = claim;
+  /** The session of the claim ended. That is a failure like any other, after which a new claim takes the place of this one. */
+  #lost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
     this.#silence.takeOver(claim, group);
     this.#unserved = undefined;
-    this.#abandon(claim);
+    this.#abandon(group, claim);
     const error = new LockBackendError(`the session that waited for "${key}" ended`, { key, cause, retryable: true });
     this.#reportFailure(group, undefined, error);
     group.pause(() => this.openClaims());
   }
 
-  #answered(claim: GroupClaim): void {
-    claim.group.losses = 0;
+  #answered(group: WaiterGroup, claim: QueuedClaim): void {
+    group.losses = 0;
     this.#silence.answered(claim);
-    this.#silence.answered(claim.group);
+    this.#silence.answered(group);
   }
 
   /** `claim`: the one that asks again; `undefined`: the group opens another one. */
-  #reportFailure(group: WaiterGroup, claim: GroupClaim | undefined, error: unknown): void {
+  #reportFailure(group: WaiterGroup, claim: QueuedClaim | undefined, error: unknown): void {
     // A call that ends because nobody waits longer for its answer has not failed.
     for (const waiter of group.waiters.slice()) if (waiter.deadline <= monotonicNow()) waiter.timeOut();
     // Who left with the last of them asks no more, and would seem to wait for an answer for ever.
@@ -155,7 +200,7 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
     const { waiters, claims } = group;
     group.leave(waiter);
     // The youngest claim goes: the earlier places are worth more.
-    while (claims.length > waiters.length) this.#abandon(claims.at(-1) as GroupClaim); // there is one: see the condition
+    while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim); // there is one: see the condition
     if (waiters.length === 0) {
       this.#silence.answered(group);
       this.#groups.delete(group.terms);
@@ -166,17 +211,17 @@ export class WaitQueue implements QueuedClaimListener<WaiterGroup> {
     this.#done();
   }
 
-  #abandon(claim: GroupClaim): void {
+  #abandon(group: WaiterGroup, claim: QueuedClaim): void {
     this.#silence.answered(claim);
-    this.#remove(claim);
-    claim.stop();
-    this.#holds.releases.abandon(claim.tracked, claim.group.request.backendTimeout);
+    this.#remove(group, claim);
+    this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
   }
 
-  #remove(claim: GroupClaim): void {
-    claim.group.removeClaim(claim);
-    if (claim.group.claims.length === 0) this.#asking -= 1;
-    this.#holds.removeSuccessor(this.#key, claim);
+  #remove(group: WaiterGroup, claim: QueuedClaim): void {
+    claim.stop();
+    group.removeClaim(claim);
+    if (group.claims.length === 0) this.#asking -= 1;
+    this.#holds.removeSuccessor(this.#key, claim.tracked);
   }
 
   /** True if nobody in the other groups has waited longer than the first waiter of this one. */

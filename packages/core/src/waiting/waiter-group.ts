@@ -12,9 +12,6 @@ export function termsOf({ mode, limit, ttl, owner, backendTimeout, alive, localH
   return `${mode} ${limit} ${ttl} ${backendTimeout} ${alive} ${localHandoffs} ${owner}`;
 }
 
-/** A claim that waits for a group. */
-export type GroupClaim = QueuedClaim<WaiterGroup>;
-
 /**
  * The waiters of this process for one key that differ in their deadlines and signals only, first come first served. At
  * most as many claims wait at the backend for them as can hold the lock together. When a waiter gives up, the next one
@@ -28,7 +25,7 @@ export class WaiterGroup {
   /** Who waits longest comes first. */
   readonly waiters: Waiter[] = [];
   /** In the order of their places. */
-  readonly claims: GroupClaim[] = [];
+  readonly claims: QueuedClaim[] = [];
   /** The number of claims that can hold the lock together. */
   readonly width: number;
   /** The latest deadline (monotonic ms) of all that ever waited here. */
@@ -71,7 +68,7 @@ export class WaiterGroup {
     if (this.waiters.length === 0) this.#pause?.clear();
   }
 
-  removeClaim(claim: GroupClaim): void {
+  removeClaim(claim: QueuedClaim): void {
     removeItem(this.claims, claim);
     if (this.claims.length === 0) this.#refused = false;
   }

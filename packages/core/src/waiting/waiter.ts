@@ -9,14 +9,6 @@ import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { onAbort } from "../time/on-abort.js";
 
-interface Outcome {
-  resolve(lock: LockHandle | undefined): void;
-  reject(reason: unknown): void;
-}
-
-/** How a wait ended. */
-export type Ending = "took" | "refused" | "failed";
-
 /**
  * One call that waits for a lock. It ends at its deadline, at once when its signal aborts, or with the answer of the
  * backend.
@@ -33,8 +25,10 @@ export class Waiter implements Listed {
   readonly deadline: number;
   /** Resolves with the lock, or with `undefined` when a call that does not wait found the lock taken. */
   readonly outcome: Promise<LockHandle | undefined>;
+  /** True until the outcome is certain. */
+  waiting = true;
   /** Called once, in the same step in which the outcome becomes certain. */
-  left: ((ending: Ending) => void) | undefined;
+  left: ((took: boolean) => void) | undefined;
   /** The holds that cannot end before this wait does, as far as that is known. */
   outerHolds: readonly Hold[] = [];
   /** Makes the error of a wait whose time is over now. */
@@ -46,14 +40,19 @@ export class Waiter implements Listed {
   readonly #context = new AsyncResource("LOCK_WAITER");
   /** Left out where the wait has no deadline. */
   #timer: DeadlineTimer | undefined;
-  #outcome: Outcome | undefined;
+  // The constructor of `outcome` sets them.
+  #resolve!: (lock: LockHandle | undefined) => void;
+  #reject!: (reason: unknown) => void;
   #stopListening: (() => void) | undefined;
 
   constructor(request: LockRequest, explain: () => LockError) {
     this.request = request;
     this.explain = explain;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
-    this.outcome = new Promise((resolve, reject) => (this.#outcome = { resolve, reject }));
+    this.outcome = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
     if (this.deadline !== Number.POSITIVE_INFINITY) {
       this.#timer = new DeadlineTimer(() => this.timeOut(), { background: false });
       this.#timer.set(this.deadline);
@@ -61,13 +60,8 @@ export class Waiter implements Listed {
     if (request.signal) this.#stopListening = onAbort(request.signal, () => this.fail(request.signal?.reason));
   }
 
-  /** True until the outcome is certain. */
-  get waiting(): boolean {
-    return this.#outcome !== undefined;
-  }
-
   /** Sets `explain` and `left`. Callers do not assign their functions themselves: CONTRIBUTING.md says why. */
-  servedBy(explain: () => LockError, left: (ending: Ending) => void): void {
+  servedBy(explain: () => LockError, left: (took: boolean) => void): void {
     this.explain = explain;
     this.left = left;
   }
@@ -88,21 +82,22 @@ export class Waiter implements Listed {
     if (!this.waiting) return false;
     try {
       const lock = this.#context.runInAsyncScope(grant);
-      return this.#end("took", (outcome) => outcome.resolve(lock));
+      return this.#end(this.#resolve, lock, true);
     } catch (error) {
       this.fail(asLockError(error, this.request.key));
       return false;
     }
   }
 
-  /** Ends the wait without a lock and without an error. */
+  /** Ends a call that does not wait, because the lock is not free. */
   refuse(): void {
-    this.#end("refused", (outcome) => outcome.resolve(undefined));
+    if (this.request.once) this.#end(this.#resolve, undefined);
+    else this.timeOut();
   }
 
   /** Ends the wait with an error. */
   fail(reason: unknown): void {
-    this.#end("failed", (outcome) => outcome.reject(reason));
+    this.#end(this.#reject, reason);
   }
 
   /** Ends the wait because its time is over. */
@@ -111,14 +106,13 @@ export class Waiter implements Listed {
     this.fail(this.overdue);
   }
 
-  #end(ending: Ending, settle: (outcome: Outcome) => void): boolean {
-    const outcome = this.#outcome;
-    if (outcome === undefined) return false;
-    this.#outcome = undefined;
+  #end<Value>(settle: (value: Value) => void, value: Value, took = false): boolean {
+    if (!this.waiting) return false;
+    this.waiting = false;
     this.#timer?.clear();
     this.#stopListening?.();
-    settle(outcome);
-    this.left?.(ending);
+    settle(value);
+    this.left?.(took);
     return true;
   }
 }
