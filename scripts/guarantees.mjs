@@ -50,17 +50,19 @@ const table = [
   ...common.flatMap((name) => ["", `All of them have \`${name}: "${textOf(rows[0], name)}"\`.`]),
 ];
 
-/** Neighbours with the same guarantees share an entry, so that the order stays. */
-const kinds = [];
-for (const { name, guarantees } of rows) {
-  if (JSON.stringify(kinds.at(-1)?.guarantees) === JSON.stringify(guarantees)) kinds.at(-1).names.push(name);
-  else kinds.push({ names: [name], guarantees });
-}
+const kinds = rows.map(({ name, guarantees }) => [name, ...columns.map((column) => guarantees[column])]);
+const fields = names.map((name) =>
+  common.includes(name) ? `${name}: ${JSON.stringify(rows[0].guarantees[name])}` : name,
+);
 const data = `// Written by scripts/guarantees.mjs from the providers themselves: "npm run generate".
 import type { Guarantees } from "../contract/guarantees.js";
 
+const table = ${JSON.stringify(kinds)} as const;
+
 /** The guarantees of every kind of backend that dlock knows, the fastest first. */
-export const knownBackends: readonly { readonly names: readonly string[]; readonly guarantees: Guarantees }[] = ${JSON.stringify(kinds)};
+export const knownBackends: readonly { readonly name: string; readonly guarantees: Guarantees }[] = table.map(
+  ([name, ${columns.join(", ")}]) => ({ name, guarantees: { ${fields.join(", ")} } }),
+);
 `;
 
 await update("packages/core/src/backends/known-backends.ts", () => data);

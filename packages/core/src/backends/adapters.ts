@@ -1,7 +1,8 @@
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { urlOfAddress } from "../config/bare-address.js";
-import { schemeOf } from "../config/check-config.js";
+import { membersOf, schemeOf } from "../config/check-config.js";
+import type { BackendRef, Config } from "../config/config.js";
 import { hasNoImports, importFrom } from "../connection/import-from.js";
 import { requireFrom } from "../connection/require-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
@@ -57,8 +58,17 @@ const adapters: { readonly [scheme: string]: Adapter } = {
   sqlite: sql("libsql", "sqlite", "sqlProvider({ filename })"),
 };
 
-/** Returns a number that is larger for slower backends, by the scheme of their URL. */
-export function costOf(scheme: string): number {
+/**
+ * Returns a number that is larger for slower backends. A combination is as slow as its slowest member. Backends of
+ * third parties come last.
+ */
+export function costOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
+  if (typeof ref === "object" && !("url" in ref))
+    return Math.max(...membersOf(ref).map((one) => costOf(one, backends)));
+  if (ref === undefined || (typeof ref === "object" && "adapter" in ref)) return Number.POSITIVE_INFINITY;
+  const text = typeof ref === "string" ? ref : (ref.url as string);
+  const scheme = schemeOf(text);
+  if (scheme === "") return costOf(backends[text], backends);
   if (scheme === "memory") return -1;
   const index = Object.keys(adapters).indexOf(scheme);
   return index < 0 ? Number.POSITIVE_INFINITY : index;

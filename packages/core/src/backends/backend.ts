@@ -1,9 +1,7 @@
-import { route } from "../combinators/route.js";
 import { withPath } from "../config/config-path.js";
 import type { BackendConfig, Config } from "../config/config.js";
-import { loadConfig, type LoadedConfig } from "../config/load-config.js";
+import { loadConfig } from "../config/load-config.js";
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
-import { costOfRef } from "./backend-cost.js";
 import { ConfiguredBackends } from "./configured-backends.js";
 
 /**
@@ -11,27 +9,6 @@ import { ConfiguredBackends } from "./configured-backends.js";
  * configuration.
  */
 export type BackendSource = string | { readonly href: string } | LockProvider | BackendConfig | Config;
-
-/** A backend that is open. */
-export interface Backend {
-  readonly provider: LockProvider;
-  /** Closes what `openBackend` opened, never a provider that the caller passed. */
-  readonly close: () => Promise<void>;
-}
-
-/**
- * Opens the backend that `where` names; without it that of DLOCK_URL, of DLOCK_CONFIG or of the nearest configuration
- * file. Rejects with `LockConfigError`.
- */
-export async function openBackend(where: BackendSource | undefined, context: ProviderContext): Promise<Backend> {
-  if (isProvider(where)) return { provider: where, close: async () => {} };
-  const loaded = await loadConfig(where, context);
-  const configured = backendsOf(loaded, context);
-  return closeOnError(configured, loaded, async () => ({
-    provider: await openRouted(configured, loaded.content),
-    close: () => configured.close(),
-  }));
-}
 
 /** The providers of a configuration. */
 export interface OpenProviders {
@@ -42,83 +19,49 @@ export interface OpenProviders {
 }
 
 /** Opens the providers that `createLocks` would open for `where`, for tools that look at each of them. Connects to none. Rejects with `LockConfigError`. */
-export async function openProviders(
+export function openProviders(
   where: Exclude<BackendSource, LockProvider> | undefined,
   context: ProviderContext,
 ): Promise<OpenProviders> {
-  const loaded = await loadConfig(where, context);
-  const configured = backendsOf(loaded, context);
-  await closeOnError(configured, loaded, () => openRouted(configured, loaded.content));
-  return { providers: configured.opened, close: () => configured.close() };
-}
-
-/** One of the backends that `where` names. */
-export interface NamedBackend {
-  readonly name: string;
-  readonly provider: LockProvider;
-  /** A number that is larger for slower backends. */
-  readonly cost: number;
+  return withBackends(where, context, true, async (backends) => {
+    await backends.routed();
+    return { providers: backends.opened, close: () => backends.close() };
+  });
 }
 
 /**
- * Opens every backend that `where` names, also those without a route or that fall short of their own requirements, calls `work` with them, and
- * closes them.
+ * Loads the configuration that `where` names; without it that of DLOCK_URL, of DLOCK_CONFIG or of the nearest
+ * configuration file. Settles as `open` does, and closes what that has opened if it rejects. `isStrict`: a backend that
+ * falls short of its own requirements is refused.
  */
-export async function withEachBackend<Result>(
-  where: BackendSource,
-  work: (backends: readonly NamedBackend[]) => Result,
+export async function withBackends<Result>(
+  where: Exclude<BackendSource, LockProvider> | undefined,
+  context: ProviderContext,
+  isStrict: boolean,
+  open: (backends: ConfiguredBackends) => Promise<Result>,
 ): Promise<Result> {
-  if (isProvider(where)) return work([{ name: "where", provider: where, cost: 0 }]);
-  const silent = { emit: () => {} };
-  const loaded = await loadConfig(where, silent);
-  const configured = backendsOf(loaded, silent, false);
-  return closeOnError(configured, loaded, async () => {
-    const { content } = loaded;
-    const backends = isConfig(content) ? content.backends : { where: content };
-    const named: NamedBackend[] = [];
-    for (const [name, ref] of Object.entries(backends)) {
-      const provider = await (isConfig(content) ? configured.named(name) : configured.entry(content, ""));
-      named.push({ name, provider, cost: costOfRef(ref, backends) });
-    }
-    const result = work(named);
-    await configured.close();
-    return result;
-  });
+  const loaded = await loadConfig(where, context);
+  const backends = new ConfiguredBackends(loaded, context, isStrict);
+  try {
+    return await withPath(loaded.place, () => open(backends));
+  } catch (error) {
+    await backends.close().catch(() => {}); // the first error says more
+    throw error;
+  }
 }
 
-function backendsOf({ content, folder }: LoadedConfig, context: ProviderContext, isStrict = true): ConfiguredBackends {
-  return new ConfiguredBackends(isConfig(content) ? content.backends : {}, folder, context, isStrict);
+/** Opens the backend that `where` names. `close` closes what this opened, never a provider that the caller passed. */
+export async function openBackend(
+  where: BackendSource | undefined,
+  context: ProviderContext,
+): Promise<{ readonly provider: LockProvider; readonly close: () => Promise<void> }> {
+  if (isProvider(where)) return { provider: where, close: async () => {} };
+  return withBackends(where, context, true, async (backends) => ({
+    provider: await backends.routed(),
+    close: () => backends.close(),
+  }));
 }
 
-/** Opens the backends of the default and of the routes. The package of any other backend need not even be installed. */
-async function openRouted(configured: ConfiguredBackends, content: BackendConfig | Config): Promise<LockProvider> {
-  if (!isConfig(content)) return configured.entry(content, "");
-  const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = content;
-  const provider = await configured.named(fallback);
-  const table: [pattern: string, provider: LockProvider][] = [];
-  for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await configured.named(name)]);
-  return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
-}
-
-function closeOnError<Result>(
-  configured: ConfiguredBackends,
-  { place }: LoadedConfig,
-  work: () => Promise<Result>,
-): Promise<Result> {
-  return withPath(place, async () => {
-    try {
-      return await work();
-    } catch (error) {
-      await configured.close().catch(() => {}); // the first error says more
-      throw error;
-    }
-  });
-}
-
-function isConfig(content: BackendConfig | Config): content is Config {
-  return "backends" in content;
-}
-
-function isProvider(where: unknown): where is LockProvider {
+export function isProvider(where: unknown): where is LockProvider {
   return typeof where === "object" && where !== null && "claim" in where && typeof where.claim === "function";
 }

@@ -1,9 +1,11 @@
 import { checkProvider } from "../combinators/combined-guarantees.js";
 import { migrate } from "../combinators/migrate/migrate.js";
 import { quorum } from "../combinators/quorum/quorum.js";
+import { route } from "../combinators/route.js";
 import { membersOf, schemeOf, urlScheme } from "../config/check-config.js";
 import { childPath, withPath } from "../config/config-path.js";
 import type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "../config/config.js";
+import type { LoadedConfig } from "../config/load-config.js";
 import { checkFields } from "../contract/check.js";
 import type { LockProvider, ProviderContext, ProviderEntry, ProviderFactory } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
@@ -17,36 +19,46 @@ import { reportOptionsTwice } from "./option-twice.js";
 export class ConfiguredBackends {
   /** The provider of each URL. */
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
-  readonly #backends: Config["backends"];
+  /** A single entry is the only backend, with the name `where`. */
+  readonly config: Config;
+  readonly #isSingle: boolean;
   readonly #folder: string;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
   readonly #named = new Map<string, Promise<LockProvider>>();
 
-  /**
-   * The configuration must have been checked. `folder`: the place from which adapters of third parties are looked up. `isStrict`: a backend that falls short
-   * of its own requirements is refused.
-   */
-  constructor(backends: Config["backends"], folder: string, context: ProviderContext, isStrict: boolean) {
-    this.#backends = backends;
+  constructor({ content, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
+    this.#isSingle = !("backends" in content);
+    this.config = this.#isSingle ? { backends: { where: content as BackendConfig } } : (content as Config);
     this.#folder = folder;
     this.#context = context;
     this.#isStrict = isStrict;
+  }
+
+  /** Opens the backends of the default and of the routes. The package of any other backend need not even be installed. */
+  async routed(): Promise<LockProvider> {
+    const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = this.config;
+    const provider = await this.named(fallback);
+    const table: [pattern: string, provider: LockProvider][] = [];
+    for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await this.named(name)]);
+    return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
   }
 
   /** Resolves with the provider of a named backend. */
   named(name: string): Promise<LockProvider> {
     let provider = this.#named.get(name);
     if (provider === undefined) {
-      const spec = this.#backends[name] as string | BackendConfig;
-      provider = this.entry(typeof spec === "string" ? { url: spec } : spec, childPath("backends", name));
+      provider = this.#member(
+        this.config.backends[name] as BackendRef,
+        this.#isSingle ? "" : childPath("backends", name),
+      );
       this.#named.set(name, provider);
     }
     return provider;
   }
 
   /** Opens an entry. `path`: its place in the configuration, for errors; empty if it stands alone. */
-  entry(entry: BackendConfig, path: string): Promise<LockProvider> {
+  #entry(entry: BackendConfig, path: string): Promise<LockProvider> {
     return withPath(path, async () => {
       const { require = {}, ...rest } = entry;
       const provider = await this.#provider(rest as BackendConfig);
@@ -98,8 +110,8 @@ export class ConfiguredBackends {
   }
 
   #member(member: BackendRef, path: string): Promise<LockProvider> {
-    if (typeof member === "object") return this.entry(member, path);
-    return urlScheme.test(member) ? this.entry({ url: member }, path) : this.named(member);
+    if (typeof member === "object") return this.#entry(member, path);
+    return urlScheme.test(member) ? this.#entry({ url: member }, path) : this.named(member);
   }
 }
 

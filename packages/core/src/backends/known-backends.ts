@@ -1,126 +1,26 @@
 // Written by scripts/guarantees.mjs from the providers themselves: "npm run generate".
 import type { Guarantees } from "../contract/guarantees.js";
 
+const table = [
+  ["memory", "process", "none", "lease", "fifo", "push", ["exclusive", "shared", "semaphore"]],
+  ["redis", "server", "may-forget", "lease", "fifo", "push", ["exclusive", "shared", "semaphore"]],
+  ["redis+sentinel", "server", "may-forget", "lease", "fifo", "push", ["exclusive", "shared", "semaphore"]],
+  ["redis+cluster", "server", "may-forget", "lease", "fifo", "push", ["exclusive", "shared", "semaphore"]],
+  ["redis+quorum", "quorum", "may-forget", "lease", "none", "poll", ["exclusive", "shared"]],
+  ["zookeeper", "consensus", "keeps", "session", "fifo", "push", ["exclusive", "shared", "semaphore"]],
+  ["postgres advisory", "server", "may-forget", "connection", "none", "push", ["exclusive", "shared"]],
+  ["postgres for-update", "server", "may-forget", "connection", "none", "push", ["exclusive", "shared"]],
+  ["postgres version", "server", "may-forget", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
+  ["mysql advisory", "server", "may-forget", "connection", "none", "push", ["exclusive"]],
+  ["mysql for-update", "server", "may-forget", "connection", "none", "push", ["exclusive", "shared"]],
+  ["mysql version", "server", "may-forget", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
+  ["sqlite", "host", "none", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
+] as const;
+
 /** The guarantees of every kind of backend that dlock knows, the fastest first. */
-export const knownBackends: readonly { readonly names: readonly string[]; readonly guarantees: Guarantees }[] = [
-  {
-    names: ["memory"],
-    guarantees: {
-      exclusion: "process",
-      failover: "none",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "fifo",
-      waiting: "push",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-  {
-    names: ["redis", "redis+sentinel", "redis+cluster"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "fifo",
-      waiting: "push",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-  {
-    names: ["redis+quorum"],
-    guarantees: {
-      exclusion: "quorum",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "none",
-      waiting: "poll",
-      modes: ["exclusive", "shared"],
-    },
-  },
-  {
-    names: ["zookeeper"],
-    guarantees: {
-      exclusion: "consensus",
-      failover: "keeps",
-      fencing: "unless-data-and-clock-lost",
-      alive: "session",
-      order: "fifo",
-      waiting: "push",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-  {
-    names: ["postgres advisory", "postgres for-update"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "connection",
-      order: "none",
-      waiting: "push",
-      modes: ["exclusive", "shared"],
-    },
-  },
-  {
-    names: ["postgres version"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "none",
-      waiting: "poll",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-  {
-    names: ["mysql advisory"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "connection",
-      order: "none",
-      waiting: "push",
-      modes: ["exclusive"],
-    },
-  },
-  {
-    names: ["mysql for-update"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "connection",
-      order: "none",
-      waiting: "push",
-      modes: ["exclusive", "shared"],
-    },
-  },
-  {
-    names: ["mysql version"],
-    guarantees: {
-      exclusion: "server",
-      failover: "may-forget",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "none",
-      waiting: "poll",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-  {
-    names: ["sqlite"],
-    guarantees: {
-      exclusion: "host",
-      failover: "none",
-      fencing: "unless-data-and-clock-lost",
-      alive: "lease",
-      order: "none",
-      waiting: "poll",
-      modes: ["exclusive", "shared", "semaphore"],
-    },
-  },
-];
+export const knownBackends: readonly { readonly name: string; readonly guarantees: Guarantees }[] = table.map(
+  ([name, exclusion, failover, alive, order, waiting, modes]) => ({
+    name,
+    guarantees: { exclusion, failover, fencing: "unless-data-and-clock-lost", alive, order, waiting, modes },
+  }),
+);

@@ -1,6 +1,7 @@
 import type { Guarantees } from "../contract/guarantees.js";
 import { type Requirements, type Shortfall, shortfalls } from "../contract/requirements.js";
-import { type BackendSource, withEachBackend } from "./backend.js";
+import { costOf } from "./adapters.js";
+import { type BackendSource, isProvider, withBackends } from "./backend.js";
 import { knownBackends } from "./known-backends.js";
 
 /** One backend and its guarantees. */
@@ -23,10 +24,7 @@ export interface Recommendation {
  * that dlock knows. Connects to none of them. Rejects with `LockConfigError`.
  */
 export async function recommend(requirements: Requirements, where?: BackendSource): Promise<Recommendation> {
-  const candidates =
-    where === undefined
-      ? knownBackends.flatMap(({ names, guarantees }) => names.map((name) => ({ name, guarantees })))
-      : await guaranteesOf(where);
+  const candidates = where === undefined ? knownBackends : await guaranteesOf(where);
   const judged = candidates.map((candidate) => ({
     ...candidate,
     shortfalls: shortfalls(candidate.guarantees, requirements),
@@ -39,15 +37,16 @@ export async function recommend(requirements: Requirements, where?: BackendSourc
   };
 }
 
-function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]> {
-  return withEachBackend(where, (backends) =>
-    backends
-      .toSorted((one, other) => compare(one.cost, other.cost))
-      .map(({ name, provider }) => ({ name, guarantees: provider.guarantees })),
-  );
-}
-
-/** Compares without a subtraction: `Infinity - Infinity` is no number. */
-function compare(one: number, other: number): number {
-  return one === other ? 0 : one - other;
+/** Looks at every backend that `where` names, also those without a route or that fall short of their own requirements. */
+async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]> {
+  if (isProvider(where)) return [{ name: "where", guarantees: where.guarantees }];
+  return withBackends(where, { emit: () => {} }, false, async (configured) => {
+    const { backends } = configured.config;
+    const found: Candidate[] = [];
+    for (const name of Object.keys(backends))
+      found.push({ name, guarantees: (await configured.named(name)).guarantees });
+    await configured.close();
+    // `Infinity - Infinity` is no number, which counts as equal here.
+    return found.toSorted((one, other) => costOf(one.name, backends) - costOf(other.name, backends));
+  });
 }

@@ -18,7 +18,7 @@ export interface LeaseRestart {
    * ms that the lease certainly lasts if the request takes effect: the shortest ttl of all requests that are on their
    * way with it.
    */
-  readonly span: number;
+  readonly provenTtl: number;
 }
 
 /**
@@ -49,7 +49,7 @@ export function isFresh(claim: Claim, asked: Instant, ttl: number): boolean {
  *
  * An acknowledgement proves the lease from the time at which its request was sent. When several requests are on their
  * way together, nobody knows which one the server sees last. So each of them proves no more than the shortest of them
- * leaves. A `Renewal` makes the calls from `ask` on.
+ * leaves. A `Renewal` makes the calls from `sending` on.
  */
 export class LeaseValidity {
   /** The newest request that was acknowledged. */
@@ -105,21 +105,21 @@ export class LeaseValidity {
    * Notes a request that is about to be sent. Call it before the send: from then on a shorter lease may be in force,
    * whatever was proven before.
    */
-  ask(ttl: number): LeaseRestart {
+  sending(ttl: number): LeaseRestart {
     const asked = new Instant();
     const latest = leaseEnd(asked.at, ttl);
     const restart: LeaseRestart = {
       asked,
       ttl,
-      span: this.#isSettled ? ttl : this.#limitOthers(asked.at, ttl, latest),
+      provenTtl: this.#isSettled ? ttl : this.#limitOthers(asked.at, ttl, latest),
     };
     this.#end = Math.min(this.#end, latest);
-    this.#open.set(restart, leaseEnd(asked.at, restart.span));
+    this.#open.set(restart, leaseEnd(asked.at, restart.provenTtl));
     return restart;
   }
 
   /** Notes that the server confirmed the request. Returns true unless a newer request was confirmed before it. */
-  prove(restart: LeaseRestart): boolean {
+  confirmed(restart: LeaseRestart): boolean {
     this.#end = Math.max(this.#end, this.#open.get(restart) ?? this.#end);
     this.#open.delete(restart);
     if (restart.asked.at < this.#asked.at) return false;
@@ -128,12 +128,15 @@ export class LeaseValidity {
   }
 
   /** Notes that there will be no answer: the request may take effect or not. */
-  doubt(restart: LeaseRestart): void {
-    if (this.#open.delete(restart)) this.#remember(restart);
+  unanswered(restart: LeaseRestart): void {
+    if (!this.#open.delete(restart)) return;
+    const { asked, ttl } = restart;
+    const until = asked.at + Math.max(ttl, longestDoubt);
+    this.#doubts.set(ttl, Math.max(this.#doubts.get(ttl) ?? until, until));
   }
 
   /** Notes that the request certainly had no effect, and will have none. */
-  forget(restart: LeaseRestart): void {
+  hadNoEffect(restart: LeaseRestart): void {
     this.#open.delete(restart);
   }
 
@@ -146,12 +149,7 @@ export class LeaseValidity {
 
   /** Keeps the maps small: a request whose answer could prove nothing more becomes a doubt, and a doubt ends. */
   #review(now: number): void {
-    for (const [restart, end] of this.#open) if (end <= now) this.doubt(restart);
+    for (const [restart, end] of this.#open) if (end <= now) this.unanswered(restart);
     for (const [ttl, until] of this.#doubts) if (until <= now) this.#doubts.delete(ttl);
-  }
-
-  #remember({ asked, ttl }: LeaseRestart): void {
-    const until = asked.at + Math.max(ttl, longestDoubt);
-    this.#doubts.set(ttl, Math.max(this.#doubts.get(ttl) ?? until, until));
   }
 }

@@ -25,7 +25,7 @@ export class Renewal {
     const before = lease.end;
     this.ttl = ttl;
     this.#lease = lease;
-    this.#restart = lease.ask(keptTtl);
+    this.#restart = lease.sending(keptTtl);
     this.shortens = lease.end < before;
   }
 
@@ -36,7 +36,7 @@ export class Renewal {
 
   /** ms that the lease certainly lasts if this request takes effect: another one on its way may have a shorter ttl. */
   get provenTtl(): number {
-    return this.#restart.span;
+    return this.#restart.provenTtl;
   }
 
   /** Resolves with false when the hold is certainly gone. Rejects when nobody knows. */
@@ -44,14 +44,14 @@ export class Renewal {
     try {
       return (await claim.renew?.(this.ttl)) ?? true;
     } catch (error) {
-      if (hadNoEffect(error)) this.#lease.forget(this.#restart);
-      else this.#lease.doubt(this.#restart);
+      if (hadNoEffect(error)) this.#lease.hadNoEffect(this.#restart);
+      else this.#lease.unanswered(this.#restart);
       throw error;
     }
   }
 
   /** Counts the answer as a proof. Returns true unless a newer renewal was confirmed before it. */
   confirm(): boolean {
-    return this.#lease.prove(this.#restart);
+    return this.#lease.confirmed(this.#restart);
   }
 }

@@ -87,17 +87,17 @@ export class TrackedClaim {
     deadline: number,
     asked = new Instant(),
   ): Promise<Grant | undefined> {
-    const attempt = this.#attempts.begin(asked.at, deadline);
+    this.#attempts.begin(asked.at, deadline);
     const late = () => silenceError(this.#terms.key, asked.at);
     return withDeadline(call, deadline, late, inForeground, {
       answered: (token): Grant | undefined => {
-        this.#attempts.end(attempt);
+        this.#attempts.end(deadline);
         this.#latency.answered(monotonicNow() - asked.at);
         this.#wasGranted ||= token !== undefined;
         return token === undefined ? undefined : { token, asked, doubtfulUntil: this.#attempts.doubtfulUntil };
       },
       failed: (error) => {
-        if (hadNoEffect(error)) this.#attempts.end(attempt);
+        if (hadNoEffect(error)) this.#attempts.end(deadline);
       },
     });
   }
@@ -167,9 +167,10 @@ export class TrackedClaim {
    */
   expire(end: number, until: number, unanswered: readonly Promise<unknown>[], done: () => void): Promise<unknown> {
     const now = monotonicNow();
+    const deadline = now + this.#terms.ttl;
     for (const call of unanswered) {
-      const attempt = this.#attempts.begin(now, now + this.#terms.ttl);
-      void call.then(() => this.#attempts.end(attempt));
+      this.#attempts.begin(now, deadline);
+      void call.then(() => this.#attempts.end(deadline));
     }
     return this.#complete(this.#repeat(until, inForeground, end), done, end);
   }

@@ -5,6 +5,7 @@ import { hasNoImports, importFrom } from "../connection/import-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isLockError, LockConfigError } from "../errors/errors.js";
+import { fieldOf } from "../errors/field-of.js";
 import { messageOf } from "../errors/masked.js";
 import { decode } from "../connection/decode.js";
 import { interpolate } from "./interpolate.js";
@@ -26,8 +27,12 @@ export function shownPath(file: string): string {
  * `LockConfigError`.
  */
 export async function readConfig(file: string, context: ProviderContext): Promise<unknown> {
-  if (jsonFile.test(file)) return interpolate(parse(file, decode(await readBytes(file)), context), "");
-  const loaded = await load(file);
+  if (jsonFile.test(file))
+    return interpolate(
+      parse(file, decode(await readFile(file).catch((error: unknown) => refuse(file, error))), context),
+      "",
+    );
+  const loaded = await importFile(pathToFileURL(resolve(file)).href).catch((error: unknown) => refuse(file, error));
   if (!("default" in loaded)) {
     throw new LockConfigError(shownPath(file), Object.keys(loaded), "the configuration as its default export");
   }
@@ -35,7 +40,8 @@ export async function readConfig(file: string, context: ProviderContext): Promis
     // The export may be a promise, and may have getters.
     return interpolate(await defaultOf(loaded), "");
   } catch (error) {
-    throw isLockError(error) ? error : unreadable(file, error);
+    if (isLockError(error)) throw error;
+    return refuse(file, error);
   }
 }
 
@@ -43,14 +49,6 @@ export async function readConfig(file: string, context: ProviderContext): Promis
 function defaultOf({ default: found }: { readonly default: unknown }): unknown {
   const wasCompiled = typeof found === "object" && found !== null && "__esModule" in found && "default" in found;
   return wasCompiled ? found.default : found;
-}
-
-async function readBytes(file: string): Promise<Buffer> {
-  try {
-    return await readFile(file);
-  } catch (error) {
-    throw unreadable(file, error);
-  }
 }
 
 function parse(file: string, text: string, context: ProviderContext): unknown {
@@ -66,19 +64,6 @@ function parse(file: string, text: string, context: ProviderContext): unknown {
   }
 }
 
-async function load(file: string): Promise<object> {
-  try {
-    return await importFile(pathToFileURL(resolve(file)).href);
-  } catch (error) {
-    const { code } = error as { code?: unknown };
-    if (code === "ERR_UNKNOWN_FILE_EXTENSION") {
-      const accepted = `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`;
-      throw new LockConfigError("configuration file", shownPath(file), accepted, undefined, error);
-    }
-    throw unreadable(file, error);
-  }
-}
-
 async function importFile(url: string): Promise<object> {
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as object;
@@ -88,7 +73,10 @@ async function importFile(url: string): Promise<object> {
   }
 }
 
-function unreadable(file: string, error: unknown): LockConfigError {
-  const accepted = `a file that can be read: ${messageOf(error)}`;
-  return new LockConfigError("configuration file", shownPath(file), accepted, undefined, error);
+function refuse(file: string, error: unknown): never {
+  const accepted =
+    fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION"
+      ? `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`
+      : `a file that can be read: ${messageOf(error)}`;
+  throw new LockConfigError("configuration file", shownPath(file), accepted, undefined, error);
 }

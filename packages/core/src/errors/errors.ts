@@ -9,8 +9,6 @@ import { printable } from "./printable.js";
 import { beginning, firstLine, kindOf, show } from "./shown-value.js";
 import { asWritten } from "./variables.js";
 
-export type { LockErrorCode };
-
 /**
  * The base of all errors of dlock. `instanceof` is true also for the same error of another copy of the package, as a bundle may have one.
  * No `cause` shows credentials.

@@ -1,9 +1,6 @@
-import { checkRequest, type ClaimRequest } from "../contract/claim-request.js";
-import type { LeaseClaim } from "../contract/claim.js";
-import type { FencingToken } from "../contract/fencing-token.js";
+import { checkRequest } from "../contract/claim-request.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { fitsPattern } from "../contract/key-pattern.js";
-import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey } from "../contract/text.js";
 import { monotonicNow } from "../time/clock.js";
@@ -43,43 +40,22 @@ export function memoryStore(options: Pick<MemoryOptions, "now"> = {}): MemorySto
  * any server.
  */
 export function memoryProvider(options: MemoryOptions = {}): LockProvider {
-  return new MemoryProvider(options.store ?? memoryStore(options));
-}
-
-/** Locks within one process: for tests, and for work that only this process must not do twice. */
-class MemoryProvider implements LockProvider {
-  readonly guarantees: Guarantees = guarantees;
-  readonly #store: MemoryStore;
-
-  constructor(store: MemoryStore) {
-    this.#store = store;
-  }
-
-  claim(request: ClaimRequest): LeaseClaim {
-    checkRequest(guarantees, request);
-    return new MemoryClaim(this.#store, request);
-  }
-
-  async inspect(key: string): Promise<LockStatus> {
-    return this.#store.inspect(checkKey(key));
-  }
-
-  async *list(pattern: string): AsyncGenerator<LockStatus, void> {
-    for (const key of this.#store.keys) {
-      const status = this.#store.inspect(key);
-      if (fitsPattern(pattern, key) && status.holders.length + status.waiters.length > 0) yield status;
-    }
-  }
-
-  async forceRelease(key: string): Promise<boolean> {
-    return this.#store.forceRelease(checkKey(key));
-  }
-
-  async revoke(key: string, fencingToken: FencingToken): Promise<void> {
-    this.#store.revoke(checkKey(key), fencingToken);
-  }
-
-  async evict(key: string, fencingToken: FencingToken): Promise<void> {
-    this.#store.evict(checkKey(key), fencingToken);
-  }
+  const store = options.store ?? memoryStore(options);
+  return {
+    guarantees,
+    claim(request) {
+      checkRequest(guarantees, request);
+      return new MemoryClaim(store, request);
+    },
+    inspect: async (key) => store.inspect(checkKey(key)),
+    async *list(pattern) {
+      for (const key of store.keys) {
+        const status = store.inspect(key);
+        if (fitsPattern(pattern, key) && status.holders.length + status.waiters.length > 0) yield status;
+      }
+    },
+    forceRelease: async (key) => store.forceRelease(checkKey(key)),
+    revoke: async (key, fencingToken) => store.revoke(checkKey(key), fencingToken),
+    evict: async (key, fencingToken) => store.evict(checkKey(key), fencingToken),
+  };
 }

@@ -1,9 +1,10 @@
 // What `@dlock/core` exported in earlier releases, under names and in places that it has given up. Programs that import it keep working.
-import { KeepAlive, type KeepAliveListener, type KeepAliveTerms } from "../claims/keep-alive.js";
+import type { KeepAliveListener, KeepAliveTerms } from "../claims/keep-alive.js";
 import type { Claim } from "../contract/claim.js";
 import { checkRequest, type ClaimRequest } from "../contract/claim-request.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { Instant } from "../time/instant.js";
+import { KeepAlive } from "./keep-alive.js";
 
 export type {
   /** @deprecated Use `CallInfo`. */

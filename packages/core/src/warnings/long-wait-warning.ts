@@ -1,19 +1,12 @@
 import type { LockRequest } from "../api/lock-request.js";
-import type { LockStatus } from "../contract/lock-status.js";
-import type { ProviderNotice } from "../contract/provider.js";
 import type { Hold } from "../holds/hold.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { holdsOfProcess } from "../holds/process-holds.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { delay } from "../time/delay.js";
-import { deadHolder, formerSelf, formerSelfWarning } from "./dead-holder.js";
+import { deadHolder } from "./dead-holder.js";
 import { longWait, selfDeadlock, suspiciousTime } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
-import { endedThread } from "./threads.js";
-
-/** ms after which a new hold of this process is known to it. */
-const answerTime = 250;
 
 /**
  * Warns people who wait long for a lock that will not be free soon, because its holder has died or is a section of this
@@ -74,27 +67,13 @@ export class LongWaitWarning {
     return suspiciousTime(hold, this.#request.ttl) - Math.min(this.#waited, hold.heldFor);
   }
 
-  /** Resolves with a warning if a former process with the name of this one holds the lock. */
-  async #formerSelf(status: LockStatus): Promise<ProviderNotice | undefined> {
-    const holder = formerSelf(status);
-    if (holder === undefined) return undefined;
-    await delay(answerTime, { background: true });
-    const later = await this.#lookup.inspect(this.#request.key);
-    const same = later && formerSelf(later)?.fencingToken === holder.fencingToken;
-    return same ? formerSelfWarning(status.key, holder) : undefined;
-  }
-
   /** Asks the backend for the holder, which may have died, or belong to other locks of this process. */
   async #checkHolder(): Promise<void> {
     this.#lookupTimer.set(monotonicNow() + this.#waited);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
     const elsewhere = holdsOfProcess(status).find((hold) => hold.context !== this.#holds && this.#timeLeft(hold) <= 0);
-    const notice =
-      deadHolder(status) ??
-      (await this.#formerSelf(status)) ??
-      (await endedThread(status)) ??
-      (elsewhere && selfDeadlock(elsewhere, this.#waited));
+    const notice = (await deadHolder(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waited));
     // One warning about the same holders is enough.
     const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
     if (notice === undefined || reported === this.#reported) return;

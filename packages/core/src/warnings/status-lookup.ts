@@ -1,6 +1,5 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
-import { invoke } from "../time/with-deadline.js";
 
 /** The most lookups at a time. */
 const most = 10;
@@ -23,9 +22,8 @@ export class StatusLookup {
     if (this.#running >= most || this.#closed) return undefined;
     this.#running++;
     // Nothing depends on it: a caller who waits learns of a failure by its own calls.
-    const status = await invoke(async () => this.#provider.inspect?.(key, { holdersOnly: true })).catch(
-      () => undefined,
-    );
+    const ask = async () => this.#provider.inspect?.(key, { holdersOnly: true });
+    const status = await ask().catch(() => undefined);
     this.#running--;
     return status;
   }

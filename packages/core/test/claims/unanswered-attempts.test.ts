@@ -6,7 +6,8 @@ test("once the attempt with the latest deadline was answered, nobody waits for t
   const attempts = new UnansweredAttempts();
   const now = monotonicNow();
   attempts.begin(now, now + 1);
-  const latest = attempts.begin(now, now + 600_000);
+  const latest = now + 600_000;
+  attempts.begin(now, latest);
   const over = attempts.over();
   attempts.end(latest);
   expect(await over).toBe(false);

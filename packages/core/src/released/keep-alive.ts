@@ -1,0 +1,29 @@
+import type { HoldStart } from "../claims/hold-validity.js";
+import { KeepAlive as RenamedKeepAlive, type KeepAliveListener, type KeepAliveTerms } from "../claims/keep-alive.js";
+import type { LeaseRestart, LeaseValidity } from "../claims/lease-validity.js";
+import type { Claim } from "../contract/claim.js";
+
+type Restart = LeaseRestart & { readonly span: number };
+
+/** The names that a class derived from `KeepAlive` saw in its `lease` in earlier releases. */
+interface ReleasedNames {
+  ask(ttl: number): Restart;
+  prove(restart: Restart): boolean;
+  doubt(restart: Restart): void;
+  forget(restart: Restart): void;
+}
+
+/** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
+export class KeepAlive extends RenamedKeepAlive {
+  declare protected readonly lease: LeaseValidity & ReleasedNames;
+
+  constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener?: KeepAliveListener) {
+    super(claim, start, terms, listener);
+    const { lease } = this;
+    lease.ask = (ttl) => {
+      const restart = lease.sending(ttl);
+      return Object.assign(restart, { span: restart.provenTtl });
+    };
+    Object.assign(lease, { prove: lease.confirmed, doubt: lease.unanswered, forget: lease.hadNoEffect });
+  }
+}
