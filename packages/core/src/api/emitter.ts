@@ -55,33 +55,25 @@ export class Emitter {
     return () => listeners.delete(entry);
   }
 
-  /** Returns false if an event of this name would have no effect. */
+  /** True if somebody listens for events of this name. */
   hears(name: LockEventName): boolean {
-    return this.#listeners[name].size > 0 || name === "warning";
+    return this.#listeners[name].size > 0;
   }
 
   emit<Name extends LockEventName>(name: Name, event: LockEvents[Name]): void {
-    if (this.#listeners[name].size === 0) {
-      if (name === "warning") this.#warnUnheard(event as ProviderNotice);
-      return;
-    }
+    if (!this.hears(name)) return;
     const shown = withJson(withoutSecrets(event));
     // A listener may add others, which are for the next event.
     const listeners = [...this.#listeners[name]];
     for (const listener of listeners) tell(listener, shown);
   }
 
-  /** Emits a `warning`, with the address of the text about its code. */
+  /** Emits a `warning`, with the address of the text about its code. Tells it as a process warning if nobody listens for it. */
   warn(notice: ProviderNotice): void {
-    this.emit("warning", { ...notice, helpUrl: notice.helpUrl ?? helpUrl(notice.code) });
-  }
-
-  /** Tells a notice as a process warning, if nobody listens for it. */
-  #warnUnheard(notice: ProviderNotice): void {
+    const warning = { ...notice, helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
+    if (this.hears("warning")) return this.emit("warning", warning);
     // The caller who gets the locks now may add a listener at once.
-    setImmediate(() => {
-      if (this.#listeners.warning.size === 0) warnProcess(withoutSecrets(notice));
-    });
+    setImmediate(() => this.hears("warning") || warnProcess(withoutSecrets(warning)));
   }
 }
 

@@ -10,6 +10,7 @@ import type { ProviderFactory } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { messageOf } from "../errors/masked.js";
 import { asWritten } from "../errors/variables.js";
+import { createProvider as createMemory } from "../memory/memory-factory.js";
 
 interface Adapter {
   readonly package: string;
@@ -80,6 +81,7 @@ export function costOf(ref: BackendRef | undefined, backends: Config["backends"]
  */
 export async function loadAdapter(url: string): Promise<ProviderFactory> {
   const scheme = schemeOf(url);
+  if (scheme === "memory") return createMemory;
   const adapter = Object.hasOwn(adapters, scheme) ? adapters[scheme] : undefined;
   if (adapter === undefined) {
     const meant = urlOfAddress(url);

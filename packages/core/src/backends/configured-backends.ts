@@ -2,7 +2,7 @@ import { checkProvider } from "../combinators/combined-guarantees.js";
 import { migrate } from "../combinators/migrate/migrate.js";
 import { quorum } from "../combinators/quorum/quorum.js";
 import { route } from "../combinators/route.js";
-import { membersOf, schemeOf, urlScheme } from "../config/check-config.js";
+import { membersOf, urlScheme } from "../config/check-config.js";
 import { childPath, withPath } from "../config/config-path.js";
 import type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "../config/config.js";
 import type { LoadedConfig } from "../config/load-config.js";
@@ -11,7 +11,6 @@ import type { LockProvider, ProviderContext, ProviderEntry, ProviderFactory } fr
 import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
-import { createProvider as createMemory } from "../memory/memory-factory.js";
 import { loadAdapter, loadForeignAdapter } from "./adapters.js";
 import { reportOptionsTwice } from "./option-twice.js";
 
@@ -80,16 +79,11 @@ export class ConfiguredBackends {
   }
 
   async #backend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
-    const create = await this.#factory(entry.url, adapter);
+    const create = await (adapter === undefined ? loadAdapter(entry.url) : loadForeignAdapter(adapter, this.#folder));
     const provider = checkProvider("createProvider", await open(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
     reportOptionsTwice(entry as ProviderEntry, this.#context);
     return provider;
-  }
-
-  async #factory(url: string, adapter: string | undefined): Promise<ProviderFactory> {
-    if (adapter !== undefined) return loadForeignAdapter(adapter, this.#folder);
-    return schemeOf(url) === "memory" ? createMemory : loadAdapter(url);
   }
 
   async #quorum({ quorum: members, ...options }: QuorumEntry): Promise<LockProvider> {

@@ -1,16 +1,15 @@
 import { monotonicNow } from "../time/clock.js";
-import { DeadlineTimer } from "../time/deadline-timer.js";
-import { settledWithin } from "../time/delay.js";
+import { delay, settledWithin } from "../time/delay.js";
+import { PlainSignal } from "../time/plain-signal.js";
 import { awaitConfirmation } from "./await-confirmation.js";
 import type { TrackedClaim } from "./tracked-claim.js";
 
 /** Releases claims in the background, and knows for `close` which releases have not come to their end yet. */
 export class BackgroundReleases {
-  readonly #timers = new Set<DeadlineTimer>();
+  readonly #closed = new PlainSignal();
   #unfinished = 0;
   /** Called when the last release on its way has come to its end. */
   #onFinished: () => void = () => {};
-  #closed = false;
 
   /**
    * Releases a claim that nobody waits for. A process that ends meanwhile leaves it to its ttl only where the backend fails.
@@ -26,16 +25,10 @@ export class BackgroundReleases {
    * anyway.
    */
   abandonAt(at: number, claim: TrackedClaim, backendTimeout: number): void {
-    if (this.#closed) return;
-    const timer = new DeadlineTimer(
-      () => {
-        this.#timers.delete(timer);
-        this.abandon(claim, backendTimeout);
-      },
-      { background: true },
+    const { signal } = this.#closed;
+    void delay(at - monotonicNow(), { background: true, signal }).then(
+      () => signal.aborted || this.abandon(claim, backendTimeout),
     );
-    this.#timers.add(timer);
-    timer.set(at);
   }
 
   /** Makes `finished` wait for a release that begins. Returns the function to call when it has come to its end. */
@@ -46,8 +39,7 @@ export class BackgroundReleases {
 
   /** Drops what was planned by `abandonAt`, now and later. */
   close(): void {
-    this.#closed = true;
-    for (const timer of this.#timers) timer.clear();
+    this.#closed.abort("closed");
   }
 
   /** Resolves when all releases have come to their end, after `timeout` ms at the latest. */

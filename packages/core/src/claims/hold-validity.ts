@@ -6,11 +6,6 @@ import type { Instant } from "../time/instant.js";
 import { isFresh, leaseEnd, LeaseValidity } from "./lease-validity.js";
 import { type LeaseTerms, RequestedLease } from "./requested-lease.js";
 
-/** The request for a hold, as far as its validity depends on it. */
-export interface HoldTerms extends LeaseTerms {
-  readonly key: string;
-}
-
 /** The request that got a hold. */
 export interface HoldStart {
   /** The time before it was sent: the hold is certain from here on. */
@@ -35,7 +30,7 @@ export abstract class HoldValidity {
   #aborter: AbortController | undefined;
   #end: LockLostError | "given up" | undefined;
 
-  constructor(claim: Claim, { asked, doubtfulUntil, since = asked.at }: HoldStart, terms: HoldTerms) {
+  constructor(claim: Claim, { asked, doubtfulUntil, since = asked.at }: HoldStart, terms: LeaseTerms) {
     this.key = terms.key;
     this.claim = claim;
     this.requested = new RequestedLease(terms, since);

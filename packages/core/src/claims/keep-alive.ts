@@ -5,12 +5,13 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { defaultBackendTimeout } from "../time/default-timeout.js";
 import { onAbort } from "../time/on-abort.js";
 import { withDeadline } from "../time/with-deadline.js";
-import { type HoldStart, type HoldTerms, HoldValidity } from "./hold-validity.js";
+import { type HoldStart, HoldValidity } from "./hold-validity.js";
 import { Renewal } from "./renewal.js";
 import { renewalTime } from "./renewal-time.js";
+import type { LeaseTerms } from "./requested-lease.js";
 
 /** The request for a hold, as far as `KeepAlive` needs it. */
-export interface KeepAliveTerms extends HoldTerms {
+export interface KeepAliveTerms extends LeaseTerms {
   /** ms that one call to the backend may take; default 10 000. */
   readonly backendTimeout?: number | undefined;
 }

@@ -2,6 +2,7 @@ import { leaseEnd } from "./lease-validity.js";
 
 /** The parts of a request that say how long a hold may last. */
 export interface LeaseTerms {
+  readonly key: string;
   /** ms */
   readonly ttl: number;
   /** false: nothing renews the hold, and it ends at its ttl. Default true. */
@@ -23,14 +24,14 @@ export class RequestedLease {
   /** Monotonic ms at which `ttl` was asked for. */
   ttlSince: number;
   /** Monotonic ms at which core ends the hold. */
-  end = 0;
+  end: number;
 
   constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseTerms, askedAt: number) {
     this.autoRenew = autoRenew;
     this.renewUntil = askedAt + maxHold;
     this.ttl = ttl;
     this.ttlSince = askedAt;
-    this.restart(askedAt);
+    this.end = this.#endFrom(askedAt);
   }
 
   /** Sets the ttl that a call of `extend` asked for at `askedAt` (monotonic ms). */
@@ -41,7 +42,11 @@ export class RequestedLease {
 
   /** Moves the end, after a success of the renewal that was sent at `askedAt` (monotonic ms). */
   restart(askedAt: number): void {
+    this.end = this.#endFrom(askedAt);
+  }
+
+  #endFrom(askedAt: number): number {
     const last = Math.max(this.renewUntil, askedAt) + this.ttl;
-    this.end = this.autoRenew ? last : Math.min(last, leaseEnd(askedAt, this.ttl));
+    return this.autoRenew ? last : Math.min(last, leaseEnd(askedAt, this.ttl));
   }
 }

@@ -199,10 +199,10 @@ function parse<Result, Options>(
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
     // Others of this process may have kept it from running since the lock was granted.
-    const over = lock.loss();
+    const over = lock.hold.keepAlive.loss();
     if (over) throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
     const result = await runInSection(lock, () => task(lock));
-    const cause = lock.loss();
+    const cause = lock.hold.keepAlive.loss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
     return result;
   } finally {

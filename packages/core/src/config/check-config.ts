@@ -32,7 +32,7 @@ export function checkConfig(config: unknown): Config {
   const names = Object.keys(backends);
   for (const [name, member] of Object.entries(backends)) checkBackend(name, member, names);
   checkLevels(backends as Config["backends"]);
-  checkDefault(config["default"], names);
+  if (config["default"] !== undefined || names.length > 1) checkName("default", config["default"], names);
   if (!isObject(routes)) throw new LockConfigError("routes", routes, "names of backends by key pattern");
   checkCount("routes", Object.keys(routes).length, mostRoutes);
   for (const [pattern, name] of Object.entries(routes)) checkName(childPath("routes", pattern), name, names);
@@ -108,10 +108,6 @@ function placedFields(url: unknown, fields: readonly string[]): readonly string[
 function checkName(path: string, name: unknown, names: readonly string[]): void {
   if (typeof name === "string" && names.includes(name)) return;
   throw new LockConfigError(path, name, `the name of a backend: ${names.join(", ")}`);
-}
-
-function checkDefault(name: unknown, names: readonly string[]): void {
-  if (name !== undefined || names.length > 1) checkName("default", name, names);
 }
 
 /** Throws `LockConfigError` for backends that consist of themselves, or of more levels than anybody needs: each asks all below it. */

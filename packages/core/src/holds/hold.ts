@@ -62,23 +62,9 @@ export class Hold implements KeepAliveListener {
     this.keepAlive = new KeepAlive(tracked.claim, grant, request, this);
   }
 
-  get ttl(): number {
-    return this.keepAlive.ttl;
-  }
-
   /** ms since the hold was asked for. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
-  }
-
-  /** True if the hold was given up, or is known to be lost. */
-  get ended(): boolean {
-    return this.keepAlive.ended;
-  }
-
-  /** Returns the loss if the hold is not certain at this instant. */
-  loss(): LockLostError | undefined {
-    return this.keepAlive.loss();
   }
 
   /** Throws `LockConfigError` if the caller needs a hold that outlives its process, and this one does not. */
@@ -106,9 +92,9 @@ export class Hold implements KeepAliveListener {
   leave(end?: number): Promise<boolean> {
     if (end !== undefined) this.#leftUntil = Math.max(this.#leftUntil ?? end, end);
     this.shares -= 1;
-    if (this.shares > 0) return Promise.resolve(this.loss() === undefined);
+    if (this.shares > 0) return Promise.resolve(this.keepAlive.loss() === undefined);
     if (this.#lastChance !== undefined) this.#abandon();
-    if (this.loss() !== undefined) return Promise.resolve(false);
+    if (this.keepAlive.loss() !== undefined) return Promise.resolve(false);
     const until = this.#leftUntil;
     if (until !== undefined && until > monotonicNow()) return this.#releaseAt(until);
     const passesClaim = this.handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
@@ -129,7 +115,7 @@ export class Hold implements KeepAliveListener {
       this.#signing = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
     if (reason.revoked && this.shares > 0) {
       this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
-      this.#lastChance.set(monotonicNow() + this.ttl / 2);
+      this.#lastChance.set(monotonicNow() + this.keepAlive.ttl / 2);
     } else this.#abandon();
     this.#emit("lost", { heldFor: this.heldFor, reason });
   }
@@ -154,7 +140,7 @@ export class Hold implements KeepAliveListener {
   /** Leaves the claim to the next waiter of this process. Releases it if that is not possible. */
   async #passClaimOn(handoff: LocalHandoff): Promise<boolean> {
     const token = await keepProcessAlive(handoff.next());
-    if (this.loss() !== undefined) return false;
+    if (this.keepAlive.loss() !== undefined) return false;
     const successor = this.context.successorOf(this.key);
     const start = this.mode === "exclusive" ? this.keepAlive.startFor(this.request.ttl) : undefined;
     if (token === undefined || successor === undefined || start === undefined) return this.#release();

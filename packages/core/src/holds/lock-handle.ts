@@ -40,7 +40,7 @@ export class LockHandle implements Lock {
   }
 
   get ttl(): number {
-    return this.hold.ttl;
+    return this.hold.keepAlive.ttl;
   }
 
   get signal(): Signal {
@@ -49,12 +49,7 @@ export class LockHandle implements Lock {
 
   /** True if the handle was given up, or the hold is known to be lost. */
   get ended(): boolean {
-    return this.#released !== undefined || this.hold.ended;
-  }
-
-  /** Returns the loss if the hold is not certain at this instant. */
-  loss(): LockLostError | undefined {
-    return this.hold.loss();
+    return this.#released !== undefined || this.hold.keepAlive.ended;
   }
 
   throwIfLost(marginMs = 0): void {
@@ -102,6 +97,6 @@ export class LockHandle implements Lock {
 
   /** Throws if this handle was given up: others may keep the hold that it shared. */
   #checkKept(): void {
-    if (this.#released !== undefined && this.loss() === undefined) throw new LockLostError(this.key, "was given up");
+    if (this.#released !== undefined && !this.hold.keepAlive.loss()) throw new LockLostError(this.key, "was given up");
   }
 }

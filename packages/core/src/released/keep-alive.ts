@@ -24,6 +24,8 @@ export class KeepAlive extends RenamedKeepAlive {
       const restart = lease.sending(ttl);
       return Object.assign(restart, { span: restart.provenTtl });
     };
-    Object.assign(lease, { prove: lease.confirmed, doubt: lease.unanswered, forget: lease.hadNoEffect });
+    lease.prove = (restart) => lease.confirmed(restart);
+    lease.doubt = (restart) => lease.unanswered(restart);
+    lease.forget = (restart) => lease.hadNoEffect(restart);
   }
 }

@@ -35,7 +35,7 @@ export function watchCapacity(
   const uses = (key: string): boolean => holds.provider.capacityFor?.(key) === capacity;
   const check = (): void => {
     if (!waiter.waiting) return;
-    const held = holds.all().filter(({ ended, key }) => !ended && uses(key));
+    const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && uses(key));
     // Waits with a deadline come to their end by themselves.
     const endless = all.items.filter(
       ({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && uses(request.key),

@@ -74,7 +74,7 @@ export class Section {
     if (!waiter.waiting) return;
     if (this.#open) return this.#admit(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
-    const suspicious = 2 * this.hold.ttl;
+    const suspicious = 2 * this.hold.keepAlive.ttl;
     const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, suspicious)), { background: true });
     warning.set(monotonicNow() + suspicious);
     const waiters = (this.#waiters ??= new Set()).add(waiter);
@@ -121,7 +121,7 @@ export class Section {
   }
 
   #admitNext(): void {
-    if (this.hold.ended) return this.#failAll();
+    if (this.hold.keepAlive.ended) return this.#failAll();
     for (const waiter of this.#waiters ?? []) {
       if (!this.#open) return;
       this.#admit(waiter);
@@ -130,7 +130,7 @@ export class Section {
 
   /** The section keeps the hold for those who wait inside it: the hold ends before them only when it is lost. */
   #failAll(): void {
-    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.loss());
+    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.keepAlive.loss());
   }
 }
 

@@ -13,6 +13,7 @@ import {
   Tenure,
   type Where,
 } from "@dlock/core";
+import { KeepAlive } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 
@@ -39,6 +40,23 @@ test("an adapter finds the tools of earlier releases in @dlock/core, with their 
     { background: false },
   );
   await expect(late).rejects.toThrow("too late");
+});
+
+test("a class that is derived from KeepAlive finds the earlier names in its lease", () => {
+  class Derived extends KeepAlive {
+    check(): void {
+      const short = this.lease.ask(100);
+      this.lease.doubt(short);
+      const refused = this.lease.ask(50);
+      this.lease.forget(refused);
+      const long = this.lease.ask(5_000);
+      expect(long.span).toBe(100);
+      expect(this.lease.prove(long)).toBe(true);
+    }
+  }
+  const derived = new Derived(memoryProvider().claim(request), { asked: new Moment() }, { key: "k", ttl: 1_000 });
+  derived.check();
+  derived.giveUp();
 });
 
 test("a program finds the types of earlier releases", async () => {

@@ -43,7 +43,10 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   const raisesTokens = sides.every(canRaise);
   const promised: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
   const terms = { sides, second: { failed: false }, raisesTokens };
-  const { inspect, list, forceRelease } = optionalMethods(sides);
+  const inspect: LockProvider["inspect"] = async (key, options) =>
+    merge(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
+  const forceRelease = async (key: string) =>
+    (await Promise.all(sides.map(async (side) => side.forceRelease?.(key)))).includes(true);
   return {
     guarantees: promised,
     capacityFor: (key) => smallestCapacity(sides, key),
@@ -52,29 +55,17 @@ export function migrate({ from, to, names }: Migration): LockProvider {
       const Claim = promised.alive === "lease" ? LeaseMigrationClaim : SessionMigrationClaim;
       return new Claim(terms, request);
     },
-    ...(inspect && { inspect }),
-    ...(list && { list }),
-    ...(forceRelease && { forceRelease }),
+    ...(sides.every((side) => side.inspect) && { inspect }),
+    ...(sides.every((side) => side.inspect && side.list) && {
+      list: (pattern) => listMembers(sides, pattern, inspect),
+    }),
+    ...(sides.every((side) => side.forceRelease) && { forceRelease }),
     ...endingMethods(sides, (key) =>
       Promise.all(sides.map(async (provider) => ({ provider, status: await provider.inspect?.(key) }))),
     ),
     async connect() {
       await Promise.all(sides.map(async (side) => side.connect?.()));
     },
-  };
-}
-
-function optionalMethods(sides: readonly LockProvider[]): Pick<LockProvider, "inspect" | "list" | "forceRelease"> {
-  const inspect: LockProvider["inspect"] = async (key, options) =>
-    merge(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
-  return {
-    inspect: sides.every((side) => side.inspect) ? inspect : undefined,
-    list: sides.every((side) => side.inspect && side.list)
-      ? (pattern) => listMembers(sides, pattern, inspect)
-      : undefined,
-    forceRelease: sides.every((side) => side.forceRelease)
-      ? async (key) => (await Promise.all(sides.map(async (side) => side.forceRelease?.(key)))).includes(true)
-      : undefined,
   };
 }
 

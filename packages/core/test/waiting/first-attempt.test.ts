@@ -1,0 +1,65 @@
+import { createLocks, LockBackendError, type Locks } from "@dlock/core";
+import { expect, test } from "vitest";
+import { faulty, never, sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
+
+test("a call that comes while the first attempt is on its way waits behind it, and that attempt is not sent again", async () => {
+  const asked: string[] = [];
+  const provider = faulty({ tryAcquire: (inner, _, { id }) => (asked.push(id), sleep(20).then(inner)) });
+  await using locks = await createLocks(provider);
+  const first = locks.acquire("k");
+  await sleep(10);
+  const second = locks.withLock("k", () => "second");
+  const lock = await first;
+  expect(asked.filter((id) => id === asked[0])).toHaveLength(1);
+  await lock.release();
+  expect(await second).toBe("second");
+});
+
+test.each(["claim", "tryAcquire"] as const)(
+  "a call that the provider causes inside %s is served second",
+  async (step) => {
+    const order: string[] = [];
+    let inner: Promise<unknown> | undefined;
+    let called = false;
+    const call = (): void => {
+      if (called) return;
+      called = true;
+      inner = locks.withLock("k", () => order.push("inner"));
+    };
+    const locks: Locks = await createLocks(
+      faulty(step === "claim" ? { claim: (_, make) => (call(), make()) } : { tryAcquire: (send) => (call(), send()) }),
+    );
+    await locks.withLock("k", () => order.push("outer"));
+    await inner;
+    expect(order).toEqual(["outer", "inner"]);
+    expect(await locks.inspect("k")).toMatchObject({ holders: [], waiters: [] });
+  },
+);
+
+test("a session that ends under the first attempt is replaced at once, although that attempt has no answer", async () => {
+  const session = new AbortController();
+  const provider = faulty({
+    claim: (_, make) =>
+      provider.claims.length === 1 ? Object.assign(make(), { lost: session.signal, tryAcquire: never }) : make(),
+  });
+  await using locks = await createLocks(provider);
+  const lock = locks.withLock("k", { waitTimeout: 1_000 }, () => "held");
+  await sleep(10);
+  session.abort(new LockBackendError("expired"));
+  expect(await lock).toBe("held");
+});
+
+test("a call that is cancelled under its first attempt leaves no hold, and the key serves the next call", async () => {
+  await using locks = await createLocks(
+    faulty({ tryAcquire: (inner) => inner().then((token) => sleep(20).then(() => token)) }),
+  );
+  const cancel = new AbortController();
+  const cancelled = locks.acquire("k", { signal: cancel.signal });
+  cancel.abort("cancelled");
+  await expect(cancelled).rejects.toBe("cancelled");
+  await sleep(50);
+  expect(await locks.inspect("k")).toMatchObject({ holders: [], waiters: [] });
+  expect(await locks.withLock("k", { waitTimeout: 100 }, () => "held")).toBe("held");
+});
