@@ -310,7 +310,7 @@ export const lines = [
   {
     name: "the clock of each statement behind a pooler",
     file: "packages/sql/src/client/database/server-database.ts",
-    edits: [["this.#textFor(opened, text)", "text"]],
+    edits: [["this.#family.session.standalone(dialect, statement.text)", "statement.text"]],
     test: "packages/sql/test/version/changed-clock.test.ts",
     title: "behind a pooler",
   },

@@ -11,7 +11,7 @@ const rooms = {
     lock/names lock/scripts lock/notifications lock lock/quorum
     redlock`,
   "packages/sql": `families/tables families/contract families/transport families/postgres families/mysql families/sqlite
-    client/waiting client client/database
+    client client/database
     config
     lock/strategy lock/leases lock/queue lock/version lock/connection-locks lock
     transactions/executors transactions transactions/rows`,

@@ -1,108 +1,92 @@
 import { type Signal } from "@dlock/core";
-import { isRetryable, monotonicNow, delay } from "@dlock/core/adapter";
-import type { CallLimits, Reply } from "../families/contract/database.js";
-import type { SessionSettings } from "../families/contract/session.js";
-import { ConnectionQueue, unserved } from "./waiting/connection-queue.js";
-import { ConnectionShortage } from "./waiting/connection-shortage.js";
+import { DeadlineTimer, isRetryable, monotonicNow } from "@dlock/core/adapter";
+import type { BoundStatement, CallLimits } from "../families/contract/database.js";
+import { ConnectionQueue, unserved } from "./connection-queue.js";
 import type { Connector, Opened } from "./connector.js";
-import { IdleConnections } from "./idle-connections.js";
 
-/** ms that opening a connection may take, however soon whoever asked for it gives up. */
+/** ms that opening a connection, and warming it up, may take, however soon whoever asked for it gives up. */
 const openTimeout = 5_000;
 /** ms without an answer after which a connection that was given up casts doubt on the others. A busy server must not have to open new ones. */
 const longSilence = 2_500;
-/** ms for which no further connection is asked for after the server refused one: a few have to do. */
-export const refusalPause = 5_000;
+/** ms after which a renewal gets the reserved connection where others keep all. */
+const renewalPatience = 250;
+/** ms after which a connection that nobody needed is closed: servers have few, and other processes may wait for one. */
+const idleTimeout = 30_000;
 
-/** At most `size` connections, reused while they are good. Whoever comes when all are taken waits in the queue. */
+/**
+ * At most `size` connections, reused while they are good, and one more that is reserved for renewals: holds depend on them. Whoever comes when
+ * all are taken waits in the queue, renewals first.
+ */
 export class ConnectionPool {
+  /** Statements without effect that each connection runs once, where the driver prepares a statement on its first use. */
+  warmUp: readonly BoundStatement[] | undefined;
   readonly #connector: Connector;
   readonly #size: number;
-  readonly #settings: SessionSettings;
-  readonly #prepare: (opened: Opened) => Promise<unknown>;
-  readonly #idle: IdleConnections;
-  readonly #queue = new ConnectionQueue();
-  /** Lent to statements that are not answered in time. As many others may be opened for them as the pool has. */
+  readonly #queue: ConnectionQueue;
+  /** The one that was used last is at the end. `since`: monotonic ms. */
+  #idle: { readonly opened: Opened; readonly since: number }[] = [];
+  /** `since`: monotonic ms. `timer`: makes it one of the slow ones. */
+  readonly #lent = new Map<Opened, { readonly since: number; readonly timer: DeadlineTimer | undefined }>();
+  /** Lent to renewals that are not answered in time. They do not count: a link that is dead must not take the connections from those who need one. */
   readonly #slow = new Set<Opened>();
-  readonly #preparing = new WeakMap<Opened, Promise<unknown>>();
+  readonly #warming = new WeakMap<Opened, Promise<unknown>>();
+  readonly #tidying = new DeadlineTimer(() => this.#tidy(), { background: true });
   /** Connections that are open or being opened. */
   #count = 0;
   /** Connections that are being opened. */
   #coming = 0;
-  /** Monotonic ms until which the connections that there are have to do. */
-  #refusedUntil = 0;
-  readonly #shortage: ConnectionShortage;
 
-  /** `prepare`: what each new connection does before all else. Must not reject. `kept`: connections that stay open when nobody needs them. */
-  constructor(
-    connector: Connector,
-    size: number,
-    settings: SessionSettings = {},
-    prepare: (opened: Opened) => Promise<unknown> = async () => {},
-    kept = 1,
-  ) {
+  constructor(connector: Connector, size: number) {
     this.#connector = connector;
     this.#size = size;
-    this.#settings = settings;
-    this.#prepare = prepare;
-    this.#idle = new IdleConnections(kept);
     const message = `statements wait for one of ${size} connections: the server answers slowly, or gives no more of them`;
-    this.#shortage = new ConnectionShortage(connector.emit, message);
-  }
-
-  /** Runs one autocommit statement. `deadline`: monotonic ms. */
-  run(sql: string, bindings: readonly unknown[], deadline: number): Promise<Reply> {
-    return this.use({ deadline }, ({ connection }) => connection.run(sql, bindings, deadline));
-  }
-
-  /**
-   * Lends a connection, which has to come back as it was lent: without a transaction, lock or setting. From `slowFrom` on
-   * others need not wait for it: a link that is dead must not take the connections from those who need one.
-   */
-  async use<Value>(limits: CallLimits, work: (opened: Opened) => Promise<Value>): Promise<Value> {
-    const opened = await this.take(limits);
-    const { slowFrom } = limits;
-    const done = slowFrom === undefined ? undefined : new AbortController();
-    if (slowFrom !== undefined && done) void this.#replaceSlow(opened, slowFrom, done.signal);
-    const since = monotonicNow();
-    try {
-      return await work(opened);
-    } finally {
-      // If the machine of the server has vanished, the others are as dead, and each would cost another call its time.
-      if (opened.connection.lost.aborted && monotonicNow() - since > longSilence) this.#idle.close(since);
-      done?.abort();
-      this.#slow.delete(opened);
-      this.#give(opened);
-    }
+    this.#queue = new ConnectionQueue(connector.emit, message);
   }
 
   /** Resolves with a connection that has to be given back. Rejects with an error of dlock that says `noEffect`. */
   async take({ deadline, signal, atOnce = false, slowFrom }: CallLimits): Promise<Opened> {
-    // Holds depend on renewals.
     const urgent = slowFrom !== undefined;
-    let served: (() => void) | undefined;
-    try {
-      for (;;) {
-        if (signal?.aborted) throw unserved("the call was given up");
-        const idle = this.#idle.take();
-        if (idle !== undefined) return idle;
-        const isRoom = this.#count - this.#slow.size < this.#size && !this.#hasEnough;
-        if (atOnce) {
-          if (isRoom) this.#keep(this.#open(deadline));
-          throw unserved("no connection is free at present");
-        }
-        if (isRoom) {
-          const opened = await this.#openAnother(urgent, deadline, signal);
-          if (opened !== undefined) return opened;
-        } else {
-          if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections were taken until the deadline`);
-          served ??= this.#shortage.begin();
-          await this.#queue.wait({ urgent, deadline, signal, background: true });
-        }
+    const since = monotonicNow();
+    const reserveFrom = urgent ? Math.min(slowFrom, since + (atOnce ? 0 : renewalPatience)) : Number.POSITIVE_INFINITY;
+    for (;;) {
+      if (signal?.aborted) throw unserved("the call was given up");
+      const idle = urgent || this.#lent.size - this.#slow.size < this.#size ? this.#idle.pop() : undefined;
+      if (idle !== undefined) return this.#lend(idle.opened, slowFrom);
+      const hasReserve = monotonicNow() >= reserveFrom;
+      const isRoom = this.#count - this.#slow.size < this.#size + Number(hasReserve) && !this.#hasEnough;
+      if (atOnce) {
+        if (isRoom) this.#keep(this.#open(deadline));
+        throw unserved("no connection is free at present");
       }
-    } finally {
-      served?.();
+      if (isRoom) {
+        const opened = await this.#openAnother(urgent, deadline, signal);
+        if (opened !== undefined) return this.#lend(opened, slowFrom);
+      } else {
+        if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections were taken until the deadline`);
+        const until = hasReserve ? deadline : Math.min(deadline, reserveFrom);
+        await this.#queue.wait({ urgent, since, deadline: until, signal, background: true });
+      }
     }
+  }
+
+  /** Takes back a connection, which has to come as it was lent: without a transaction, lock or setting. */
+  give(opened: Opened): void {
+    const now = monotonicNow();
+    const { since = now, timer } = this.#lent.get(opened) ?? {};
+    timer?.clear();
+    this.#lent.delete(opened);
+    this.#slow.delete(opened);
+    const isSurplus = this.#count - this.#coming - this.#slow.size > this.#size + 1;
+    if (opened.connection.lost.aborted) {
+      // If the machine of the server has vanished, the others are as dead, and each would cost another call its time.
+      const isSilent = now - since > longSilence && this.#idle.every((one) => one.opened.connection.answered <= since);
+      if (isSilent) this.#closeIdle(this.#idle.length);
+    } else if (isSurplus && this.#idle.length > 0 && this.#queue.isEmpty) void opened.connection.close();
+    else {
+      this.#warm(opened);
+      if (this.#idle.push({ opened, since: now }) > 1) this.#tidy();
+    }
+    this.#queue.next();
   }
 
   /** true: there is a connection that answers. */
@@ -112,22 +96,22 @@ export class ConnectionPool {
 
   /** true: the few connections that there are have to do, since the server refused another one. */
   get #hasEnough(): boolean {
-    return this.#isAlive && monotonicNow() < this.#refusedUntil;
+    return this.#isAlive && this.#queue.isPaused;
   }
 
-  /** Takes back a connection. A caller that left something behind in the session has destroyed it first. */
-  #give(opened: Opened): void {
-    if (opened.connection.lost.aborted) return;
-    const isSurplus = this.#count - this.#coming - this.#slow.size > this.#size;
-    if (isSurplus && !this.#idle.isEmpty && this.#queue.isEmpty) return void opened.connection.close();
-    this.#idle.add(opened);
-    this.#queue.next();
+  #lend(opened: Opened, slowFrom: number | undefined): Opened {
+    let timer: DeadlineTimer | undefined;
+    if (slowFrom !== undefined) {
+      timer = new DeadlineTimer(() => this.#replace(opened), { background: true });
+      timer.set(slowFrom);
+    }
+    this.#lent.set(opened, { since: monotonicNow(), timer });
+    return opened;
   }
 
-  /** Makes room for another connection if this one has no answer by `slowFrom`. */
-  async #replaceSlow(opened: Opened, slowFrom: number, done: Signal): Promise<void> {
-    await delay(slowFrom - monotonicNow(), { background: true, signal: done });
-    if (done.aborted || this.#slow.size >= this.#size) return;
+  /** Makes room for another connection in place of a slow one, for as many as the pool has. */
+  #replace(opened: Opened): void {
+    if (this.#slow.size > this.#size) return;
     this.#slow.add(opened);
     this.#queue.next();
   }
@@ -152,24 +136,21 @@ export class ConnectionPool {
 
   /** Keeps a connection for whoever comes next. */
   #keep(opening: Promise<Opened>): void {
-    opening.then(
-      async (opened) => {
-        // It can run no other statement before.
-        await this.#preparing.get(opened);
-        this.#give(opened);
-      },
-      () => {},
-    );
+    const keep = async (opened: Opened) => {
+      // It can run no other statement before.
+      await this.#warming.get(opened);
+      this.give(opened);
+    };
+    opening.then(keep, () => {});
   }
 
   async #open(deadline: number): Promise<Opened> {
     this.#count++;
     this.#coming++;
     try {
-      const opened = await this.#connector.open(Math.max(deadline, monotonicNow() + openTimeout), this.#settings);
-      const { connection } = opened;
-      this.#preparing.set(opened, this.#prepare(opened));
-      connection.onLost(() => this.#forget(opened));
+      const opened = await this.#connector.open(Math.max(deadline, monotonicNow() + openTimeout));
+      this.#warm(opened);
+      opened.connection.onLost(() => this.#forget(opened));
       this.#coming--;
       return opened;
     } catch (error) {
@@ -180,8 +161,14 @@ export class ConnectionPool {
     }
   }
 
+  #warm(opened: Opened): void {
+    if (this.warmUp === undefined || this.#warming.has(opened)) return;
+    const deadline = monotonicNow() + openTimeout;
+    this.#warming.set(opened, Promise.allSettled(this.warmUp.map((one) => opened.connection.runAll([one], deadline))));
+  }
+
   #forget(opened: Opened): void {
-    this.#idle.remove(opened);
+    this.#idle = this.#idle.filter((one) => one.opened !== opened);
     // The server has one more until it was told.
     void opened.connection.destroy().then(() => {
       this.#count--;
@@ -192,9 +179,21 @@ export class ConnectionPool {
   /** While one connection lives, a refusal says only that there will not be more of them. */
   #refused(error: unknown): void {
     if (this.#isAlive) {
-      if (isRetryable(error)) this.#refusedUntil = monotonicNow() + refusalPause;
+      if (isRetryable(error)) this.#queue.pause();
       this.#queue.next();
-      void delay(refusalPause, { background: true }).then(() => this.#queue.next());
     } else if (this.#coming === 0) this.#queue.reject(error);
+  }
+
+  /** Closes the connections that were idle for too long, but for one. */
+  #tidy(): void {
+    const [oldest, other] = this.#idle;
+    if (oldest === undefined || other === undefined) return;
+    if (monotonicNow() < oldest.since + idleTimeout) return this.#tidying.set(oldest.since + idleTimeout);
+    this.#closeIdle(1);
+    this.#tidy();
+  }
+
+  #closeIdle(count: number): void {
+    for (const { opened } of this.#idle.splice(0, count)) void opened.connection.close();
   }
 }

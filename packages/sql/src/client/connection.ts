@@ -1,6 +1,6 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
-import type { BoundStatement, Reply } from "../families/contract/database.js";
+import type { BoundStatement, Reply, Row } from "../families/contract/database.js";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import { endsConnection, isReadOnly, serverFailure } from "./server-failure.js";
 
@@ -38,7 +38,7 @@ export class Connection {
   #answered = Number.NEGATIVE_INFINITY;
 
   /** `server` names the server, for errors. `writeRefused` is called when it takes no writes. */
-  constructor(driver: DriverConnection, server: string, writeRefused: () => void = () => {}) {
+  constructor(driver: DriverConnection, server: string, writeRefused: () => void) {
     this.#driver = driver;
     this.#server = server;
     this.#writeRefused = writeRefused;
@@ -78,6 +78,11 @@ export class Connection {
   async run(text: string, values: readonly unknown[], deadline: number, signal?: Signal): Promise<Reply> {
     const [reply] = await this.runAll([{ text, values }], deadline, signal);
     return reply ?? { rows: [], affected: 0 };
+  }
+
+  /** Resolves with the rows of a statement that has no values. Without a `deadline`, the caller has to destroy a connection that is silent. */
+  async ask(text: string, deadline: number = Number.POSITIVE_INFINITY): Promise<readonly Row[]> {
+    return (await this.run(text, [], deadline)).rows;
   }
 
   /**

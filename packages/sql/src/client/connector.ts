@@ -1,20 +1,17 @@
-import { LockClosedError } from "@dlock/core";
-import {
-  type Connectable,
-  ConnectBackoff,
-  monotonicNow,
-  type ProviderContext,
-  withDeadline,
-} from "@dlock/core/adapter";
+import { LockBackendError, LockClosedError, LockConfigError } from "@dlock/core";
+import { ConnectBackoff, monotonicNow, onAbort, type ProviderContext, withDeadline } from "@dlock/core/adapter";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionSettings } from "../families/contract/session.js";
-import type { Connection } from "./connection.js";
-import { type Dialed, Dialer } from "./dialer.js";
+import type { Strategy } from "../families/contract/strategy.js";
+import { Connection } from "./connection.js";
+import { logIn } from "./log-in.js";
 import { haveOwnSessions } from "./own-sessions.js";
 import { serverFailure } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";
-import { WriteRefusals } from "./write-refusals.js";
+
+/** ms without a refused write after which the next one is reported again. */
+const quiet = 60_000;
 
 /** A connection and what it leads to. */
 export interface Opened extends ServerVersion {
@@ -25,40 +22,36 @@ export interface Opened extends ServerVersion {
   readonly id: SessionId;
 }
 
-type Inspect = (connection: Connection, deadline: number) => Promise<void>;
-
-/** Opens connections to one server. */
+/** Opens connections to one server. An attempt has one deadline; when it fails, its signal `failed` destroys whatever it has opened. */
 export class Connector {
   readonly source: ServerSource;
   /** Reports what people should know about the connections. */
   readonly emit: ProviderContext["emit"];
+  readonly #strategy: Strategy | undefined;
   readonly #open = new Set<Connection>();
   readonly #terminator: SessionTerminator;
-  readonly #dialer: Dialer;
-  readonly #writeRefusals: WriteRefusals;
-  readonly #inspect: Inspect;
   readonly #backoff: ConnectBackoff;
   /** Monotonic ms of the last attempt to connect; 0: there was none. */
   #triedAt = 0;
-  #hasAsked = false;
+  /** Monotonic ms at which the server refused a write last. */
+  #refusedAt = Number.NEGATIVE_INFINITY;
+  /** true: a connection was of use, so that the configuration has proved good. */
+  #isProven = false;
+  #hasInspected = false;
   #ownSessions: boolean | undefined;
   /** What a connection leads to, once a pooler was found in between. */
   #pooled: Omit<Opened, "connection"> | undefined;
   #closed = false;
 
-  /** `inspect` may look at what was opened, and refuse it. */
-  constructor(source: ServerSource, emit: ProviderContext["emit"] = () => {}, inspect: Inspect = async () => {}) {
+  /** With `strategy`, it also reports what the kind of server means for locks of that strategy. */
+  constructor(source: ServerSource, emit: ProviderContext["emit"] = () => {}, strategy?: Strategy) {
     this.source = source;
     this.emit = emit;
-    this.#inspect = inspect;
+    this.#strategy = strategy;
     this.#backoff = ConnectBackoff.to(source.address);
-    this.#writeRefusals = new WriteRefusals(source.value, emit);
-    this.#dialer = new Dialer(source, () => this.#writeRefusals.add());
-    const connect = async (deadline: number) => {
-      // Sessions may have to be ended after the connector was closed.
-      const isClosed = () => false;
-      return (await this.#afterBackoff(deadline, isClosed, () => this.#dialer.connect(deadline))).connection;
-    };
+    const dial = async (failed: AbortSignal) => (await this.#dial(failed)).connection;
+    // Sessions may have to be ended after the connector was closed.
+    const connect = (deadline: number) => this.#afterBackoff(deadline, dial, () => false);
     this.#terminator = new SessionTerminator(source.family.session, connect);
   }
 
@@ -66,13 +59,13 @@ export class Connector {
     return this.#closed;
   }
 
-  /** Resolves with a new connection. Settles by `deadline` (monotonic ms). Rejects with an error of dlock: nothing is left open. */
+  /**
+   * Resolves with a new connection. After a failure it pauses for up to two seconds; the attempt ends at `deadline` (monotonic ms). Rejects
+   * with an error of dlock: nothing is left open.
+   */
   open(deadline: number, settings: SessionSettings = {}): Promise<Opened> {
-    return this.#afterBackoff(
-      deadline,
-      () => this.#closed,
-      () => this.#attempt(deadline, settings),
-    );
+    const attempt = (failed: AbortSignal) => this.#attempt(settings, failed);
+    return this.#afterBackoff(deadline, attempt, () => this.#closed);
   }
 
   /** Resolves when the server says that the session is over: whatever it held is free. */
@@ -86,100 +79,126 @@ export class Connector {
     await Promise.all([...this.#open].map((connection) => connection.close()));
   }
 
-  /** Makes a connection when the backoff of its address lets it try. */
-  async #afterBackoff<Made extends { readonly connection: Connection }>(
+  /** Makes an attempt when the backoff of the address lets it try. */
+  async #afterBackoff<Made>(
     deadline: number,
+    attempt: (failed: AbortSignal) => Promise<Made>,
     isClosed: () => boolean,
-    make: () => Promise<Made>,
   ): Promise<Made> {
     let made: Made | undefined;
-    const late = new AbortController();
-    const attempt: Connectable = {
+    const client = {
       triedAt: this.#triedAt,
       get closed() {
-        return late.signal.aborted || isClosed();
+        return isClosed();
       },
-      connect: async () => {
-        this.#triedAt = monotonicNow();
-        made = await make();
-        if (late.signal.aborted) void made.connection.close();
-      },
-    };
-    const giveUp = () => {
-      late.abort();
-      return this.#dialer.silent();
+      connect: async () => void (made = await this.#until(deadline, attempt)),
     };
     // While another connection is open the server is there, if slow: no pause between attempts.
-    const connecting = () => (this.#open.size > 0 ? attempt.connect() : this.#backoff.connect(attempt));
-    await withDeadline(connecting, deadline, giveUp, { background: true });
+    await (this.#open.size > 0 ? client.connect() : this.#backoff.connect(client));
     if (made === undefined) throw new LockClosedError();
     return made;
   }
 
-  async #attempt(deadline: number, settings: SessionSettings): Promise<Opened> {
-    if (this.#closed) throw new LockClosedError();
-    const dialed = await this.#dialer.connect(deadline);
-    const { connection } = dialed;
-    this.#open.add(connection);
-    connection.onLost(() => this.#open.delete(connection));
+  async #until<Made>(deadline: number, attempt: (failed: AbortSignal) => Promise<Made>): Promise<Made> {
+    const { value } = this.source;
+    const failed = new AbortController();
+    const unsent = { retryable: true, noEffect: true };
+    const silent = () => new LockBackendError(`${value} did not answer in time`, unsent);
+    this.#triedAt = monotonicNow();
     try {
-      const opened = await this.#setUp(dialed, deadline, settings);
-      await this.#checkWrites(connection, deadline);
-      await this.#inspect(connection, deadline);
-      if (this.#closed) throw new LockClosedError();
-      this.#dialer.prove();
-      return opened;
+      return await withDeadline(() => attempt(failed.signal), deadline, silent, { background: true });
     } catch (error) {
-      void connection.destroy(error);
-      throw this.#dialer.judge(serverFailure(error, this.source.value, true));
+      failed.abort(error);
+      const failure = serverFailure(error, value, true);
+      if (!this.#isProven || !(failure instanceof LockConfigError)) throw failure;
+      // What is refused to whoever was let in before, somebody may mend: a password that is being changed, a database that is being restored.
+      throw new LockBackendError(`${value} cannot be reached: ${failure.message}`, { ...unsent, cause: failure });
     }
   }
 
-  /** Reports on the first connection that the server takes no writes: whoever only connects would not learn it. */
-  async #checkWrites(connection: Connection, deadline: number): Promise<void> {
-    if (this.#hasAsked) return;
-    this.#hasAsked = true;
-    const { rows } = await connection.run(this.source.family.session.heartbeat, [], deadline);
-    if (Number(rows[0]?.["writes"]) === 0) this.#writeRefusals.add();
+  async #attempt(settings: SessionSettings, failed: AbortSignal): Promise<Opened> {
+    if (this.#closed) throw new LockClosedError();
+    const { connection, driver } = await this.#dial(failed);
+    this.#open.add(connection);
+    connection.onLost(() => this.#open.delete(connection));
+    const opened = await this.#setUp(connection, driver, settings, failed);
+    await this.#inspect(connection);
+    if (this.#closed) throw new LockClosedError();
+    this.#isProven = true;
+    return opened;
+  }
+
+  /** Resolves with a connection that the server has let in, and the driver's own below it. `name`: PostgreSQL: that of the session. */
+  async #dial(failed: AbortSignal, name?: string): Promise<{ connection: Connection; driver: DriverConnection }> {
+    const { family, driver: module, value, checksHost } = this.source;
+    try {
+      const settings = await this.source.settings();
+      failed.throwIfAborted();
+      const driver = family.driver.open(module, settings, { checksHost, name });
+      await logIn(driver, !this.#isProven, failed);
+      const connection = new Connection(driver, value, () => this.#writeRefused());
+      onAbort(failed, () => void connection.destroy(failed.reason));
+      return { connection, driver };
+    } catch (error) {
+      throw family.driver.refusalOf(error, value) ?? error;
+    }
   }
 
   /** Finds out what the connection leads to, and sets what has to be set in the session. */
-  async #setUp({ connection, driver }: Dialed, deadline: number, settings: SessionSettings): Promise<Opened> {
+  async #setUp(
+    connection: Connection,
+    driver: DriverConnection,
+    settings: SessionSettings,
+    failed: AbortSignal,
+  ): Promise<Opened> {
     // Each question would wait for a session of the pooler, as whoever opens a connection does already.
     if (this.#pooled !== undefined && settings.alone !== true) return { connection, ...this.#pooled };
     const { session } = this.source.family;
-    const ask = async (sql: string) => (await connection.run(sql, [], deadline)).rows;
-    const [answer = {}] = await ask(session.ask);
-    const { dialect, version, id } = await session.identify(answer, ask);
+    const { id, ...server } = await session.identify((sql) => connection.ask(sql));
     const direct =
-      id.backend === String(driver.backend) || (settings.alone === true && (await this.#haveOwnSessions(deadline)));
-    if (direct || !session.isLentByPoolers) await this.#prepare(driver, deadline);
+      id.backend === String(driver.backend) || (settings.alone === true && (await this.#haveOwnSessions(failed)));
+    if (direct || !session.isLentByPoolers) await this.source.prepare?.(driver.raw);
     if (direct) {
       driver.cancelBy?.(() => this.end(id));
       driver.prepareByName?.();
-      await connection.run(session.set(settings, { dialect, version }), [], deadline);
-      for (const sql of session.attempt(settings, { dialect, version })) {
+      await connection.ask(session.set(settings, server));
+      for (const sql of session.attempt(server)) {
         // Not every platform offers it.
-        await connection.run(sql, [], deadline).catch((error: unknown) => {
+        await connection.ask(sql).catch((error: unknown) => {
           if (connection.lost.aborted) throw error;
         });
       }
-    } else for (const sql of session.proxied) await connection.run(sql, [], deadline);
-    const found = { dialect, version, direct, id };
+    } else for (const sql of session.proxied) await connection.ask(sql);
+    const found = { ...server, direct, id };
     if (!direct && session.isLentByPoolers) this.#pooled = found;
     return { connection, ...found };
   }
 
   /** Resolves with true if no other client gets the sessions of these connections, although their numbers say so. */
-  async #haveOwnSessions(deadline: number): Promise<boolean> {
+  async #haveOwnSessions(failed: AbortSignal): Promise<boolean> {
     const { nameAtStart } = this.source.family.session;
     if (nameAtStart === undefined) return false;
-    const connect = async (name: string) => (await this.#dialer.connect(deadline, name)).connection;
-    return (this.#ownSessions ??= await haveOwnSessions(connect, nameAtStart, deadline));
+    const connect = async (name: string) => (await this.#dial(failed, name)).connection;
+    return (this.#ownSessions ??= await haveOwnSessions(connect, nameAtStart));
   }
 
-  async #prepare(driver: DriverConnection, deadline: number): Promise<void> {
-    const preparing = async () => this.source.prepare?.(driver.raw);
-    await withDeadline(preparing, deadline, () => this.#dialer.silent(), { background: true });
+  /** Reports on the first connection what people should know about the server: whoever only connects would not learn it. */
+  async #inspect(connection: Connection): Promise<void> {
+    if (this.#hasInspected) return;
+    this.#hasInspected = true;
+    const { family } = this.source;
+    const [role] = await connection.ask(family.session.heartbeat);
+    if (Number(role?.["writes"]) === 0) this.#writeRefused();
+    const notice = this.#strategy && (await family.inspect?.((sql) => connection.ask(sql), this.#strategy));
+    if (notice !== undefined) this.emit(notice);
+  }
+
+  /** Reports that the server takes no writes: once, until it has refused none for a while. */
+  #writeRefused(): void {
+    const isNew = monotonicNow() - this.#refusedAt > quiet;
+    this.#refusedAt = monotonicNow();
+    if (!isNew) return;
+    const message = `${this.source.value} takes no writes: it is a standby, or somebody has set the server or its database read-only. Nobody gets a lock there, and those that are held end at their ttl`;
+    this.emit({ code: "READ_ONLY", message });
   }
 }

@@ -9,11 +9,10 @@ import type { Connection } from "./connection.js";
 export async function haveOwnSessions(
   connect: (name: string) => Promise<Connection>,
   nameAtStart: string,
-  deadline: number,
 ): Promise<boolean> {
   const opened = new Map<string, Connection>();
   const isOwn = async (name: string) => {
-    const [row] = (await opened.get(name)?.run(nameAtStart, [], deadline))?.rows ?? [];
+    const [row] = (await opened.get(name)?.ask(nameAtStart)) ?? [];
     return row?.["name"] === name;
   };
   const [first, second] = [`dlock ${randomUUID()}`, `dlock ${randomUUID()}`];

@@ -1,4 +1,4 @@
-import { monotonicNow, delay } from "@dlock/core/adapter";
+import { DeadlineTimer, delay, monotonicNow } from "@dlock/core/adapter";
 import type { SessionId, SessionStatements } from "../families/contract/session.js";
 import { hasCode } from "../families/transport/error-code.js";
 import type { Connection } from "./connection.js";
@@ -8,19 +8,15 @@ const timeout = 3_000;
 /** ms that the connection stays for the next session: a thousand waiters are given up one by one. */
 const linger = 500;
 
-interface Ending {
-  readonly id: SessionId;
-  readonly since: number;
-  readonly done: (failure?: unknown) => void;
-}
-
-/** Ends sessions of a server from the side, all on one connection that is there while it is needed. */
+/** Ends sessions of a server from the side, one after the other, all on one connection that is there while it is needed. */
 export class SessionTerminator {
   readonly #statements: SessionStatements;
   readonly #open: (deadline: number) => Promise<Connection>;
-  readonly #endings: Ending[] = [];
-  #working = false;
-  #wake = new AbortController();
+  readonly #closing = new DeadlineTimer(() => void this.#connection?.close(), { background: true });
+  #connection: Connection | undefined;
+  #last: Promise<unknown> = Promise.resolve();
+  /** The last attempt to connect that failed. `at`: monotonic ms. */
+  #failure: { readonly at: number; readonly error: unknown } | undefined;
 
   constructor(statements: SessionStatements, open: (deadline: number) => Promise<Connection>) {
     this.#statements = statements;
@@ -29,58 +25,40 @@ export class SessionTerminator {
 
   /** Resolves when the server says that there is no such session any more: whatever it held is free. */
   end(id: SessionId): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const done = (failure?: unknown) => (failure === undefined ? resolve() : reject(failure));
-      this.#endings.push({ id, since: monotonicNow(), done });
-      this.#wake.abort();
-      if (!this.#working) void this.#work();
+    const since = monotonicNow();
+    const ended = this.#last.then(async () => {
+      this.#closing.clear();
+      const connection = this.#connection?.lost.aborted === false ? this.#connection : await this.#connect(since);
+      while ((await this.#terminate(connection, id, since)) > 0) await delay(5, { background: true });
     });
-  }
-
-  async #work(): Promise<void> {
-    this.#working = true;
-    let connection: Connection | undefined;
-    do {
-      for (let ending; (ending = this.#endings.shift()) !== undefined;) {
-        const { done } = ending;
-        try {
-          if (connection === undefined || connection.lost.aborted) connection = await this.#connect();
-          while ((await this.#terminate(connection, ending)) > 0) await delay(5, { background: true });
-          done();
-        } catch (error) {
-          done(error);
-        }
-      }
-      this.#wake = new AbortController();
-      await delay(linger, { background: true, signal: this.#wake.signal });
-    } while (this.#endings.length > 0);
-    this.#working = false;
-    await connection?.close();
+    this.#last = ended.catch(() => {}).then(() => this.#closing.set(monotonicNow() + linger));
+    return ended;
   }
 
   /** If the server cannot be reached, the calls of all who wait reject, and they ask again. */
-  async #connect(): Promise<Connection> {
+  async #connect(since: number): Promise<Connection> {
+    if (this.#failure !== undefined && this.#failure.at > since) throw this.#failure.error;
     try {
-      return await this.#open(monotonicNow() + timeout);
+      return (this.#connection = await this.#open(monotonicNow() + timeout));
     } catch (error) {
-      for (const { done } of this.#endings.splice(0)) done(error);
+      this.#failure = { at: monotonicNow(), error };
       throw error;
     }
   }
 
   /** Resolves with the number of sessions of that id that are left. */
-  async #terminate(connection: Connection, { id, since }: Ending): Promise<number> {
+  async #terminate(connection: Connection, id: SessionId, since: number): Promise<number> {
     const deadline = since + timeout;
     const [look, kill] = this.#statements.end(id);
     let left: number;
     try {
-      left = Number((await connection.run(look, [], deadline)).rows[0]?.["left_over"]);
+      left = Number((await connection.ask(look, deadline))[0]?.["left_over"]);
     } catch (error) {
       if (hasCode(error, this.#statements.unlisted)) return 1;
       throw error;
     }
     if (left > 0 && monotonicNow() >= since + this.#statements.endsWithin) {
-      await connection.run(kill, [], deadline).catch((error: unknown) => {
+      await connection.ask(kill, deadline).catch((error: unknown) => {
         if (!hasCode(error, this.#statements.unknownSession)) throw error;
       });
     }

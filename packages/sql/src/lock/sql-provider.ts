@@ -98,7 +98,7 @@ export function sqliteProvider(field: string, file: SqliteFile, options: SqlOpti
 function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const settings = settingsOf(options);
   const location = new TableLocation(source, settings);
-  const connector = new Connector(source, settings.emit, source.family.inspect?.(settings.strategy, settings.emit));
+  const connector = new Connector(source, settings.emit, settings.strategy);
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const provider = Object.assign(strategies[settings.strategy](parts), { diagnose });

@@ -1,15 +1,13 @@
 import type { ProviderNotice } from "@dlock/core";
 import { expect, test } from "vitest";
-import { sleep } from "@dlock/testbed/kit";
-import { ConnectionShortage } from "../../src/client/waiting/connection-shortage.js";
+import { now } from "@dlock/testbed/kit";
+import { ConnectionQueue } from "../../src/client/connection-queue.js";
 
 test("a wait in several steps is reported once", async () => {
   const notices: ProviderNotice[] = [];
-  const shortage = new ConnectionShortage((notice) => notices.push(notice), "none is free");
+  const queue = new ConnectionQueue((notice) => notices.push(notice), "none is free");
   for (let step = 0; step < 2; step++) {
-    const end = shortage.begin();
-    await sleep(1_100);
-    end();
+    await queue.wait({ since: now(), deadline: now() + 1_100, background: false });
   }
   expect(notices).toEqual([{ code: "CONNECTIONS_TAKEN", message: "none is free" }]);
 });

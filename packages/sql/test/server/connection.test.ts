@@ -22,6 +22,10 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     return connector;
   };
   const soon = (ms = 5_000) => now() + ms;
+  const runOn = async (pool: ConnectionPool, sql: string) => {
+    const opened = await pool.take({ deadline: soon() });
+    return opened.connection.run(sql, [], soon()).finally(() => pool.give(opened));
+  };
   const slow = postgres ? "SELECT pg_sleep(20)" : "SELECT SLEEP(20)";
   const running = async () => (await database.sessions()).filter(({ statement }) => statement === slow);
   const isBusy = async () => (await running()).some(({ state }) => !/idle|Sleep/.test(state));
@@ -30,7 +34,8 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     "a statement that is cut off by its %s settles then, runs no longer at the server, and costs its connection",
     async (how) => {
       const pool = new ConnectionPool(connectorOf(), 1);
-      const { connection } = await pool.take({ deadline: soon() });
+      const opened = await pool.take({ deadline: soon() });
+      const { connection } = opened;
       const aborter = new AbortController();
       const watch = new Stopwatch();
       const outcome = connection.run(slow, [], how === "deadline" ? soon(200) : soon(), aborter.signal);
@@ -39,7 +44,8 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       expect(await watch.elapsed()).toBeLessThan(1_000);
       expect(connection.lost.aborted).toBe(true);
       await until(async () => !(await isBusy()), 2_000);
-      expect((await pool.run("SELECT 1 AS one", [], soon())).rows).toHaveLength(1);
+      pool.give(opened);
+      expect((await runOn(pool, "SELECT 1 AS one")).rows).toHaveLength(1);
       await expect(connection.run("SELECT 1", [], soon())).rejects.toMatchObject({ noEffect: true });
     },
   );
@@ -81,14 +87,14 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const link = await database.link();
     onTestFinished(() => link.close());
     const pool = new ConnectionPool(connectorOf(link.url), 1);
-    const broken = pool.run(slow, [], soon());
+    const broken = runOn(pool, slow);
     broken.catch(() => {});
     await until(isBusy);
     link.cut();
     await expect(broken).rejects.toMatchObject({ retryable: true, noEffect: false });
     link.heal();
     await until(() =>
-      pool.run("SELECT 1", [], soon()).then(
+      runOn(pool, "SELECT 1").then(
         () => true,
         () => false,
       ),
@@ -98,11 +104,24 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   test("a connection that ends while nobody uses it is not lent again", async () => {
     const before = (await database.sessions()).map(({ id }) => id);
     const pool = new ConnectionPool(connectorOf(), 1);
-    await pool.run("SELECT 1", [], soon());
-    const { connection } = await pool.use({ deadline: soon() }, async (opened) => opened);
+    await runOn(pool, "SELECT 1");
+    const opened = await pool.take({ deadline: soon() });
+    const { connection } = opened;
+    pool.give(opened);
     for (const { id } of await database.sessions()) if (!before.includes(id)) await database.terminate(id);
     await until(() => connection.lost.aborted);
-    expect((await pool.run("SELECT 1", [], soon())).rows).toHaveLength(1);
+    expect((await runOn(pool, "SELECT 1")).rows).toHaveLength(1);
+  });
+
+  test("one more connection is reserved for renewals, and a slow renewal keeps none from the next", async () => {
+    const pool = new ConnectionPool(connectorOf(), 1);
+    const taken = await pool.take({ deadline: soon() });
+    const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
+    await expect(pool.take({ deadline: soon(400), slowFrom: soon() })).rejects.toMatchObject({ noEffect: true });
+    pool.give(reserved);
+    await expect(pool.take({ deadline: soon(50) })).rejects.toMatchObject({ noEffect: true });
+    expect(await pool.take({ deadline: soon(), slowFrom: soon(50) })).toBe(reserved);
+    expect([taken, reserved]).not.toContain(await pool.take({ deadline: soon(), slowFrom: soon() }));
   });
 
   test("to open one over a link that is dead fails by the deadline and leaves nothing", async () => {

@@ -1,10 +1,9 @@
 import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement } from "../../families/contract/database.js";
-import type { Ask, TablePlace } from "../../families/contract/table-place.js";
+import type { Ask, TableSearch } from "../../families/contract/table-place.js";
 import type { Opened } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
 import { bound } from "./bound-statement.js";
-import { StatementCache } from "./statement-cache.js";
 
 interface TableName {
   readonly table: string;
@@ -22,7 +21,8 @@ export class TableLocation {
   readonly #source: ServerSource;
   readonly #named: string | undefined;
   readonly #emit: ProviderContext["emit"];
-  readonly #statements: StatementCache;
+  /** The statements of the provider, a few dozen, of which only the values are missing. `names`: the binding of each value. */
+  readonly #templates = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
   #known: string | undefined;
 
   constructor(source: ServerSource, { table, schema, emit }: TableName) {
@@ -30,7 +30,6 @@ export class TableLocation {
     this.#source = source;
     this.#named = schema === undefined ? undefined : source.family.checkSchema(schema);
     this.#emit = emit;
-    this.#statements = new StatementCache(source.family);
   }
 
   /** The schema. Throws unless the tables were prepared. */
@@ -44,9 +43,18 @@ export class TableLocation {
     return this.#known !== undefined;
   }
 
-  /** Returns a statement as the driver takes it. `schema`: that of the table, while it is not known yet. */
+  /** Returns a statement as the driver takes it. `schema`: that of the table, while it is not known yet. A statement always has bindings of the same names. */
   bind(sql: string, bindings: Bindings, schema: string = this.schema): BoundStatement {
-    return this.#statements.bind(sql, bindings, schema);
+    const template = schema === this.#known ? this.#templates.get(sql) : undefined;
+    if (template !== undefined) {
+      const values = template.names.map((name) => (name === "schema" ? schema : String(bindings[name])));
+      return { text: template.text, values };
+    }
+    const { text, values, names } = bound(this.#source.family, sql, bindings, schema);
+    // The text for a list depends on its length.
+    const hasList = Object.values(bindings).some((value) => typeof value === "object");
+    if (schema === this.#known && !hasList) this.#templates.set(sql, { text, names });
+    return { text, values };
   }
 
   /**
@@ -55,29 +63,27 @@ export class TableLocation {
    */
   async find(opened: Opened, deadline: number): Promise<string> {
     if (this.#known !== undefined) return this.#known;
-    const { schema, exists } = await this.#locate(opened, deadline);
+    const { schema, exists } = await this.#source.family.locate(this.#search(opened, deadline));
     return exists ? (this.#known ??= schema) : schema;
   }
 
   /** Runs statements that create what is missing, in the schema where the table is or belongs. */
   async create(opened: Opened, statements: readonly string[], deadline: number): Promise<void> {
     const { family } = this.#source;
-    const schema = await family.createTables({
-      table: this.table,
-      known: this.#named ?? this.#known ?? "",
-      locate: () => this.#locate(opened, deadline),
-      statementsIn: (schema) => statements.map((sql) => bound(family, sql, {}, schema).text),
-      emit: this.#emit,
-      ask: this.askOn(opened, deadline),
-      run: (sql) => opened.connection.run(sql, [], deadline),
-      destroy: () => opened.connection.destroy(),
-    });
-    this.#known ??= schema;
+    const search = this.#search(opened, deadline);
+    const statementsIn = (schema: string) => statements.map((sql) => bound(family, sql, {}, schema).text);
+    try {
+      const schema = await family.createTables(search, statementsIn);
+      this.#known ??= schema;
+    } catch (error) {
+      await search.run("ROLLBACK").catch(() => opened.connection.destroy());
+      throw error;
+    }
   }
 
-  #locate(opened: Opened, deadline: number): Promise<TablePlace> {
-    const { family, changesSessions = false, searchPath } = this.#source;
-    return family.locate({
+  #search(opened: Opened, deadline: number): TableSearch {
+    const { changesSessions = false, searchPath } = this.#source;
+    return {
       table: this.table,
       named: this.#named,
       known: this.#known,
@@ -85,7 +91,8 @@ export class TableLocation {
       hasOwnPath: changesSessions && opened.direct,
       emit: this.#emit,
       ask: this.askOn(opened, deadline),
-    });
+      run: (sql) => opened.connection.ask(sql, deadline),
+    };
   }
 
   /** Returns a function that asks the server about anything but the tables. */

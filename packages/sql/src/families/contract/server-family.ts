@@ -1,29 +1,22 @@
-import type { Finding } from "@dlock/core";
-import type { ProviderContext } from "@dlock/core/adapter";
-import type { Reply } from "./database.js";
+import type { Finding, ProviderNotice } from "@dlock/core";
 import type { ServerDriver } from "./driver/server-driver.js";
 import type { UrlRules } from "./driver/url-rules.js";
 import type { FailureCodes } from "./failure-codes.js";
 import type { Strategy } from "./strategy.js";
 import type { RowFamily } from "./row-family.js";
-import type { SessionStatements } from "./session.js";
+import type { AskSession, SessionStatements } from "./session.js";
 import type { AdvisoryLockStatements } from "./statements/advisory-locks.js";
 import type { HolderStatements } from "./statements/holders.js";
 import type { ServerLeaseStatements } from "./statements/leases.js";
 import type { LockRowStatements } from "./statements/lock-rows.js";
 import type { QueueStatements } from "./statements/queue.js";
 import type { ReaderStatements } from "./statements/readers.js";
-import type { Ask, TableCreation, TablePlace, TableSearch } from "./table-place.js";
+import type { Ask, TablePlace, TableSearch } from "./table-place.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
 /** PostgreSQL: those who wait are told of a release by NOTIFY. */
 interface NotifyOption {
   readonly notify?: boolean;
-}
-
-/** A connection that was just opened, by what a family may ask on it. */
-export interface StatementRunner {
-  run(sql: string, bindings: readonly unknown[], deadline: number): Promise<Reply>;
 }
 
 /** A way to ask a server, and the place of the table of leases there. */
@@ -63,8 +56,8 @@ export interface ServerFamily {
 
   /** Resolves with the schema of a table. Rejects with `LockConfigError` where somebody else could find another one. */
   locate(search: TableSearch): Promise<TablePlace>;
-  /** Creates tables, and resolves with their schema. */
-  createTables(creation: TableCreation): Promise<string>;
+  /** Creates tables by the `statementsIn` their schema, and resolves with it. After a failure, a transaction may be open. */
+  createTables(search: TableSearch, statementsIn: (schema: string) => readonly string[]): Promise<string>;
 
   /** `table` is the table of leases, here and below. */
   leases(table: string, options?: NotifyOption): ServerLeaseStatements;
@@ -76,9 +69,6 @@ export interface ServerFamily {
 
   /** Resolves with what the settings of the server mean for locks. */
   diagnose(server: ServerQuestions): Promise<readonly Finding[]>;
-  /** Looks at the first connection to a server, and reports what people should know about the server. */
-  inspect?(
-    strategy: Strategy,
-    emit: ProviderContext["emit"],
-  ): (connection: StatementRunner, deadline: number) => Promise<void>;
+  /** Resolves with what people should know about the kind of server, for locks of this strategy. */
+  inspect?(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

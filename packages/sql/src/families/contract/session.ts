@@ -7,6 +7,9 @@ export type ServerDialect = "postgres" | "mysql" | "mariadb";
 /** ms that a blocking wait for a lock lasts before it is begun anew: until then nobody would notice that the link is dead. */
 export const waitSlice = 5_000;
 
+/** Resolves with the rows of a statement without values, on a connection that was just opened. */
+export type AskSession = (sql: string) => Promise<readonly Row[]>;
+
 /** Settings for a session that was opened. */
 export interface SessionSettings {
   /** ms without a statement after which the server ends the session, whatever it holds; default: it does not. */
@@ -36,16 +39,8 @@ export interface SessionId {
 
 /** The statements of one family of servers about sessions. */
 export interface SessionStatements {
-  /** Asks for the session's number, and for what `identify` needs. */
-  readonly ask: string;
-  /**
-   * Resolves with the server and the session, by the answer to `ask`; `run` asks for more. Rejects with `LockConfigError` for a database
-   * that cannot keep keys apart.
-   */
-  identify(
-    answer: Row,
-    run: (sql: string) => Promise<readonly Row[]>,
-  ): Promise<ServerVersion & { readonly id: SessionId }>;
+  /** Resolves with the server and the session. Rejects with `LockConfigError` for a database that cannot keep keys apart. */
+  identify(ask: AskSession): Promise<ServerVersion & { readonly id: SessionId }>;
   /** Asks for the `name` with which a session began. Left out: the numbers of sessions tell whose they are. */
   readonly nameAtStart?: string | undefined;
   /** Returns the statements that end a session from another one: the first one counts what is `left_over`, the other one ends it. */
@@ -61,7 +56,7 @@ export interface SessionStatements {
   /** Returns one text that sets everything. */
   set(settings: SessionSettings, server: ServerVersion): string;
   /** Returns statements that may be refused without harm. */
-  attempt(settings: SessionSettings, server: ServerVersion): readonly string[];
+  attempt(server: ServerVersion): readonly string[];
   /** A pooler lends one session to several clients: what a knex of the application sets in it would stay for strangers. */
   readonly isLentByPoolers: boolean;
   /** Statements for a session behind a proxy or pooler, in place of `set`. */

@@ -24,22 +24,9 @@ export interface TableSearch {
   readonly hasOwnPath: boolean;
   readonly emit: ProviderContext["emit"];
   readonly ask: Ask;
+  /** Runs a text as it is. */
+  readonly run: (sql: string) => Promise<unknown>;
 }
 
 /** Resolves with the rows that a statement finds. */
 export type Ask = (sql: string, bindings: Bindings) => Promise<readonly Row[]>;
-
-/** An order to create tables. */
-export interface TableCreation {
-  readonly table: string;
-  /** The schema as far as it is known before `locate`; else empty. */
-  readonly known: string;
-  readonly locate: () => Promise<TablePlace>;
-  /** The statements that create what is missing in a schema. */
-  readonly statementsIn: (schema: string) => readonly string[];
-  readonly emit: ProviderContext["emit"];
-  readonly ask: Ask;
-  readonly run: (sql: string) => Promise<unknown>;
-  /** Ends the connection, with the transaction in it. */
-  readonly destroy: () => Promise<void>;
-}

@@ -1,6 +1,6 @@
-import type { ProviderContext } from "@dlock/core/adapter";
+import type { ProviderNotice } from "@dlock/core";
 import type { Strategy } from "../contract/strategy.js";
-import type { StatementRunner } from "../contract/server-family.js";
+import type { AskSession } from "../contract/session.js";
 
 const perNode = "locks of this strategy are each node's own: let all processes use one node";
 const dangers: Readonly<Record<Strategy, string>> = {
@@ -10,32 +10,19 @@ const dangers: Readonly<Record<Strategy, string>> = {
   advisory: perNode,
 };
 
+/** Not `wsrep_on`: that is the session's, and no variable at all on a server without Galera. */
+export const galeraSize = "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'";
+export const singlePrimary = "SHOW GLOBAL VARIABLES LIKE 'group_replication_single_primary_mode'";
+
 /**
- * Looks at the first connection to a server. Reports `GALERA` if that is a node of a Galera cluster, and `GROUP_REPLICATION` if it belongs to a group of
- * MySQL in which several members accept writes.
+ * Resolves with `GALERA` if the server is a node of a Galera cluster, and with `GROUP_REPLICATION` if it belongs to a group of MySQL in which
+ * several members accept writes.
  */
-export function inspectCluster(
-  strategy: Strategy,
-  emit: ProviderContext["emit"],
-): (connection: StatementRunner, deadline: number) => Promise<void> {
-  let asked = false;
-  return async (connection, deadline) => {
-    if (asked) return;
-    asked = true;
-    // Not `wsrep_on`: that is the session's, and no variable at all on a server without Galera.
-    const { rows } = await connection.run("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'", [], deadline);
-    const nodes = Number(rows[0]?.["Value"] ?? 0);
-    if (nodes > 0) {
-      const message = `the server is a node of a Galera cluster (${nodes} now), where ${dangers[strategy]}`;
-      return emit({ code: "GALERA", message });
-    }
-    const group = await connection.run(
-      "SHOW GLOBAL VARIABLES LIKE 'group_replication_single_primary_mode'",
-      [],
-      deadline,
-    );
-    if (group.rows[0]?.["Value"] !== "OFF") return;
-    const message = `the server belongs to a group with several primaries, where ${dangers[strategy]}`;
-    emit({ code: "GROUP_REPLICATION", message });
-  };
+export async function inspectCluster(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined> {
+  const where = `where ${dangers[strategy]}`;
+  const nodes = Number((await ask(galeraSize))[0]?.["Value"] ?? 0);
+  if (nodes > 0)
+    return { code: "GALERA", message: `the server is a node of a Galera cluster (${nodes} now), ${where}` };
+  if ((await ask(singlePrimary))[0]?.["Value"] !== "OFF") return undefined;
+  return { code: "GROUP_REPLICATION", message: `the server belongs to a group with several primaries, ${where}` };
 }

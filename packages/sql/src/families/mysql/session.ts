@@ -1,6 +1,5 @@
 import { delay } from "@dlock/core/adapter";
-import type { Row } from "../contract/database.js";
-import type { ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
+import type { AskSession, ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
 import { utc } from "./time-zone.js";
 
@@ -15,14 +14,15 @@ const role = "@@GLOBAL.read_only";
 const onlyReads = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M! + @@SESSION.tx_read_only */)";
 /** Variable of the session: `role` when it began. */
 const atStart = "@dlock_role";
+const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
 
 /**
  * Sessions of MySQL and MariaDB. The settings override those of the server's configuration: the meaning of a statement depends on sql_mode,
  * what follows a COMMIT on completion_type, and the clock on time_zone.
  */
 export const mysqlSession: SessionStatements = {
-  ask: "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented",
-  async identify(answer, run) {
+  async identify(ask) {
+    const [answer = {}] = await ask(identity);
     const banner = String(answer["version"]);
     const server = {
       dialect: /mariadb/i.test(banner) ? ("mariadb" as const) : ("mysql" as const),
@@ -30,7 +30,7 @@ export const mysqlSession: SessionStatements = {
     };
     const backend = String(answer["backend"]);
     const lists = listsOf(server, Number(answer["instrumented"]) === 1);
-    return { ...server, id: { backend, ...(await shownIn(lists, run)) } };
+    return { ...server, id: { backend, ...(await shownIn(lists, ask)) } };
   },
   // The address tells it from a later session: a server that was restarted counts from one again.
   end: ({ backend, mark, list }) => [
@@ -65,7 +65,7 @@ export const mysqlSession: SessionStatements = {
     return `SET ${[...assignments, `${atStart} = ${role}`].join(", ")}`;
   },
   // The last one starts a clock that a knex of the application has stopped; where `secure_timestamp` refuses it, no clock could be stopped.
-  attempt(_, { dialect }) {
+  attempt({ dialect }) {
     const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
     return [
       "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
@@ -96,14 +96,11 @@ function listsOf({ dialect, version }: ServerVersion, instrumented: boolean): re
 }
 
 /** Resolves with the first of the lists in which this session stands. */
-async function shownIn(
-  lists: readonly string[],
-  run: (sql: string) => Promise<readonly Row[]>,
-): Promise<Omit<SessionId, "backend">> {
+async function shownIn(lists: readonly string[], ask: AskSession): Promise<Omit<SessionId, "backend">> {
   for (;;) {
     for (const list of lists) {
       try {
-        const [row] = await run(`SELECT HEX(host) AS mark FROM ${list} WHERE id = CONNECTION_ID()`);
+        const [row] = await ask(`SELECT HEX(host) AS mark FROM ${list} WHERE id = CONNECTION_ID()`);
         if (row !== undefined || list === lists.at(-1)) return { list, mark: String(row?.["mark"]) };
       } catch (error) {
         if (codeOf(error) !== unlisted) throw error;

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import type { TableCreation, TablePlace, TableSearch } from "../contract/table-place.js";
+import type { TablePlace, TableSearch } from "../contract/table-place.js";
 import { checkMysqlSchema } from "./names.js";
 
 /** Compares names without case, since some servers fold it: the database then has the name with which it was created. */
@@ -21,8 +21,11 @@ export async function locateInMysql({ table, named, known, ask }: TableSearch): 
 }
 
 /** Creates tables, and resolves with their database. Each statement is a transaction of its own there. */
-export async function createInMysql({ locate, statementsIn, run }: TableCreation): Promise<string> {
-  const { schema } = await locate();
-  for (const sql of statementsIn(schema)) await run(sql);
+export async function createInMysql(
+  search: TableSearch,
+  statementsIn: (schema: string) => readonly string[],
+): Promise<string> {
+  const { schema } = await locateInMysql(search);
+  for (const sql of statementsIn(schema)) await search.run(sql);
   return schema;
 }

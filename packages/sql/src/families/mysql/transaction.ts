@@ -2,6 +2,7 @@ import { strategyNames } from "../contract/strategy.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
+import { galeraSize, singlePrimary } from "./cluster.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { isInTransaction } from "./open-check.js";
 import { now } from "./statements/leases.js";
@@ -43,10 +44,7 @@ export const mysqlTransactions: TransactionFamily = {
   isBehindSnapshot: (error) => hasCode(error, [1020]),
   isOpen: isInTransaction,
   nodes: {
-    find: [
-      "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'",
-      "SHOW GLOBAL VARIABLES LIKE 'group_replication_single_primary_mode'",
-    ],
+    find: [galeraSize, singlePrimary],
     name: "CONCAT(@@hostname, ':', @@port)",
   },
   rowWait: {

@@ -11,6 +11,10 @@ const leftover = 10_000;
 const sessionOf = (pid: string) => `(SELECT pg_catalog.set_config('role', 'none', true) AS role OFFSET 0) AS login,
   LATERAL pg_catalog.pg_stat_get_activity(CASE login.role WHEN 'none' THEN ${pid} END) AS session`;
 
+const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.current_setting('server_version_num') AS version,
+  pg_catalog.current_setting('server_encoding') AS encoding,
+  (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS mark`;
+
 /**
  * Lets a role write that only reads by default. Leaves the setting alone where an administrator has made it for all on the database or the server, as before a
  * move to another one.
@@ -27,10 +31,8 @@ WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database us
  * processes.
  */
 export const postgresSession: SessionStatements = {
-  ask: `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.current_setting('server_version_num') AS version,
-  pg_catalog.current_setting('server_encoding') AS encoding,
-  (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS mark`,
-  async identify(answer) {
+  async identify(ask) {
+    const [answer = {}] = await ask(identity);
     if (typeof answer["encoding"] === "string") checkEncoding(answer["encoding"]);
     const id = { backend: String(answer["backend"]), mark: String(answer["mark"]) };
     return { dialect: "postgres", version: Number(answer["version"]), id };
@@ -66,7 +68,7 @@ export const postgresSession: SessionStatements = {
     return [...assignments, writeAllTheSame].join("; ");
   },
   // While a statement waits, the server notices only by this that its client has died.
-  attempt: (_, { version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
+  attempt: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
   // A server that others replace ends its sessions; one that is set read-only does not.
   heartbeat: `SELECT CASE WHEN pg_catalog.current_setting('default_transaction_read_only') = 'off' AND NOT pg_catalog.pg_is_in_recovery()
   THEN 1 ELSE 0 END AS writes, 1 AS wrote`,

@@ -1,7 +1,8 @@
 import { LockConfigError } from "@dlock/core";
-import type { Ask, TableCreation } from "../contract/table-place.js";
+import type { Ask, TableSearch } from "../contract/table-place.js";
 import { codeOf } from "../transport/error-code.js";
 import { advisoryNumber } from "./statements/advisory-locks.js";
+import { locateInPostgres } from "./table-location.js";
 
 const insufficientPrivilege = "42501";
 // One process at a time creates the tables, and sees those that the one before it has committed. Not READ WRITE, which the session says: a
@@ -18,24 +19,18 @@ WHERE space.nspname = :space AND class.relname = :table AND granted.grantee <> c
  * Creates tables in one transaction, and resolves with their schema. Reports `TABLE_OPEN` if default privileges let other roles change them.
  * Rejects with `LockConfigError` when the role may not create them.
  */
-export async function createInPostgres({
-  table,
-  known,
-  locate,
-  statementsIn,
-  emit,
-  ask,
-  run,
-  destroy,
-}: TableCreation): Promise<string> {
-  let schema = known;
+export async function createInPostgres(
+  search: TableSearch,
+  statementsIn: (schema: string) => readonly string[],
+): Promise<string> {
+  const { table, named, known, emit, ask, run } = search;
+  let schema = named ?? known ?? "";
   let isThere = false;
   try {
     await run(begin(table));
-    ({ schema, exists: isThere } = await locate());
+    ({ schema, exists: isThere } = await locateInPostgres(search));
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
-    await run("ROLLBACK").catch(destroy);
     throw codeOf(error) === insufficientPrivilege ? mayNotCreate(schema, error) : error;
   }
   // Only of a new table: the rights on an older one may be those that somebody has granted.

@@ -17,28 +17,21 @@ WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
  * Resolves with the schema of the table. Reports `TABLE_ELSEWHERE` if another schema has one of that name too, and `TABLE_OF_ROLE` if other
  * roles have to be told where it is. Rejects with `LockConfigError` where another process could find another schema.
  */
-export async function locateInPostgres({
-  table,
-  named,
-  known,
-  searchPath,
-  hasOwnPath,
-  emit,
-  ask,
-}: TableSearch): Promise<TablePlace> {
+export async function locateInPostgres(search: TableSearch): Promise<TablePlace> {
+  const { table, named, known, searchPath, hasOwnPath, emit, ask } = search;
   const [session = {}] = await ask(names, {});
   const path = hasOwnPath ? session["path"] : session["start"];
   const fixed = named ?? known;
-  const search = fixed === undefined ? (searchPath ?? schemasOf(String(path))) : [fixed];
+  const wanted = fixed === undefined ? (searchPath ?? schemasOf(String(path))) : [fixed];
   const roles = [session["role"], session["login"]].map(String);
-  const rows = await ask(schemas, { names: [...search, ...roles], table });
+  const rows = await ask(schemas, { names: [...wanted, ...roles], table });
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "t" }]));
   if (named !== undefined) {
     const there = found.get(named);
     if (there !== undefined) return { schema: named, exists: there.hasTable };
     throw new LockConfigError("schema", named, `a schema of this database: CREATE SCHEMA makes one, dlock does not`);
   }
-  const { schema, exists, ofRole } = chooseSchema({ table, path: search, roles, found });
+  const { schema, exists, ofRole } = chooseSchema({ table, path: wanted, roles, found });
   if (ofRole) {
     const message = `locks are kept in ${schema}.${table}, to which only "$user" leads: other roles are refused until they name that schema, by ?schema=${schema}`;
     emit({ code: "TABLE_OF_ROLE", message });

@@ -88,7 +88,7 @@ export class ClaimSessions {
     for (let last = false; ; last = true) {
       // Locks may live by every connection there is. One more needs only a place among them.
       const end = primitive.sharesSessions ? monotonicNow() + waitSlice : Number.POSITIVE_INFINITY;
-      const session = await unlessUnserved(pool.wait(find, end, signal, { last }));
+      const session = await unlessUnserved(pool.wait(find, end, signal, last));
       if (session === undefined) return undefined;
       if (await this.#waitOn(session, signal)) return session;
     }
@@ -135,7 +135,7 @@ export class ClaimSessions {
     if (!this.#join) return pool.wait(find, deadline, this.#released);
     // Others may wait for a connection of their own, while this lock needs only a place in one.
     const last = !primitive.sharesSessions;
-    return unlessUnserved(pool.wait(find, Math.min(deadline, monotonicNow() + briefWait), this.#released, { last }));
+    return unlessUnserved(pool.wait(find, Math.min(deadline, monotonicNow() + briefWait), this.#released, last));
   }
 
   /** Resolves with false if it gave the connection to those who have none: whoever has the lock may need one more to come to its end. */

@@ -1,9 +1,7 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
-import { isRetryable, monotonicNow, delay, defaultBackendTimeout } from "@dlock/core/adapter";
+import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { waitSlice } from "../../families/contract/session.js";
-import { refusalPause } from "../../client/connection-pool.js";
-import { ConnectionQueue, unserved } from "../../client/waiting/connection-queue.js";
-import { ConnectionShortage } from "../../client/waiting/connection-shortage.js";
+import { ConnectionQueue, unserved } from "../../client/connection-queue.js";
 import type { Connector, Opened } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
 
@@ -12,12 +10,9 @@ export class SessionPool {
   readonly #connector: Connector;
   readonly #size: number;
   readonly #strategy: string;
-  readonly #shortage: ConnectionShortage;
   readonly #sessions = new Set<LockSession>();
-  readonly #queue = new ConnectionQueue();
+  readonly #queue: ConnectionQueue;
   #closed = false;
-  /** Monotonic ms until which the few that there are have to do: the server refused another one. */
-  #refusedUntil = 0;
 
   /** `strategy` names the option in the error for a server that does not offer what it takes. */
   constructor(connector: Connector, size: number, strategy: string) {
@@ -25,7 +20,7 @@ export class SessionPool {
     this.#size = size;
     this.#strategy = strategy;
     const message = `all ${size} connections that locks may have are taken, and others wait for one: sections that wait for a further lock while they hold one may wait for each other. The option "connections" raises their number`;
-    this.#shortage = new ConnectionShortage(connector.emit, message);
+    this.#queue = new ConnectionQueue(connector.emit, message);
   }
 
   /** Resolves if a connection can be opened and used. `deadline`: monotonic ms. */
@@ -44,7 +39,7 @@ export class SessionPool {
       session.enter(id);
       return session;
     }
-    const session = this.#own(idle);
+    const session = this.own(idle);
     if (session === undefined) return undefined;
     session.exclusive = false;
     session.enter(id);
@@ -54,7 +49,15 @@ export class SessionPool {
   /** Returns a session for the caller alone; `undefined`: none is free. */
   own(idle: number): LockSession | undefined {
     this.#assertOpen();
-    return this.#own(idle);
+    const idlers = [...this.#sessions].filter((session) => !session.exclusive && session.empty);
+    const found = idlers.find((session) => session.idle === idle && !session.stale) ?? this.#openAnother(idle);
+    if (found === undefined) {
+      // Sessions with another `idle` have to make room.
+      for (const session of idlers) session.close();
+      return undefined;
+    }
+    found.exclusive = true;
+    return found;
   }
 
   /** true: somebody waits for a session. */
@@ -66,28 +69,22 @@ export class SessionPool {
    * Resolves with what `find` returns, as soon as that is a session. Rejects when the signal aborts or the deadline (monotonic ms) comes.
    * `last`: those who wait come first.
    */
-  async wait<Session>(
-    find: () => Session | undefined,
+  async wait(
+    find: () => LockSession | undefined,
     deadline: number,
     signal: Signal,
-    { last = false }: { readonly last?: boolean } = {},
-  ): Promise<Session> {
-    let served: (() => void) | undefined;
-    try {
-      for (let waits = 0; ; waits++) {
-        if (signal.aborted) {
-          // It may have been served in the same moment: then the next one is.
-          if (waits > 0) this.#queue.next();
-          throw unserved("the call was given up");
-        }
-        const found = last && waits === 0 && this.wanted ? undefined : find();
-        if (found !== undefined) return found;
-        if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections are taken`);
-        served ??= this.#shortage.begin();
-        await this.#queue.wait({ deadline, signal, background: false });
+    last = false,
+  ): Promise<LockSession> {
+    for (let waits = 0, since = monotonicNow(); ; waits++) {
+      if (signal.aborted) {
+        // It may have been served in the same moment: then the next one is.
+        if (waits > 0) this.#queue.next();
+        throw unserved("the call was given up");
       }
-    } finally {
-      served?.();
+      const found = last && waits === 0 && this.wanted ? undefined : find();
+      if (found !== undefined) return found;
+      if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections are taken`);
+      await this.#queue.wait({ since, deadline, signal, background: false });
     }
   }
 
@@ -103,26 +100,15 @@ export class SessionPool {
     this.#queue.reject(new LockClosedError());
   }
 
-  #own(idle: number): LockSession | undefined {
-    const idlers = [...this.#sessions].filter((session) => !session.exclusive && session.empty);
-    const found = idlers.find((session) => session.idle === idle && !session.stale) ?? this.#openAnother(idle);
-    if (found === undefined) {
-      // Sessions with another `idle` have to make room.
-      for (const session of idlers) session.close();
-      return undefined;
-    }
-    found.exclusive = true;
-    return found;
-  }
-
   #openAnother(idle: number): LockSession | undefined {
     if (this.#sessions.size >= this.#size) return undefined;
-    if (this.alive && monotonicNow() < this.#refusedUntil) return undefined;
+    if (this.alive && this.#queue.isPaused) return undefined;
     const opened = this.#open(idle, monotonicNow() + defaultBackendTimeout);
     // The server has room: others may have been kept from asking.
     opened.then(
       () => this.#queue.next(),
-      (error: unknown) => this.#refused(error),
+      // While some sessions live, claims that want another one wait in the queue, as if there were no more.
+      (error: unknown) => this.alive && isRetryable(error) && this.#queue.pause(),
     );
     const session = new LockSession(opened, idle, this.#connector, () => {
       this.#sessions.delete(session);
@@ -135,13 +121,6 @@ export class SessionPool {
   /** true: at least one session can be used. */
   get alive(): boolean {
     return [...this.#sessions].some((session) => session.used && !session.stale);
-  }
-
-  /** While some sessions live, claims that want another one wait in the queue, as if there were no more. */
-  #refused(error: unknown): void {
-    if (!this.alive || !isRetryable(error)) return;
-    this.#refusedUntil = monotonicNow() + refusalPause;
-    void delay(refusalPause, { background: true }).then(() => this.#queue.next());
   }
 
   async #open(idle: number, deadline: number): Promise<Opened> {
