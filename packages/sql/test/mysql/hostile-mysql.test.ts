@@ -52,14 +52,14 @@ const nonsense: Readonly<Record<string, Buffer>> = {
 
 test("rows of nothing end when their names have filled the memory that an answer may have", () => {
   const replies = new MysqlReplyGuard();
-  replies.check(greeting);
+  replies.take(greeting);
   replies.ask(packet(0, 3, "SELECT 1"));
-  replies.check(packet(1, 0xfc, 0xa0, 0x0f));
+  replies.take(packet(1, 0xfc, 0xa0, 0x0f));
   let bytes = 0;
   expect(() => {
     for (let sequence = 2; bytes < 2 ** 26; sequence = (sequence + 1) & 0xff) {
       const row = packet(sequence, "\xfb".repeat(4_000));
-      replies.check(row);
+      replies.take(row);
       bytes += row.length;
     }
   }).toThrow("the answer is longer than any");

@@ -5,33 +5,28 @@ import { ProtocolError } from "./protocol-error.js";
 
 type Done = (error?: Error | null) => void;
 
+/** Looks at all that passes one connection. An error that it throws ends the connection. */
+interface StreamGuard {
+  /** Is called with whole messages that are about to be sent. */
+  ask(sent: Buffer): void;
+  /** Returns the part of the received data that the driver may see. */
+  take(received: Buffer): Buffer;
+}
+
 /**
- * The stream that a driver takes for its socket. It looks at all data before the driver does. An error that the driver throws over a reply
+ * The stream that a driver takes for its socket. Its guard looks at all data before the driver does. An error that the driver throws over a reply
  * ends this connection, and not the process.
  */
-export abstract class DriverStream extends Duplex {
+export class DriverStream<Guard extends StreamGuard> extends Duplex {
+  readonly guard: Guard;
+  /** true: the server has said something, perhaps before this stream had a socket. */
+  heard = false;
   readonly #given = new AbortController();
   #socket: Duplex | undefined;
-  #heard = false;
 
-  constructor() {
+  constructor(guard: Guard) {
     super({ allowHalfOpen: false });
-  }
-
-  /** Returns the part of the received data that the driver may see. An error that it throws ends the connection. */
-  protected abstract admit(received: Buffer): Buffer;
-
-  /** Is called with data that is about to be sent. An error that it throws ends the connection instead. */
-  protected abstract beforeSend(sent: Buffer): void;
-
-  /** true: the server has said something. */
-  get heard(): boolean {
-    return this.#heard;
-  }
-
-  /** To be called when the server has said something that does not come through this stream. */
-  protected hear(): void {
-    this.#heard = true;
+    this.guard = guard;
   }
 
   /** Aborts when this stream is given up. */
@@ -99,7 +94,7 @@ export abstract class DriverStream extends Duplex {
   override _write(data: Buffer, _: BufferEncoding, done: Done): void {
     if (this.#socket === undefined) return done(new ProtocolError("not the moment to say anything"));
     try {
-      this.beforeSend(data);
+      this.guard.ask(data);
     } catch (error) {
       return done(error as Error);
     }
@@ -121,9 +116,9 @@ export abstract class DriverStream extends Duplex {
   }
 
   #receive(data: Buffer): void {
-    this.#heard = true;
+    this.heard = true;
     try {
-      const admitted = this.admit(data);
+      const admitted = this.guard.take(data);
       if (admitted.length > 0 && !this.push(admitted)) this.#socket?.pause();
     } catch (error) {
       this.destroy(error as Error);

@@ -79,7 +79,7 @@ export class MysqlDriverConnection implements DriverConnection {
 
   /** A session that is given up in the middle of a statement would go on until a lock wait of it ends. */
   async cancel(): Promise<void> {
-    if (this.#stream !== undefined) this.#stream.isGivenUp = true;
+    if (this.#stream !== undefined) this.#stream.guard.isGivenUp = true;
     // If this fails, the server ends the session when its wait for a lock ends.
     await this.#terminate?.().catch(() => {});
   }

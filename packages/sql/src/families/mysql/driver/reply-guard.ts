@@ -32,8 +32,15 @@ export class MysqlReplyGuard {
   #first = true;
   #kept = 0;
 
+  /**
+   * true: whatever the driver still sends ends the connection. It goes on by itself with the next step of what it was asked when an answer
+   * comes late.
+   */
+  isGivenUp = false;
+
   /** To be called with whole packets that are sent. */
   ask(packets: Buffer): void {
+    if (this.isGivenUp) throw new Error("the connection was given up");
     // A command begins with packet 0; with others, the server could make the driver begin to count anew.
     if (packets[3] === 0) this.#kept = 0;
     this.#answered = true;
@@ -42,8 +49,8 @@ export class MysqlReplyGuard {
       this.#next = (packets.readUInt8(at + 3) + 1) & 0xff;
   }
 
-  /** Throws `ProtocolError` if the data is not an answer: none of it may be used then. */
-  check(received: Buffer): void {
+  /** Returns the data. Throws `ProtocolError` if it is not an answer: none of it may be used then. */
+  take(received: Buffer): Buffer {
     for (let at = 0; at < received.length;) {
       if (this.#body > 0) {
         this.#begin(received[at]);
@@ -55,10 +62,11 @@ export class MysqlReplyGuard {
       const copied = received.copy(this.#header, this.#filled, at);
       this.#filled += copied;
       at += copied;
-      if (this.#filled < headerLength) return;
+      if (this.#filled < headerLength) break;
       this.#filled = 0;
-      this.#take(this.#header.readUIntLE(0, 3), this.#header.readUInt8(3));
+      this.#count(this.#header.readUIntLE(0, 3), this.#header.readUInt8(3));
     }
+    return received;
   }
 
   /** Checks the first byte of a packet, which says what it is. */
@@ -70,7 +78,7 @@ export class MysqlReplyGuard {
     this.#first = false;
   }
 
-  #take(length: number, sequence: number): void {
+  #count(length: number, sequence: number): void {
     // Data that comes in clear behind the greeting would be taken for data that came over TLS.
     if (this.#greeted && !this.#answered)
       throw new ProtocolError("the server did not wait for an answer to its greeting");

@@ -5,21 +5,14 @@ import { dial, secure, type ServerAddress } from "../../transport/socket.js";
 import { MysqlReplyGuard } from "./reply-guard.js";
 
 /** The stream that `mysql2` takes for its socket. It connects at once, and stays the same when TLS begins. */
-export class MysqlStream extends DriverStream {
-  readonly #replies = new MysqlReplyGuard();
+export class MysqlStream extends DriverStream<MysqlReplyGuard> {
   readonly #host: string;
   /** Host and port; `undefined` for a Unix socket or a stream of a knex of the application. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
 
-  /**
-   * true: whatever the driver still sends ends the connection. It goes on by itself with the next step of what it was asked when an answer
-   * comes late.
-   */
-  isGivenUp = false;
-
   /** `there`: a stream of a knex of the application, used in place of a socket to the address. */
   constructor(address: ServerAddress, keepAlive: number, there: Duplex | undefined) {
-    super();
+    super(new MysqlReplyGuard());
     this.#host = address.host;
     this.address = there === undefined && address.path === undefined ? address : undefined;
     if (there !== undefined) this.attach(there);
@@ -29,16 +22,6 @@ export class MysqlStream extends DriverStream {
   /** Resolves when TLS is up, after the driver has asked for it. Rejects with what node:tls says. */
   async secure(tls: ConnectionOptions): Promise<void> {
     this.attach(await secure(this.detach(), this.#host, tls, this.given));
-  }
-
-  protected override admit(received: Buffer): Buffer {
-    this.#replies.check(received);
-    return received;
-  }
-
-  protected override beforeSend(sent: Buffer): void {
-    if (this.isGivenUp) throw new Error("the connection was given up");
-    this.#replies.ask(sent);
   }
 
   async #open(address: ServerAddress, keepAlive: number): Promise<void> {

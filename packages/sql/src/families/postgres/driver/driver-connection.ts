@@ -5,9 +5,9 @@ import type { BoundStatement, Reply } from "../../contract/database.js";
 import { codeOf } from "../../transport/error-code.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
 import type { PgClient, PgDriver, PgResult, StreamSetting } from "./pg.js";
+import { PostgresReplyGuard } from "./reply-guard.js";
 import { openSocket, type PostgresAddress } from "./socket.js";
-import { StatementBatch } from "./statement-batch.js";
-import { StatementNames } from "./statement-names.js";
+import { StatementBatch, StatementNames } from "./statement-batch.js";
 import { PostgresStream } from "./stream.js";
 
 interface OwnSettings {
@@ -32,7 +32,7 @@ const ignore = (): void => {};
 /** A connection of `pg`, over a stream that looks at all that the server says. */
 export class PostgresDriverConnection implements DriverConnection {
   readonly #client: PgClient;
-  readonly #stream = new PostgresStream();
+  readonly #stream: PostgresStream;
   readonly #address: PostgresAddress;
   /** true: a knex of the application has one socket, and no other can be made. */
   readonly #single: boolean;
@@ -42,16 +42,16 @@ export class PostgresDriverConnection implements DriverConnection {
   #answer: Promise<unknown> = Promise.resolve();
 
   constructor(driver: PgDriver, settings: object, name?: string) {
+    const { stream, mustBind = false, directTls } = settings as OwnSettings;
+    this.#stream = new PostgresStream(new PostgresReplyGuard(mustBind));
     this.#client = new driver.Client({ ...settings, stream: this.#stream });
     const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.#client;
-    const { stream, mustBind = false, directTls = sslNegotiation === "direct" } = settings as OwnSettings;
     if (mustBind && !enableChannelBinding)
       throw new LockConfigError("channel_binding", "require", "pg 8.14 or later beside it: npm install pg@latest");
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
     this.#single = typeof stream === "object";
-    this.#address = { host, port, tls: tlsOf(ssl), direct: directTls, dial };
+    this.#address = { host, port, tls: tlsOf(ssl), direct: directTls ?? sslNegotiation === "direct", dial };
     this.#stream.address = this.#address;
-    this.#stream.mustBind = mustBind;
     // The stream sees to it: what the driver asks and hears in clear would not be looked at.
     this.#client.ssl = false;
     this.#client.connection.ssl = false;
@@ -67,7 +67,7 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   get backend(): number | null {
-    return this.#stream.backendKey?.readInt32BE(0) ?? null;
+    return this.#stream.guard.backendKey?.readInt32BE(0) ?? null;
   }
 
   get address(): { readonly host: string; readonly port: number } | undefined {
@@ -81,7 +81,7 @@ export class PostgresDriverConnection implements DriverConnection {
 
   async connect(): Promise<void> {
     await this.#client.connect();
-    this.#stream.checkBinding();
+    this.#stream.guard.checkBinding();
   }
 
   prepareByName(): void {
@@ -124,7 +124,7 @@ export class PostgresDriverConnection implements DriverConnection {
    * use it.
    */
   async cancel(): Promise<void> {
-    const { backendKey } = this.#stream;
+    const { backendKey } = this.#stream.guard;
     if (backendKey === undefined || this.#single) return;
     const packet = Buffer.concat([Buffer.alloc(8), backendKey]);
     packet.writeInt32BE(packet.length, 0);

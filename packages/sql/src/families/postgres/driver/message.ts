@@ -7,7 +7,7 @@ const unknownLogins: Readonly<Record<number, string>> = { 2: "Kerberos", 6: "SCM
 const lengths: Readonly<Record<string, number>> = { "1": 0, "2": 0, "3": 0, I: 0, K: 8, Z: 1, c: 0, n: 0, s: 0 };
 
 /** Reads each other kind of message as the protocol of PostgreSQL has it. */
-const shapes: Readonly<Record<string, (body: Body) => unknown>> = {
+const shapes: Readonly<Record<string, (body: MessageReader) => unknown>> = {
   R: (body) => authentication(body, body.number(4)),
   A: (body) => [body.skip(4), body.text(), body.text()],
   C: (body) => body.text(),
@@ -22,19 +22,7 @@ const shapes: Readonly<Record<string, (body: Body) => unknown>> = {
   t: (body) => body.repeat(() => body.skip(4)),
 };
 
-/**
- * Returns true if the message whose body is at `from` to `end` is well-formed. The driver would read on behind its end where a text has no end, and for ever where fields
- * have no last one. Throws `LockConfigError` if the server asks for a log-in that the driver does not know.
- */
-export function isMessage(kind: string, bytes: Buffer, from: number, end: number): boolean {
-  const shape = shapes[kind];
-  if (shape === undefined) return lengths[kind] === end - from;
-  const body = new Body(bytes, from, end);
-  shape(body);
-  return body.left === 0;
-}
-
-function authentication(body: Body, kind: number): void {
+function authentication(body: MessageReader, kind: number): void {
   // None and in clear, MD5 with its salt, SASL with its mechanisms, and how that goes on.
   if (kind === 0 || kind === 3) return;
   const unknown = unknownLogins[kind];
@@ -48,20 +36,28 @@ function authentication(body: Body, kind: number): void {
   else body.fail();
 }
 
-function fields(body: Body): void {
+function fields(body: MessageReader): void {
   while (body.number(1) !== 0) body.text();
 }
 
-/** Reads the body of a message. Once something was missing, `left` is never 0 again. */
-class Body {
-  readonly #bytes: Buffer;
-  readonly #end: number;
-  #at: number;
+/** Reads the bodies of messages, one at a time. Once something was missing in one, `left` is never 0 again. */
+export class MessageReader {
+  #bytes: Buffer = Buffer.alloc(0);
+  #end = 0;
+  #at = 0;
 
-  constructor(bytes: Buffer, from: number, end: number) {
+  /**
+   * Returns true if the message whose body is at `from` to `end` is well-formed. The driver would read on behind its end where a text has no end, and for ever where fields
+   * have no last one. Throws `LockConfigError` if the server asks for a log-in that the driver does not know.
+   */
+  isMessage(kind: string, bytes: Buffer, from: number, end: number): boolean {
+    const shape = shapes[kind];
+    if (shape === undefined) return lengths[kind] === end - from;
     this.#bytes = bytes;
-    this.#end = end;
     this.#at = from;
+    this.#end = end;
+    shape(this);
+    return this.left === 0;
   }
 
   get left(): number {

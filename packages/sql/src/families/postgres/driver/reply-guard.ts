@@ -1,5 +1,6 @@
+import { LockConfigError } from "@dlock/core";
 import { ProtocolError } from "../../transport/protocol-error.js";
-import { isMessage } from "./message.js";
+import { MessageReader } from "./message.js";
 
 /** The kinds of messages that may come. Nothing is copied, and no answer comes in pages. */
 const known = "123ACDEIKNRSTZnt";
@@ -20,12 +21,18 @@ const headerLength = 5;
 const longest = 16 * 2 ** 20;
 const most = 64 * 2 ** 20;
 const nothing = Buffer.alloc(0);
+/** The log-in that is bound to the certificate of the server. */
+const bound = "SCRAM-SHA-256-PLUS\0";
 
 /**
  * Checks the messages of one connection before the driver gets them. The driver believes every length, and takes any message for the answer
  * to its last question.
  */
 export class PostgresReplyGuard {
+  readonly #reader = new MessageReader();
+  readonly #mustBind: boolean;
+  #isBound = false;
+  #hasStarted = false;
   #parts: Buffer[] = [];
   #size = 0;
   /** Bytes that the next message needs to be complete. */
@@ -41,8 +48,28 @@ export class PostgresReplyGuard {
   /** The body of the message by which a session can be cancelled: its process id and its secret key. */
   backendKey: Buffer | undefined;
 
-  /** To be called with whole messages that are sent after the start-up message. */
+  /** `mustBind`: the log-in has to be bound to the certificate of the server. */
+  constructor(mustBind = false) {
+    this.#mustBind = mustBind;
+  }
+
+  /** Throws `LockConfigError` if the log-in has to be bound and was not: a server may let a client in without asking for a log-in. */
+  checkBinding(): void {
+    if (!this.#mustBind || this.#isBound) return;
+    const accepted =
+      "a server that binds the log-in to its certificate (SCRAM-SHA-256 over TLS); channel_binding=prefer does without where there is none";
+    throw new LockConfigError("channel_binding", "require", accepted);
+  }
+
+  /** To be called with whole messages that are about to be sent. Throws as `checkBinding` does for a password, or a part of a log-in. */
   ask(messages: Buffer): void {
+    // The start-up message has no kind.
+    if (!this.#hasStarted) return void (this.#hasStarted = true);
+    if (this.#mustBind && kindAt(messages, 0) === "p") {
+      // The first message of a log-in says which one it is.
+      this.#isBound ||= messages.toString("latin1", headerLength, headerLength + bound.length) === bound;
+      this.checkBinding();
+    }
     for (let at = 0; at + headerLength <= messages.length; at += 1 + Math.max(4, messages.readUInt32BE(at + 1)))
       if ("QS".includes(kindAt(messages, at))) this.#asked++;
   }
@@ -64,7 +91,7 @@ export class PostgresReplyGuard {
         this.#needed = end - at;
         break;
       }
-      if (!isMessage(kind, all, at + headerLength, end))
+      if (!this.#reader.isMessage(kind, all, at + headerLength, end))
         throw noAnswer(`a malformed message of the kind ${JSON.stringify(kind)}`);
       if (kind === "K") this.backendKey = Buffer.from(all.subarray(at + headerLength, end));
       if ("DT".includes(kind)) this.#row(kind, all.readUInt16BE(at + headerLength));

@@ -1,13 +1,44 @@
+import { createHash } from "node:crypto";
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
 import { ProtocolError } from "../../transport/protocol-error.js";
 import type { PgConnection, PgQuery } from "./pg.js";
-import type { StatementName, StatementNames } from "./statement-names.js";
 
 /**
  * The message Sync. `connection.sync()` of pg 8.2.0 sends a Flush behind it, which stops the server's timers for an idle session: the locks
  * of a process that stands still would never end.
  */
 const sync = Buffer.from("S\0\0\0\x04", "latin1");
+/** Each keeps a plan in the memory of the server, some ten kB. A provider has about twenty statements. */
+const most = 64;
+
+/** The name that a connection has for a text. */
+interface StatementName {
+  readonly name: string;
+  /** true: the server knows the statement by it. */
+  isPrepared: boolean;
+}
+
+/**
+ * The names of the statements that one connection has prepared, so that the server parses and plans them once. Only those that come a second
+ * time get one, and never more than `most`.
+ */
+export class StatementNames {
+  readonly #names = new Map<string, StatementName | undefined>();
+  #count = 0;
+
+  /** Returns the name to send a text with; `undefined`: it is sent without. */
+  of(text: string): StatementName | undefined {
+    const known = this.#names.get(text);
+    if (known !== undefined || this.#count === most) return known;
+    if (!this.#names.has(text)) return void this.#names.set(text, undefined);
+    this.#count += 1;
+    // By its text: behind something that moves clients between connections, a name must not mean another statement.
+    const name = `dlock_${createHash("sha256").update(text).digest("hex").slice(0, 32)}`;
+    const added = { name, isPrepared: false };
+    this.#names.set(text, added);
+    return added;
+  }
+}
 
 /** Statements that are sent together. `pg` runs it like a query of its own, and calls its methods as the answers come. */
 export class StatementBatch implements PgQuery {
