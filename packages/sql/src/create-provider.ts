@@ -8,9 +8,10 @@ import {
   type ProviderEntry,
   takePassword,
 } from "@dlock/core/adapter";
+import { urlSource } from "./client/server-source.js";
 import { optionFields, type SqlOptions } from "./config/options.js";
 import type { SqlProvider } from "./lock/strategy/sql-provider.js";
-import { serverProvider, sqliteProvider } from "./lock/sql-provider.js";
+import { openServer, sqliteProvider } from "./lock/sql-provider.js";
 import { tlsBeside } from "./config/tls-option.js";
 import { parseUrl } from "./config/url.js";
 
@@ -33,5 +34,8 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   const { driver, ...options } = mergeOptions(named.query, beside) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
   if ("filename" in named) return sqliteProvider("url", { filename: named.filename, driver }, { ...options, emit });
-  return serverProvider({ url: named.url, tls: tlsBeside(named.url, tls), password }, { ...options, emit });
+  return openServer(urlSource("url", { url: named.url, tls: tlsBeside(named.url, tls), password }), {
+    ...options,
+    emit,
+  });
 }

@@ -17,7 +17,7 @@ export {
   type TransactionalDatabase,
   type TransactionalDatabase as TransactionalKnex,
 } from "./transactions/locked-transaction.js";
-export type { ApplicationTransaction } from "./transactions/open-transaction.js";
+export type { ApplicationTransaction } from "./transactions/executors/knex.js";
 export type { ApplicationKnex } from "./transactions/rows/knex-rows.js";
 export { type DrizzleLike, type DrizzleSql, drizzleExecutor } from "./transactions/executors/drizzle.js";
 export { type KyselyLike, kyselyExecutor } from "./transactions/executors/kysely.js";

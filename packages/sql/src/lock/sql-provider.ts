@@ -9,9 +9,8 @@ import {
   passwordFields,
   takePassword,
 } from "@dlock/core/adapter";
-import type { NamedServer } from "../families/contract/driver/named-server.js";
 import type { KnexLike } from "../families/contract/knex-like.js";
-import { settingsOf, type SqlOptions } from "../config/options.js";
+import { type Settings, settingsOf, type SqlOptions } from "../config/options.js";
 import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
@@ -23,8 +22,8 @@ import { fileSource, type FileSource, knexFileSource } from "../families/sqlite/
 import { sqliteSettingsOf } from "../config/sqlite-options.js";
 import { openFile } from "./version/file-strategy.js";
 import { diagnoseServer } from "./diagnose-server.js";
-import { remember } from "./lent-provider.js";
-import { strategies } from "./strategies.js";
+import { openAdvisory, openForUpdate } from "./connection-locks/connection-provider.js";
+import { openVersion } from "./version/version-strategy.js";
 import { tlsBeside } from "../config/tls-option.js";
 import { parseUrl } from "../config/url.js";
 
@@ -49,6 +48,17 @@ export interface SqlServer extends Password {
 
 /** A database for `sqlProvider`. A pool or a knex is only read: locks have connections of their own, and dlock closes only those. */
 export type SqlSource = KnexLike | PgPool | Mysql2Pool | SqlServer | SqliteFile;
+
+/** A provider on a server, and what a transaction needs to take a lock that excludes its holders. */
+export interface ServerProvider {
+  readonly provider: SqlProvider;
+  readonly settings: Settings;
+  readonly source: ServerSource;
+  readonly location: TableLocation;
+}
+
+const strategies = { version: openVersion, "for-update": openForUpdate, advisory: openAdvisory };
+const opened = new WeakMap<object, ServerProvider>();
 
 /**
  * Returns a provider of locks in a database: that of a pool of `pg` or `mysql2` or of a knex, a server, or a file. Throws `LockConfigError`
@@ -78,15 +88,10 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
         Object.keys(named.query)[0],
         "options not in its query, but in the second argument: sqlProvider({ url }, { table })",
       );
-    return serverProvider({ url: named.url, tls: tlsBeside(named.url, where.tls), password }, options);
+    return openServer(urlSource("url", { url: named.url, tls: tlsBeside(named.url, where.tls), password }), options);
   }
   checkFile(where);
   return sqliteProvider("filename", where, options);
-}
-
-/** Returns the provider for a server that a URL names. */
-export function serverProvider(server: NamedServer, options: SqlOptions): SqlProvider {
-  return openServer(urlSource("url", server), options);
 }
 
 /** Returns the provider for a file. `field` is the option that named it, for errors. */
@@ -95,14 +100,25 @@ export function sqliteProvider(field: string, file: SqliteFile, options: SqlOpti
   return openFile(sourceOfFile(field, file), options);
 }
 
-function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
+/** Returns the provider for a server. */
+export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const settings = settingsOf(options);
   const location = new TableLocation(source, settings);
   const connector = new Connector(source, settings.emit, settings.strategy);
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const provider = Object.assign(strategies[settings.strategy](parts), { diagnose });
-  return remember({ provider, settings, source, location });
+  opened.set(provider, { provider, settings, source, location });
+  return provider;
+}
+
+/** Returns the parts of a provider that a user has handed in. Throws `LockConfigError` for anything else. */
+export function partsOf(locks: unknown): ServerProvider {
+  const parts = opened.get(Object(locks) as object);
+  if (parts !== undefined) return parts;
+  const accepted =
+    "the provider that sqlProvider() returned for a server; for an SQLite file, the option table instead";
+  throw new LockConfigError("locks", locks, accepted);
 }
 
 /** Throws `LockConfigError` that says what to write, unless `where` names a file. */

@@ -1,5 +1,5 @@
 import type { Lock } from "@dlock/core";
-import { delay, onAbort } from "@dlock/core/adapter";
+import { DeadlineTimer, monotonicNow, onAbort } from "@dlock/core/adapter";
 
 /** ms that an answer of the database is waited for once the hold is lost. */
 const longestSilence = 2_000;
@@ -21,15 +21,11 @@ export class AnswerWatch {
   /** The database owes an answer from now on. `reason` returns the error for the case that there is none. */
   isDue(reason: () => unknown): void {
     this.#stop();
-    const over = new AbortController();
-    const wait = async () => {
-      await delay(longestSilence, { background: false, signal: over.signal });
-      if (!over.signal.aborted) this.#reject(reason());
-    };
-    const stopListening = onAbort(this.#lock.signal, () => void wait());
+    const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
+    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + longestSilence));
     this.#stop = () => {
       stopListening();
-      over.abort();
+      timer.clear();
     };
   }
 

@@ -7,6 +7,7 @@ import { openFile } from "../lock/version/file-strategy.js";
 import { LeaseProvider } from "../lock/version/lease-provider.js";
 import { openVersion } from "../lock/version/version-strategy.js";
 import type { TransactionWait } from "./lock-attempts.js";
+import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** Leases beside a transaction, on connections that begin as those of its knex do, without the settings of the transaction. */
@@ -17,35 +18,26 @@ export interface CompanionLeases {
   close(): Promise<void>;
 }
 
-/** Opens leases in the database of a transaction. Those of a provider that the caller handed in stay open. */
-export function openCompanionLeases(
-  trx: TransactionRunner,
-  { table, schema }: Pick<TransactionWait, "table" | "schema">,
-): CompanionLeases {
-  const { provider: lent, location: place } = trx.locks ?? {};
-  if (lent instanceof LeaseProvider && place !== undefined) {
-    const locate = async (deadline: number, key?: string) => {
-      await prepare(lent, deadline, key);
-      return place.schema;
-    };
-    return { provider: lent, locate, close: async () => {} };
-  }
+/** Returns leases in the database of a transaction, which all its transactions share. */
+export function shareLeases(trx: TransactionRunner, wait: TransactionWait): SharedResource<CompanionLeases> {
+  return shareResource(trx, resourceName("version", wait), () => openLeases(trx, wait));
+}
+
+/** Those of a provider that the caller handed in stay open. */
+function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait): CompanionLeases {
   if (trx.server === undefined) {
     const provider = openFile(knexFileSource(trx), { table, schema });
     return { provider, locate: async () => sqliteSchema, close: () => provider.close() };
   }
+  const { source, locks } = trx;
   const settings = settingsOf({ table, schema });
-  const { source } = trx;
-  const location = new TableLocation(source, settings);
-  const provider = openVersion({ ...settings, connector: new Connector(source), location });
+  const location = locks?.location ?? new TableLocation(source, settings);
+  const lent = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
+  const provider = lent ?? openVersion({ ...settings, connector: new Connector(source), location });
   const locate = async (deadline: number, key?: string) => {
-    await prepare(provider, deadline, key);
+    await provider.prepare(deadline);
+    if (key !== undefined) await provider.last(key, deadline);
     return location.schema;
   };
-  return { provider, locate, close: () => provider.close() };
-}
-
-async function prepare(provider: LeaseProvider, deadline: number, key: string | undefined): Promise<void> {
-  await provider.prepare(deadline);
-  if (key !== undefined) await provider.last(key, deadline);
+  return { provider, locate, close: async () => (lent ? undefined : provider.close()) };
 }

@@ -1,8 +1,7 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { endedEarly, rolledBack } from "./commit-check.js";
-import { commitFailure } from "./commit-failure.js";
 import { serverFamilyOf } from "../client/families.js";
-import { type ApplicationTransaction, openTransaction } from "./open-transaction.js";
+import type { ApplicationTransaction } from "./executors/knex.js";
 import { TransactionRunner } from "./transaction-runner.js";
 
 /** A transaction of knex that was begun without a scope, so that whoever began it ends it. */
@@ -16,45 +15,38 @@ interface Begins {
   transaction(scope: undefined, config: object): Promise<OpenTransaction>;
 }
 
-/**
- * Does the work in a transaction of a knex. Resolves when COMMIT is sent, with a promise of the result, which waits for the answer. Rejects with the error of the work
- * after a rollback. The work calls `check` when its statements are over.
- */
-export async function workInKnex<Transaction, Result>(
+/** Calls `scope` in a transaction of a knex, as other libraries do: it rolls back when `scope` rejects, and resolves when the COMMIT is confirmed. */
+export async function inKnex(
   knex: unknown,
+  scope: (trx: never) => Promise<void>,
   config: object | undefined,
-  work: (trx: Transaction, check: () => Promise<void>) => Promise<Result>,
   key: string,
-): Promise<{ readonly committed: Promise<Result> }> {
+): Promise<void> {
   // Without a scope, knex resolves with the transaction itself.
   const trx = await (knex as Begins).transaction(undefined, { ...config });
-  const check = async () => {
-    if (trx.isCompleted()) {
-      const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
-      throw new LockConfigError("trx", "ended by the task", accepted);
-    }
-    // It may be one that only its knex knows.
-    if (serverFamilyOf(trx.client.driverName)?.transactions.isOpen === undefined) return;
-    const runner = new TransactionRunner(openTransaction(trx));
-    const isOpen = await runner.isOpen().catch((error: unknown) => {
-      throw rolledBack(key, error);
-    });
-    if (!isOpen) throw endedEarly(key);
-  };
   try {
-    const result = await work(trx as Transaction, check);
-    const committed = commit(trx, key).then(
-      () => result,
-      (error: unknown) => {
-        throw commitFailure(error, key);
-      },
-    );
-    return { committed };
+    await scope(trx as never);
   } catch (error) {
-    // The error of the work says more. Without a rollback, the server ends the transaction with its connection.
+    // The error of the scope says more. Without a rollback, the server ends the transaction with its connection.
     if (!trx.isCompleted()) await trx.rollback().catch(() => {});
     throw error;
   }
+  await commit(trx, key);
+}
+
+/** As `checkCommittable`, for a transaction that `inKnex` has begun. */
+export async function checkKnex(given: unknown, key: string): Promise<void> {
+  const trx = given as OpenTransaction;
+  if (trx.isCompleted()) {
+    const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
+    throw new LockConfigError("trx", "ended by the task", accepted);
+  }
+  // It may be one that only its knex knows.
+  if (serverFamilyOf(trx.client.driverName)?.transactions.isOpen === undefined) return;
+  const isOpen = await new TransactionRunner(trx).isOpen().catch((error: unknown) => {
+    throw rolledBack(key, error);
+  });
+  if (!isOpen) throw endedEarly(key);
 }
 
 /** Resolves when the server has confirmed the COMMIT: knex's own `commit` resolves on a dead connection as well. */

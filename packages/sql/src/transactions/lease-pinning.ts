@@ -6,8 +6,7 @@ import { inTransaction } from "../families/contract/statements/queue.js";
 import { clusterNode } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
 import { isOver, pauses, type TransactionWait } from "./lock-attempts.js";
-import { type OwnPin, waited } from "./own-pin.js";
-import { pin, pinTtl, tableIn, tooLate } from "./pin-statements.js";
+import { type OwnPin, pinTtl, tooLate, waited } from "./own-pin.js";
 import { isRolledBack } from "./rollback-watch.js";
 import { RowWait } from "./row-wait.js";
 import type { TransactionRunner } from "./transaction-runner.js";
@@ -131,7 +130,7 @@ export class LeasePinning {
     // Not before the lease is taken: above READ COMMITTED the transaction goes on seeing what its first statement saw.
     if (!this.#hasRights) await this.#trx.checkRights(schema, this.#wait.table, this.#wait.key);
     this.#hasRights = true;
-    return pin(this.#trx, this.#wait, schema, this.#id);
+    return this.#ownPin.pin(schema, this.#id);
   }
 
   /**
@@ -168,7 +167,7 @@ export class LeasePinning {
     const { family } = this.#trx;
     const { key, table } = this.#wait;
     this.#ownPin.claim = waited + this.#id;
-    const sql = `UPDATE ${tableIn(this.#trx, schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
+    const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
 WHERE ${family.quote("key")} = ? AND ${family.rowWait?.hasEnded}`;
     const count = await this.#rowWait.run(sql, [waited + this.#id, family.stored(key)]);
     if (count === 1) return true;

@@ -4,12 +4,11 @@ import { defaultTable } from "../config/options.js";
 import { type Strategy } from "../families/contract/strategy.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
-import { partsOf } from "../lock/lent-provider.js";
+import { partsOf } from "../lock/sql-provider.js";
 import { checkTable } from "../families/tables/table-name.js";
 import type { TransactionWait } from "./lock-attempts.js";
-import { type ApplicationTransaction, noTransaction, openTransaction } from "./open-transaction.js";
-import { openCompanionLeases } from "./companion-leases.js";
-import { resourceName, shareResource } from "./shared-resource.js";
+import { type ApplicationTransaction, noTransaction } from "./executors/knex.js";
+import { shareLeases } from "./companion-leases.js";
 import { whileWaiting } from "./waiting-transactions.js";
 import { lockAdvisory } from "./transaction-advisory-lock.js";
 import { lockLease } from "./transaction-lease.js";
@@ -62,7 +61,7 @@ export async function lockInTransaction(
   const { strategy = "version", table = defaultTable, schema } = parts?.settings ?? named;
   // It may have begun since the executor was used last.
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
-  const runner = new TransactionRunner(openTransaction(trx), parts);
+  const runner = new TransactionRunner(trx, parts);
   checkOneOf("strategy", strategy, runner.family.strategies);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(key));
@@ -80,7 +79,7 @@ export async function lockInTransaction(
   }
   locked.add(key);
   // What was locked is free already.
-  if (!(await runner.isOpen())) throw noTransaction();
+  if (!(await runner.isOpen())) throw noTransaction("no transaction");
 }
 
 /** Resolves with the holders of the lock; with `undefined` where no provider is known that could tell. */
@@ -91,7 +90,7 @@ async function holdersOf(
 ): Promise<LockStatus | undefined> {
   if (trx.locks !== undefined) return trx.locks.provider.inspect(wait.key);
   if (strategy !== "version") return undefined;
-  const { value, release } = shareResource(trx, resourceName(strategy, wait), () => openCompanionLeases(trx, wait));
+  const { value, release } = shareLeases(trx, wait);
   return value.provider.inspect(wait.key).finally(release);
 }
 

@@ -1,8 +1,9 @@
 import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
 import { checkFields } from "@dlock/core/adapter";
 import { AnswerWatch } from "./answer-watch.js";
-import { workInKnex } from "./knex-transaction.js";
-import { workInScope } from "./scoped-transaction.js";
+import { checkCommittable } from "./commit-check.js";
+import { checkKnex, inKnex } from "./knex-transaction.js";
+import { type Begin, workInScope } from "./scoped-transaction.js";
 
 /** The options of `lockedTransaction`: those of the lock, and of the transaction. */
 export interface LockedTransactionOptions extends AcquireOptions {
@@ -58,11 +59,12 @@ export async function lockedTransaction<Transaction, Result>(
   }
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   if (transaction !== undefined && isKnex) checkFields("transaction", transaction, ["isolationLevel", "readOnly"]);
-  const begin = isKnex ? workInKnex : workInScope;
+  const begin: Begin<Transaction> = (scope) =>
+    isKnex ? inKnex(database, scope, transaction, key) : database.transaction(scope, transaction);
   return locks.withLock(key, options, async (lock) => {
     const answer = new AnswerWatch(lock);
     const lost = (why: string) => () => new LockLostError(key, `was lost ${why}`);
-    const work = async (trx: Transaction, check: () => Promise<void>) => {
+    const work = async (trx: Transaction, isOver: () => void) => {
       // Some functions repeat the work.
       answer.came();
       // It may have waited long for a connection.
@@ -75,16 +77,12 @@ export async function lockedTransaction<Transaction, Result>(
         throw error;
       }
       answer.isDue(lost("before its COMMIT: nothing was committed"));
-      await check();
+      isOver();
+      await (isKnex ? checkKnex : checkCommittable)(trx, key);
       lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
       answer.isDue(lost("during a COMMIT without an answer: whether it took effect is not known"));
       return result;
     };
-    try {
-      const { committed } = await answer.orSilence(begin(database, transaction, work, key));
-      return await answer.orSilence(committed);
-    } finally {
-      answer.came();
-    }
+    return answer.orSilence(workInScope(begin, work, key)).finally(() => answer.came());
   });
 }

@@ -24,9 +24,9 @@ export interface SharedResource<Value> {
   readonly release: () => void;
 }
 
-/** Returns a name that is the same for all transactions that use the same tables. */
-export function resourceName(strategy: string, { table, schema }: Pick<TransactionWait, "table" | "schema">): string {
-  return JSON.stringify([strategy, schema ?? null, table]);
+/** Returns a name that is the same for all transactions that use the same tables for the same `purpose`. */
+export function resourceName(purpose: string, { table, schema }: Pick<TransactionWait, "table" | "schema">): string {
+  return JSON.stringify([purpose, schema ?? null, table]);
 }
 
 /**

@@ -1,9 +1,8 @@
 import { LockBackendError } from "@dlock/core";
-import { delay, monotonicNow } from "@dlock/core/adapter";
-import type { Strategy } from "../families/contract/strategy.js";
+import { delay } from "@dlock/core/adapter";
 import { putSchema } from "../families/tables/schema-prefix.js";
-import type { TransactionWait } from "./lock-attempts.js";
-import { resourceName, shareResource } from "./shared-resource.js";
+import { isOver, type TransactionWait } from "./lock-attempts.js";
+import { resourceName, type SharedResource } from "./shared-resource.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** ms that a connection beside the transaction has to find the table: it may get none while the application has all in transactions. */
@@ -15,32 +14,32 @@ const creation = 4_000;
 interface TableFinder {
   /** Resolves with the schema of the table, which is there. `deadline`: monotonic ms. */
   locate(deadline: number, key: string): Promise<string>;
-  close(): Promise<void>;
-}
-
-/** The table that a transaction is to lock a row of. */
-interface LockedTable {
-  readonly strategy: Strategy;
-  readonly table: string;
-  readonly open: () => TableFinder;
 }
 
 /** The schemas that are known, by what all transactions on a database have in common, then by the names of the tables. */
 const known = new WeakMap<object, Map<string, string>>();
 
-/** Resolves with the schema of a table that the transaction may lock rows of. `deadline`: monotonic ms. */
+/** Resolves with the schema of the table that the transaction is to lock a row of. `deadline`: monotonic ms. */
 export async function findSchema(
   trx: TransactionRunner,
   wait: TransactionWait,
-  wanted: LockedTable,
+  table: string,
+  share: () => SharedResource<TableFinder>,
   deadline: number,
 ): Promise<string> {
   const schemas = known.get(trx.home) ?? new Map<string, string>();
   known.set(trx.home, schemas);
-  const name = resourceName(wanted.strategy, wait);
-  const schema = schemas.get(name) ?? (await locate(trx, wait, wanted, deadline, (found) => schemas.set(name, found)));
+  const name = resourceName(table, wait);
+  let schema = schemas.get(name);
+  if (schema === undefined) {
+    const { value: finder, release } = share();
+    const finding = finder.locate(deadline, wait.key).finally(release);
+    // Nobody may be waiting for it any more.
+    finding.then((found) => schemas.set(name, found)).catch(() => {});
+    schema = await orFromCatalog(trx, wait, table, finding, deadline);
+  }
   try {
-    await trx.checkRights(schema, wanted.table, wait.key);
+    await trx.checkRights(schema, table, wait.key);
     return schema;
   } catch (error) {
     schemas.delete(name);
@@ -48,36 +47,29 @@ export async function findSchema(
   }
 }
 
-/** Has the schema found where a provider would find it, and looks into the catalog if that takes too long. */
-async function locate(
+/** Resolves with the schema that is being found where a provider would find it, and looks into the catalog if that takes too long. */
+async function orFromCatalog(
   trx: TransactionRunner,
   wait: TransactionWait,
-  { strategy, table, open }: LockedTable,
+  table: string,
+  finding: Promise<string>,
   deadline: number,
-  found: (schema: string) => void,
 ): Promise<string> {
-  const { value: finder, release } = shareResource(trx, resourceName(strategy, wait), open);
-  const finding = finder.locate(deadline, wait.key).finally(release);
-  // Nobody may be waiting for it any more.
-  finding.then(found, () => {});
   if (!(await takesLongerThan(patience, finding))) return finding;
-  const isOver = () => wait.signal?.aborted || monotonicNow() >= deadline;
-  const schema = isOver() ? undefined : await onlySchema(trx, wait, table);
+  const schema = isOver(wait, deadline) ? undefined : await onlySchema(trx, wait, table);
   if (schema !== undefined) return schema;
-  if (!(await takesLongerThan(creation * (1 + Math.random()), finding)) || isOver()) return finding;
+  if (!(await takesLongerThan(creation * (1 + Math.random()), finding)) || isOver(wait, deadline)) return finding;
   const message = `the table ${table} is not known yet, and nobody answers beside the transaction, as when transactions have all connections of a pooler: call provider.createSchema() when the application starts`;
   throw new LockBackendError(message, { key: wait.key, noEffect: true });
 }
 
 /** Resolves with false when the promise settles within `ms`. */
 async function takesLongerThan(ms: number, promise: Promise<unknown>): Promise<boolean> {
-  const over = new AbortController();
-  const late = delay(ms, { background: true, signal: over.signal }).then(() => true);
-  const settled = promise.then(
-    () => false,
-    () => false,
-  );
-  return Promise.race([settled, late]).finally(() => over.abort());
+  const settled = new AbortController();
+  const end = () => settled.abort();
+  promise.then(end, end);
+  await delay(ms, { background: true, signal: settled.signal });
+  return !settled.signal.aborted;
 }
 
 /** Resolves with the schema of the only table of that name. With several, it depends on the provider which one is meant. */

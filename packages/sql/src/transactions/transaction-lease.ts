@@ -1,11 +1,9 @@
-import { openCompanionLeases } from "./companion-leases.js";
+import { shareLeases } from "./companion-leases.js";
 import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
 import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
 import { takeOwnLock } from "./own-lock.js";
-import { OwnPin } from "./own-pin.js";
-import { notify, tableIn } from "./pin-statements.js";
-import { resourceName, shareResource } from "./shared-resource.js";
+import { notify, OwnPin } from "./own-pin.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
@@ -18,9 +16,8 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
   const { own } = family;
   const find = async (deadline: number) => {
     if (own === undefined || (await trx.strictIsolation()) !== undefined) return undefined;
-    const open = () => openCompanionLeases(trx, wait);
-    const schema = await findSchema(trx, wait, { strategy: "version", table: wait.table, open }, deadline);
-    return own.lease(tableIn(trx, schema, wait.table), String(family.stored(wait.key)));
+    const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
+    return own.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
   };
   if (own !== undefined && (await takeOwnLock(trx, wait, find))) await notify(trx, wait);
   else await pinLease(trx, wait);
@@ -29,16 +26,14 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
 async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { key, table } = wait;
   const { soleWriter } = trx.family;
-  const { value: leases, release } = shareResource(trx, resourceName("version", wait), () =>
-    openCompanionLeases(trx, wait),
-  );
+  const { value: leases, release } = shareLeases(trx, wait);
   const ownPin = new OwnPin(trx, wait, leases);
   // With an earlier lock the transaction became the only one that writes: no lease can be taken now, not even by this process on another connection.
   if (soleWriter !== undefined && ownPin.hasAny) {
     const isFree = async (deadline: number) => {
       if (await ownPin.holds(deadline)) return true;
       const schema = await leases.locate(deadline);
-      await soleWriter.become(await trx.connection(), tableIn(trx, schema, table), deadline);
+      await soleWriter.become(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
       return (await trx.count(soleWriter.findHolder(table), [key])) === 0;
     };
     await tryUntilTaken(wait, isFree, pauses()).finally(release);

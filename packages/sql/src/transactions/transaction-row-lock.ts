@@ -1,17 +1,18 @@
-import { defaultBackendTimeout, monotonicNow, withDeadline } from "@dlock/core/adapter";
-import { TokenTable } from "../lock/connection-locks/token-table.js";
+import { withDeadline } from "@dlock/core/adapter";
+import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
 import type { LockRowStatements } from "../families/contract/statements/lock-rows.js";
 import type { OwnLock } from "../families/contract/statements/own-lock.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import type { ServerSource } from "../client/server-source.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
+import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
-import { pauses, type TransactionWait, tryUntilTaken, unanswered } from "./lock-attempts.js";
+import { isOver, pauses, type TransactionWait, tryUntilTaken, unanswered } from "./lock-attempts.js";
 import { checkIsolation, takeOwnLock } from "./own-lock.js";
 import { RowWait } from "./row-wait.js";
-import { resourceName, shareResource } from "./shared-resource.js";
+import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
@@ -23,14 +24,17 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const { source, family } = trx;
   const { own } = family;
   const sql = source.family.lockRows(wait.table);
-  const open = () => new CompanionRows(source, wait, sql);
-  if (own === undefined) return lockAtOnce(trx, wait, sql, open);
+  const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
+  if (own === undefined) return lockAtOnce(trx, wait, sql, share());
   let lock: OwnLock | undefined;
   const find = async (deadline: number) => {
     await checkIsolation(trx);
-    const schema = await findSchema(trx, wait, { strategy: "for-update", table: sql.name, open }, deadline);
-    const table = `${family.quote(schema)}.${family.quote(sql.name)}`;
-    return (lock = own.row(table, String(family.stored(wait.key)), sql.gateOf?.(wait.key) ?? ""));
+    const schema = await findSchema(trx, wait, sql.name, share, deadline);
+    return (lock = own.row(
+      trx.tableIn(schema, sql.name),
+      String(family.stored(wait.key)),
+      sql.gateOf?.(wait.key) ?? "",
+    ));
   };
   if (await takeOwnLock(trx, wait, find)) return;
   await tryUntilTaken(wait, async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0, pauses());
@@ -41,31 +45,28 @@ async function lockAtOnce(
   trx: TransactionRunner,
   wait: TransactionWait,
   sql: LockRowStatements,
-  open: () => CompanionRows,
+  { value: rows, release }: SharedResource<CompanionRows>,
 ): Promise<void> {
-  const name = resourceName("for-update", wait);
-  const { value: rows, release } = shareResource(trx, name, open);
+  const name = resourceName("for-update", wait) + wait.key;
   const mine = lockedRows.get(trx.outermost) ?? new Set();
   lockedRows.set(trx.outermost, mine);
   const { sql: take = "", locked = [] } = sql.takeInTransaction ?? {};
   const rowWait = new RowWait(trx, wait);
   const attempt = async (deadline: number) => {
-    // Nothing may be sent in the transaction once the call is over: its connection may have another one by then.
-    const isOver = () => wait.signal?.aborted || monotonicNow() >= deadline;
     // Each time, since old rows are deleted. To look for a missing row would lock the gap into which others insert it.
     const schema = await rows.locate(deadline, wait.key);
     const ask = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
     const key = [trx.family.stored(wait.key)];
     // A row that the transaction has locked is not free for anybody else.
-    if (!mine.has(name + wait.key) && !(await rows.isFree(wait.key, deadline))) {
+    if (!mine.has(name) && !(await rows.isFree(wait.key, deadline))) {
       if (!rowWait.isDue || !(await rowWait.run(ask(sql.wait.exclusive), key))) return false;
-      mine.add(name + wait.key);
+      mine.add(name);
       return true;
     }
-    if (isOver()) return false;
+    if (isOver(wait, deadline)) return false;
     try {
       const isTaken = (await trx.count(ask(take), key)) > 0;
-      if (isTaken) mine.add(name + wait.key);
+      if (isTaken) mine.add(name);
       return isTaken;
     } catch (error) {
       // Somebody was faster.
@@ -84,7 +85,6 @@ async function lockAtOnce(
 
 /** Inserts rows beside the transaction: for one that was inserted in it, everybody else would have to wait until it ends. */
 class CompanionRows {
-  readonly #connector: Connector;
   readonly #location: TableLocation;
   readonly #tokens: TokenTable;
   readonly #sql: LockRowStatements;
@@ -92,8 +92,7 @@ class CompanionRows {
 
   constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
     this.#location = new TableLocation(source, { table, schema, emit: () => {} });
-    this.#connector = new Connector(source);
-    this.#tokens = new TokenTable(this.#connector, this.#location, [sql]);
+    this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
     this.#sql = sql;
   }
 
@@ -111,21 +110,19 @@ class CompanionRows {
   #ensure(key: string): Promise<void> {
     const known = this.#ensuring.get(key);
     if (known !== undefined) return known;
-    const ensuring = this.#insert(key, monotonicNow() + defaultBackendTimeout).finally(() =>
-      this.#ensuring.delete(key),
-    );
+    const ensuring = this.#insert(key, defaultDeadline()).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return ensuring;
   }
 
   /** Resolves with true if the row is there and nobody has locked it. */
   async isFree(key: string, deadline: number): Promise<boolean> {
-    const bindings = { key: this.#tokens.stored(key) };
+    const bindings = { key: storedKey(key) };
     return (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0;
   }
 
   async #insert(key: string, deadline: number): Promise<void> {
-    const bindings = { key: this.#tokens.stored(key) };
+    const bindings = { key: storedKey(key) };
     if ((await this.#tokens.query(this.#sql.look, bindings, deadline)).rows.length > 0) return;
     await this.#tokens.query(this.#sql.insert, bindings, deadline).catch((error: unknown) => {
       if (!hasCode(error, this.#sql.inserted)) throw error;
@@ -133,6 +130,6 @@ class CompanionRows {
   }
 
   close(): Promise<void> {
-    return this.#connector.close();
+    return this.#tokens.leases.table.close();
   }
 }

@@ -1,16 +1,28 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
-import type { SqlAnswer } from "../families/contract/sql-executor.js";
+import type { KnexClient } from "../families/contract/knex-client.js";
+import { isExecutor, type SqlAnswer, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import type { TransactionFamily } from "../families/contract/transaction-family.js";
-import type { ServerProvider } from "../lock/lent-provider.js";
+import type { ServerProvider } from "../lock/sql-provider.js";
+import { familyOfDialect, serverFamilyOf } from "../client/families.js";
 import { knexSource, type ServerSource, type TransactionPool } from "../client/server-source.js";
 import { serverFailure } from "../client/server-failure.js";
+import { sqliteTransactions } from "../families/sqlite/transaction.js";
+import { numbered } from "../families/tables/placeholders.js";
 import { hasCode } from "../families/transport/error-code.js";
-import type { OpenTransaction } from "./open-transaction.js";
+import { type ApplicationTransaction, knexExecutor, noTransaction } from "./executors/knex.js";
 
 /** Runs statements in a transaction of the application's, and knows how to connect beside it. */
 export class TransactionRunner {
-  readonly #trx: OpenTransaction;
+  readonly family: TransactionFamily;
+  /** `undefined`: an SQLite file. */
+  readonly server: ServerFamily | undefined;
+  /** Identifies the transaction; a savepoint has that of the transaction around it. */
+  readonly outermost: object;
+  /** Settles when the transaction was committed or rolled back, for a savepoint that around it; `undefined`: nobody tells. */
+  readonly ended: Promise<unknown> | undefined;
+  readonly #executor: Omit<SqlExecutor, "dialect">;
+  readonly #client: KnexClient | undefined;
   /** What the last statement said of that; `undefined`: nothing. */
   #isOpen: boolean | undefined;
   /** Settles when the transaction is marked; `undefined`: nothing was sent. */
@@ -20,40 +32,30 @@ export class TransactionRunner {
   /** The provider that the caller handed in, if any. */
   readonly locks: ServerProvider | undefined;
 
-  /** Throws `LockConfigError` for a provider on another kind of database. */
-  constructor(trx: OpenTransaction, locks?: ServerProvider) {
-    if (locks !== undefined && locks.source.family !== trx.server)
+  /** Throws `LockConfigError` unless `trx` is an open transaction on a known driver, and for a provider on another kind of database. */
+  constructor(trx: ApplicationTransaction | SqlExecutor, locks?: ServerProvider) {
+    const executor = isExecutor(trx) ? trx : knexExecutor(trx);
+    this.#client = isExecutor(trx) ? undefined : (trx.client as KnexClient);
+    this.server = isExecutor(trx)
+      ? familyOfDialect("trx.dialect", trx.dialect)
+      : serverFamilyOf(this.#client?.driverName);
+    if (executor.transaction === undefined) throw noTransaction("no transaction");
+    if (locks !== undefined && locks.source.family !== this.server)
       throw new LockConfigError(
         "locks",
         `on ${locks.source.family.name}`,
         "a provider on the server of the transaction",
       );
-    this.#trx = trx;
+    this.family = this.server?.transactions ?? sqliteTransactions;
+    this.outermost = executor.transaction;
+    this.ended = executor.ended;
+    this.#executor = executor;
     this.locks = locks;
   }
 
-  get family(): TransactionFamily {
-    return this.#trx.family;
-  }
-
-  /** `undefined`: an SQLite file. */
-  get server(): ServerFamily | undefined {
-    return this.#trx.server;
-  }
-
-  /** Identifies the transaction; a savepoint has that of the transaction around it. */
-  get outermost(): object {
-    return this.#trx.outermost;
-  }
-
-  /** Settles when the transaction was committed or rolled back, for a savepoint that around it; `undefined`: nobody tells. */
-  get ended(): Promise<unknown> | undefined {
-    return this.#trx.ended;
-  }
-
   /** The client of its knex. Throws `LockConfigError` where there is none: then the caller has to hand in a provider. */
-  get client(): { readonly config: object } {
-    if (this.#trx.client !== undefined) return this.#trx.client;
+  get client(): KnexClient {
+    if (this.#client !== undefined) return this.#client;
     throw new LockConfigError("locks", undefined, "the provider of these locks, { locks: sqlProvider(pool) }");
   }
 
@@ -64,7 +66,7 @@ export class TransactionRunner {
 
   /** The pool that the connection of the transaction belongs to, as far as that is known. */
   get pool(): TransactionPool | undefined {
-    const config = this.#trx.client?.config as { readonly pool?: { readonly max?: number } } | undefined;
+    const config = this.#client?.config;
     if (config === undefined) return this.locks?.source.pool;
     // The default of knex. Whoever waits has one of the connections.
     return { id: config, size: config.pool?.max ?? 10, isFull: () => true };
@@ -75,9 +77,9 @@ export class TransactionRunner {
     return this.locks?.source ?? knexSource({ client: this.client });
   }
 
-  /** Resolves with the driver's connection. SQLite only. */
-  async connection(): Promise<unknown> {
-    return this.#trx.connection?.();
+  /** Returns the name of a table as it stands in a statement. */
+  tableIn(schema: string, table: string): string {
+    return `${this.family.quote(schema)}.${this.family.quote(table)}`;
   }
 
   /** Runs a statement, and resolves with how many rows it found or wrote. Placeholders are `?`. Rejects with an error of dlock. */
@@ -124,7 +126,7 @@ export class TransactionRunner {
     if (this.family.isOpen === undefined) return true;
     // After rows, drivers keep it to themselves.
     if (this.#isOpen === undefined) await this.#run("DO 0", []);
-    return this.#isOpen ?? this.family.isOpen(this.#trx);
+    return this.#isOpen ?? this.family.isOpen(this.#executor);
   }
 
   /**
@@ -140,8 +142,8 @@ export class TransactionRunner {
     const { mark } = this.family;
     try {
       // Whoever tells of the end has no other connection for the same transaction.
-      if (mark !== undefined && this.ended === undefined) await (this.#marked ??= this.#trx.run(mark.set, []));
-      const answer = await this.#trx.run(sql, bindings);
+      if (mark !== undefined && this.ended === undefined) await (this.#marked ??= this.#send(mark.set, []));
+      const answer = await this.#send(sql, bindings);
       this.#isOpen = answer.isOpen;
       return answer;
     } catch (error) {
@@ -153,5 +155,12 @@ export class TransactionRunner {
       const { message, noEffect } = failure as LockBackendError;
       throw new LockBackendError(message, { cause: error, noEffect });
     }
+  }
+
+  async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
+    const answer = await this.#executor.run(this.server?.numbersPlaceholders ? numbered(sql) : sql, bindings);
+    // Some libraries know only now. What was locked without a transaction is free already.
+    if (this.#executor.transaction !== this.outermost) throw noTransaction("no transaction");
+    return answer;
   }
 }

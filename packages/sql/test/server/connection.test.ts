@@ -261,11 +261,12 @@ test("the token of a locked row is drawn first, and the connection proves after 
     },
   };
   const wanted = { id: "k", key: "k", claim: "c", owner: "o", mode: "exclusive" } as const;
+  const step = { session: session as never, wanted, deadline: now() + 1_000 };
   const rows = new RowLock(postgresLockRows("t"), tokens as never, readers as never);
-  expect(await rows.nextToken(session as never, wanted, now() + 1_000)).toBe(7n);
+  expect(await rows.nextToken(step)).toBe(7n);
   expect(steps).toEqual(["draw", "SELECT 1"]);
   alive = false;
-  await expect(rows.nextToken(session as never, wanted, now() + 1_000)).rejects.toThrow("gone");
+  await expect(rows.nextToken(step)).rejects.toThrow("gone");
 });
 
 /** Returns the settings of a driver for a URL, and one more that a URL cannot have. */

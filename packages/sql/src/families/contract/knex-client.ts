@@ -11,7 +11,7 @@ export interface KnexClient {
   readonly config: {
     readonly connection?: unknown;
     readonly searchPath?: unknown;
-    readonly pool?: { readonly afterCreate?: unknown } | undefined;
+    readonly pool?: { readonly afterCreate?: unknown; readonly max?: number } | undefined;
   };
   /** The settings for the next connection of its pool, unless `config.connection` is a function. */
   readonly connectionSettings?: { readonly flags?: unknown } | null | undefined;

@@ -10,7 +10,7 @@ type RunInTransaction = (sql: string, bindings: readonly unknown[]) => Promise<S
 export interface DoubtfulTransaction {
   run(sql: string, values: readonly unknown[]): PromiseLike<unknown>;
   /** Stands for the transaction; default: this object. */
-  readonly outermost?: object | undefined;
+  readonly transaction?: object | undefined;
   /** Makes a savepoint and releases it, where `run` cannot do that. */
   savepoint?(): Promise<void>;
 }

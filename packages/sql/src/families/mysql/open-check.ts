@@ -30,7 +30,7 @@ export function keepsSavepoints(trx: DoubtfulTransaction): Promise<boolean> {
       return codeOf(driverErrorOf(error)) !== noSavepoint;
     }
   };
-  const { outermost = trx } = trx;
+  const { transaction: outermost = trx } = trx;
   const checked = (checks.get(outermost) ?? Promise.resolve()).then(check);
   checks.set(outermost, checked);
   return checked;

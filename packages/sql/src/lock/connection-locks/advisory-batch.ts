@@ -3,18 +3,16 @@ import { nextTick } from "node:process";
 import type { FencingToken } from "@dlock/core";
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
-import type { WantedLock } from "./lock-primitive.js";
-import type { LockSession } from "./lock-session.js";
+import { storedKey } from "../../families/tables/stored-key.js";
+import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 
 /** Locks in one request, at most. */
 const mostTogether = 128;
 
 /** A lock to take or to free. */
-interface Step {
+interface Step extends LockStep {
   readonly takes: boolean;
-  readonly wanted: WantedLock;
-  readonly deadline: number;
   /** Gets the row about a lock to take. */
   readonly resolve: (row: Row | undefined) => void;
   readonly reject: (error: unknown) => void;
@@ -22,7 +20,6 @@ interface Step {
 
 /** Takes and frees the advisory locks of one session. All that is asked for until the server answers shares the next round trip. */
 export class AdvisoryBatch {
-  readonly #session: LockSession;
   readonly #tokens: TokenTable;
   readonly #free: string;
   readonly #take: readonly string[];
@@ -30,25 +27,24 @@ export class AdvisoryBatch {
   #busy = false;
 
   /** `free` and `take` are as `TogetherStatements` says. */
-  constructor(session: LockSession, tokens: TokenTable, free: string, take: readonly string[]) {
-    this.#session = session;
+  constructor(tokens: TokenTable, free: string, take: readonly string[]) {
     this.#tokens = tokens;
     this.#free = free;
     this.#take = take;
   }
 
-  /** Resolves with the token; `undefined`: the lock was not free. `deadline`: monotonic ms. */
-  async take(wanted: WantedLock, deadline: number): Promise<FencingToken | undefined> {
-    return this.#tokens.countedIn(await this.#add(true, wanted, deadline), wanted.key);
+  /** Resolves with the token; `undefined`: the lock was not free. */
+  async take(step: LockStep): Promise<FencingToken | undefined> {
+    return this.#tokens.countedIn(await this.#add(true, step), step.wanted.key);
   }
 
-  async free(wanted: WantedLock, deadline: number): Promise<void> {
-    await this.#add(false, wanted, deadline);
+  async free(step: LockStep): Promise<void> {
+    await this.#add(false, step);
   }
 
-  #add(takes: boolean, wanted: WantedLock, deadline: number): Promise<Row | undefined> {
+  #add(takes: boolean, step: LockStep): Promise<Row | undefined> {
     return new Promise((resolve, reject) => {
-      this.#steps.push({ takes, wanted, deadline, resolve, reject });
+      this.#steps.push({ ...step, takes, resolve, reject });
       if (this.#busy) return;
       this.#busy = true;
       void this.#runAll();
@@ -74,12 +70,12 @@ export class AdvisoryBatch {
     const bindings = {
       ids: JSON.stringify(freeing.map(({ wanted }) => wanted.id)),
       wanted: JSON.stringify(
-        taking.map(({ wanted: { id, key, claim, owner } }) => ({ id, key: this.#tokens.stored(key), claim, owner })),
+        taking.map(({ wanted: { id, key, claim, owner } }) => ({ id, key: storedKey(key), claim, owner })),
       ),
     };
-    const deadline = Math.max(...steps.map((step) => step.deadline));
+    const latest = steps.reduce((one, other) => (other.deadline > one.deadline ? other : one));
     try {
-      const replies = await this.#tokens.runAllOn(this.#session, statements, bindings, deadline);
+      const replies = await this.#tokens.runAllOn(latest, statements, bindings);
       const rows = new Map(replies.at(-1)?.rows.map((row) => [row["claim"], row]));
       for (const { resolve, wanted } of steps) resolve(rows.get(wanted.claim));
     } catch (error) {

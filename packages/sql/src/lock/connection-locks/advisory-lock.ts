@@ -1,9 +1,7 @@
-import { type FencingToken, type Guarantees, type HolderStatus, type Signal } from "@dlock/core";
-import { monotonicNow } from "@dlock/core/adapter";
-import { waitSlice } from "../../families/contract/session.js";
+import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
 import type { AdvisoryModeStatements } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
-import type { LockPrimitive, TakenLock, WantedLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import type { ReaderTable } from "./reader-table.js";
 import type { TokenTable } from "./token-table.js";
@@ -26,13 +24,13 @@ export class AdvisoryLock implements LockPrimitive {
     this.modes = readers === undefined ? ["exclusive"] : ["exclusive", "shared"];
     const { downgrade } = this.#statements;
     if (downgrade !== undefined) {
-      this.downgrade = async (session, wanted, token, deadline) => {
-        await this.#addReader(session, wanted, token, deadline);
+      this.downgrade = async (step, token) => {
+        await this.#addReader(step, token);
         try {
-          await this.#isTaken(session, downgrade, wanted, deadline);
+          await this.#isTaken(step, downgrade);
         } catch (error) {
           // Nobody knows which of the two locks the session has now.
-          session.destroy();
+          step.session.destroy();
           throw error;
         }
       };
@@ -43,58 +41,60 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#statements.idOf(this.#table, key);
   }
 
-  async take(session: LockSession, wanted: WantedLock, deadline: number): Promise<TakenLock | undefined> {
-    const batch = this.#batchFor(session, wanted);
-    if (batch === undefined)
-      return (await this.#isTaken(session, this.#inMode(wanted).take, wanted, deadline)) ? {} : undefined;
+  async take(step: LockStep): Promise<TakenLock | undefined> {
+    const batch = this.#batchFor(step);
+    if (batch === undefined) return (await this.#isTaken(step, this.#inMode(step).take)) ? {} : undefined;
     try {
-      const token = await batch.take(wanted, deadline);
+      const token = await batch.take(step);
       return token === undefined ? undefined : { token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
-    return this.#takeThenCount(session, wanted, deadline);
+    return this.#takeThenCount(step);
   }
 
   /** For while somebody keeps the table of leases: whether the lock is free can be told all the same. */
-  async #takeThenCount(session: LockSession, wanted: WantedLock, deadline: number): Promise<TakenLock | undefined> {
-    const { take, free } = this.#inMode(wanted);
+  async #takeThenCount(step: LockStep): Promise<TakenLock | undefined> {
+    const { take, free } = this.#inMode(step);
     // The session may have it from the attempt that failed, and would have it twice.
-    await this.#tokens.runOn(session, free, { id: wanted.id }, deadline);
-    if (!(await this.#isTaken(session, take, wanted, deadline))) return undefined;
+    await this.#tokens.runOn(step, free);
+    if (!(await this.#isTaken(step, take))) return undefined;
     // Not on this session, where the other locks that live by it would wait too.
-    const token = await this.#tokens.nextToken(wanted, deadline);
-    await session.run("SELECT 1", [], deadline);
-    return { token };
+    return { token: await this.#countBeside(step) };
   }
 
-  async wait(session: LockSession, wanted: WantedLock, signal: Signal): Promise<boolean> {
-    const deadline = monotonicNow() + 2 * waitSlice;
+  async wait(step: LockStep): Promise<boolean> {
     try {
-      return await this.#isTaken(session, this.#inMode(wanted).wait, wanted, deadline, signal);
+      return await this.#isTaken(step, this.#inMode(step).wait);
     } catch (error) {
       const { freeAll } = this.#statements;
       if (freeAll === undefined || !this.#tokens.isLockTimeout(error)) throw error;
-      await session.run(freeAll, [], deadline, signal);
+      await this.#tokens.runOn(step, freeAll);
       return false;
     }
   }
 
-  async nextToken(session: LockSession, wanted: WantedLock, deadline: number): Promise<FencingToken> {
+  nextToken(step: LockStep): Promise<FencingToken> {
     // Somebody may keep the table of leases: the other locks that live by this session would wait too.
-    if (wanted.mode === "exclusive" && !session.isShared) return this.#tokens.nextTokenOn(session, wanted, deadline);
+    const isAlone = step.wanted.mode === "exclusive" && !step.session.isShared;
+    return isAlone ? this.#tokens.nextTokenOn(step) : this.#countBeside(step);
+  }
+
+  /** Counts the token on another connection, and proves that the session still has the lock. */
+  async #countBeside(step: LockStep): Promise<FencingToken> {
+    const { session, wanted, deadline } = step;
     const token = await this.#tokens.nextToken(wanted, deadline);
-    if (wanted.mode === "shared") await this.#addReader(session, wanted, token, deadline);
+    if (wanted.mode === "shared") await this.#addReader(step, token);
     await session.run("SELECT 1", [], deadline);
     return token;
   }
 
-  async free(session: LockSession, wanted: WantedLock, deadline: number): Promise<void> {
-    const batch = this.#batchFor(session, wanted);
-    if (batch === undefined) await this.#tokens.runOn(session, this.#inMode(wanted).free, { id: wanted.id }, deadline);
-    else await batch.free(wanted, deadline);
-    if (wanted.mode === "shared") await this.#readers?.remove(wanted);
-    this.#tokens.released();
+  async free(step: LockStep): Promise<void> {
+    const batch = this.#batchFor(step);
+    if (batch === undefined) await this.#tokens.runOn(step, this.#inMode(step).free);
+    else await batch.free(step);
+    if (step.wanted.mode === "shared") await this.#readers?.remove(step.wanted);
+    void this.#tokens.leases.released();
   }
 
   async isHeldAlone(key: string, deadline: number): Promise<boolean> {
@@ -106,18 +106,18 @@ export class AdvisoryLock implements LockPrimitive {
     return (sql && (await this.#readers?.show(sql, key, this.idOf(key), deadline))) || [];
   }
 
-  async #addReader(session: LockSession, wanted: WantedLock, token: FencingToken, deadline: number): Promise<void> {
+  async #addReader({ session, wanted, deadline }: LockStep, token: FencingToken): Promise<void> {
     const { id } = await session.opened(deadline);
     await this.#readers?.add(wanted, token, deadline, id.backend);
   }
 
   /** Returns the batch of the session, if the lock can be taken and freed together with others. */
-  #batchFor(session: LockSession, { mode }: WantedLock): AdvisoryBatch | undefined {
+  #batchFor({ session, wanted: { mode } }: LockStep): AdvisoryBatch | undefined {
     const { together } = this.#statements;
     if (together === undefined || mode === "shared") return undefined;
     let batch = this.#batches.get(session);
     if (batch === undefined) {
-      batch = new AdvisoryBatch(session, this.#tokens, together.free, together.take(this.#table));
+      batch = new AdvisoryBatch(this.#tokens, together.free, together.take(this.#table));
       this.#batches.set(session, batch);
     }
     return batch;
@@ -127,19 +127,13 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#tokens.family.advisoryLocks;
   }
 
-  #inMode({ mode }: WantedLock): AdvisoryModeStatements {
+  #inMode({ wanted: { mode } }: LockStep): AdvisoryModeStatements {
     const { exclusive, shared = exclusive } = this.#statements;
     return mode === "exclusive" ? exclusive : shared;
   }
 
-  async #isTaken(
-    session: LockSession,
-    sql: string,
-    { id }: WantedLock,
-    deadline: number,
-    signal?: Signal,
-  ): Promise<boolean> {
-    const [row] = (await this.#tokens.runOn(session, sql, { id }, deadline, signal)).rows;
+  async #isTaken(step: LockStep, sql: string): Promise<boolean> {
+    const [row] = (await this.#tokens.runOn(step, sql)).rows;
     return row?.["taken"] === "t" || Number(row?.["taken"]) === 1;
   }
 }

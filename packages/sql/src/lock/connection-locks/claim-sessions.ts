@@ -10,7 +10,7 @@ import type { SessionPool } from "./session-pool.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** ms that a release without an answer is waited for before its session is ended from the side. */
-export const releaseTimeout = 1_000;
+const releaseTimeout = 1_000;
 /** ms that a claim waits for a connection before its turn is about that. Where locks are held for a moment, one is free sooner. */
 const briefWait = 200;
 /** ms that a server may be late with saying that it waited in vain: MySQL looks once a second. */
@@ -59,7 +59,7 @@ export class ClaimSessions {
     const session = await this.#find(deadline);
     if (session === undefined) return undefined;
     try {
-      const taken = await primitive.take(session, this.wanted, deadline);
+      const taken = await primitive.take({ session, wanted: this.wanted, deadline });
       if (taken !== undefined) {
         // From here on it is kept alive: the token may take as long as it likes.
         session.enter(this.wanted.id);
@@ -94,6 +94,11 @@ export class ClaimSessions {
     }
   }
 
+  /** Frees the lock in its session. */
+  free(session: LockSession): Promise<void> {
+    return this.#access.primitive.free({ session, wanted: this.wanted, deadline: monotonicNow() + releaseTimeout });
+  }
+
   /** Gives back a session that does not have the lock. */
   leave(session: LockSession): void {
     session.leave(this.wanted.id);
@@ -102,7 +107,7 @@ export class ClaimSessions {
 
   /** Gives up a session after a failure, when nobody knows whether it has the lock. */
   async abandon(session: LockSession): Promise<void> {
-    const { pool, primitive } = this.#access;
+    const { pool } = this.#access;
     const { id } = this.wanted;
     session.leave(id);
     // Not even opened, it has done nothing; but it may never be.
@@ -114,7 +119,7 @@ export class ClaimSessions {
     if (!session.empty && !session.exclusive) {
       // Others live by it: what was done has to be undone there.
       session.enter(id);
-      await primitive.free(session, this.wanted, monotonicNow() + releaseTimeout).catch(() => session.destroy());
+      await this.free(session).catch(() => session.destroy());
       return this.leave(session);
     }
     this.#doubtful.add(session);
@@ -163,8 +168,9 @@ export class ClaimSessions {
 
   async #waitOnce(session: LockSession, signal: Signal): Promise<boolean> {
     this.#answerDue = monotonicNow() + waitSlice + imprecision;
+    const deadline = monotonicNow() + 2 * waitSlice;
     try {
-      return await this.#access.primitive.wait(session, this.wanted, signal);
+      return await this.#access.primitive.wait({ session, wanted: this.wanted, deadline, signal });
     } finally {
       this.#answerDue = Number.POSITIVE_INFINITY;
     }

@@ -10,7 +10,7 @@ import {
   withAnySignal,
   withDeadline,
 } from "@dlock/core/adapter";
-import { ClaimSessions, type ConnectionAccess, releaseTimeout } from "./claim-sessions.js";
+import { ClaimSessions, type ConnectionAccess } from "./claim-sessions.js";
 import type { LockSession } from "./lock-session.js";
 import { defaultDeadline } from "./token-table.js";
 
@@ -133,7 +133,7 @@ export class ConnectionClaim implements SessionClaim {
   async #hold(session: LockSession, counted: FencingToken | undefined, deadline: number): Promise<FencingToken> {
     const { wanted } = this.#sessions;
     try {
-      const token = counted ?? (await this.#access.primitive.nextToken(session, wanted, deadline));
+      const token = counted ?? (await this.#access.primitive.nextToken({ session, wanted, deadline }));
       if (session.certainUntil === Number.NEGATIVE_INFINITY) throw ended(undefined);
       session.enter(wanted.id, (reason) => this.#lose(reason));
       this.#token = token;
@@ -166,7 +166,7 @@ export class ConnectionClaim implements SessionClaim {
     if (wanted.mode === "shared") return true;
     const [session, token] = [this.#session, this.#token];
     if (session === undefined || token === undefined) return false;
-    await this.#access.primitive.downgrade?.(session, wanted, token, defaultDeadline());
+    await this.#access.primitive.downgrade?.({ session, wanted, deadline: defaultDeadline() }, token);
     this.#sessions.wanted = { ...wanted, mode: "shared" };
     return true;
   }
@@ -195,7 +195,7 @@ export class ConnectionClaim implements SessionClaim {
     this.#keepRow.clear();
     if (session !== undefined) {
       try {
-        await this.#access.primitive.free(session, this.#sessions.wanted, monotonicNow() + releaseTimeout);
+        await this.#sessions.free(session);
         this.#sessions.leave(session);
       } catch {
         await this.#sessions.abandon(session);

@@ -86,7 +86,8 @@ class ConnectionProvider implements SqlProvider {
 
   /** Only the keys stand in the table. Whether a lock is held, its server has to be asked. */
   list(pattern: string): AsyncIterable<LockStatus> {
-    return listLocks(this.#access.tokens.keys(), pattern, (key) => this.inspect(key));
+    const keys = this.#access.tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
+    return listLocks(keys, pattern, (key) => this.inspect(key));
   }
 
   async revoke(key: string, fencingToken: FencingToken): Promise<void> {

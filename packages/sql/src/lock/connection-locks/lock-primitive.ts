@@ -11,6 +11,16 @@ export interface WantedLock {
   readonly mode: LockMode;
 }
 
+/** One step of a claim, on the session of its lock. */
+export interface LockStep {
+  readonly session: LockSession;
+  readonly wanted: WantedLock;
+  /** Monotonic ms. */
+  readonly deadline: number;
+  /** Aborting destroys the session. */
+  readonly signal?: Signal | undefined;
+}
+
 /** A lock that a session has taken. */
 export interface TakenLock {
   /** The token of the hold, if it was counted together with taking the lock. Otherwise `nextToken` counts it. */
@@ -28,16 +38,14 @@ export interface LockPrimitive {
   /** The `id` of a key in `WantedLock`. */
   idOf(key: string): string;
   /** Takes the lock if it is free, and resolves with `undefined` if not. Does not wait. */
-  take(session: LockSession, wanted: WantedLock, deadline: number): Promise<TakenLock | undefined>;
-  /** Waits for the lock for a while, and resolves with false if it was not free by then. Aborting destroys the session. */
-  wait(session: LockSession, wanted: WantedLock, signal: Signal): Promise<boolean>;
+  take(step: LockStep): Promise<TakenLock | undefined>;
+  /** Waits for the lock for a while, and resolves with false if it was not free by then. */
+  wait(step: LockStep): Promise<boolean>;
   /** Resolves with the token of the hold. Proves last that the session still has the lock. */
-  nextToken(session: LockSession, wanted: WantedLock, deadline: number): Promise<FencingToken>;
-  free(session: LockSession, wanted: WantedLock, deadline: number): Promise<void>;
+  nextToken(step: LockStep): Promise<FencingToken>;
+  free(step: LockStep): Promise<void>;
   /** Makes an exclusive lock a shared one, without a moment in between. */
-  readonly downgrade?:
-    | ((session: LockSession, wanted: WantedLock, token: FencingToken, deadline: number) => Promise<void>)
-    | undefined;
+  readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
   /** Resolves with true if somebody has the lock alone. Asks on another connection. */
   isHeldAlone(key: string, deadline: number): Promise<boolean>;
   /** Resolves with those who share the lock. Asks on another connection. */

@@ -2,8 +2,9 @@ import { type FencingToken, type HolderStatus } from "@dlock/core";
 import { monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { ReaderStatements } from "../../families/contract/statements/readers.js";
 import { tokenIn } from "../../families/tables/corrupt-row.js";
+import { storedKey } from "../../families/tables/stored-key.js";
 import type { WantedLock } from "./lock-primitive.js";
-import type { TokenTable } from "./token-table.js";
+import { bindingsOf, type TokenTable } from "./token-table.js";
 
 /** Readers that leave between two sweeps, each of which searches the whole table. */
 const sweepEvery = 512;
@@ -23,16 +24,16 @@ export class ReaderTable {
   }
 
   /** Adds a reader with its token. `backend`: PostgreSQL's number of the session. */
-  async add({ key, claim, owner }: WantedLock, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
-    const bindings = { ...this.#named(key, claim), owner, token: String(token), backend };
+  async add(wanted: WantedLock, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
+    const bindings = { ...bindingsOf(wanted), token: String(token), backend };
     await this.#tokens.query(this.statements.add, bindings, deadline);
   }
 
   /** Deletes a reader. Never rejects. */
-  async remove({ key, claim }: WantedLock): Promise<void> {
+  async remove(wanted: WantedLock): Promise<void> {
     try {
       const deadline = monotonicNow() + 1_000;
-      await this.#tokens.query(this.statements.remove, this.#named(key, claim), deadline);
+      await this.#tokens.query(this.statements.remove, bindingsOf(wanted), deadline);
       if (++this.#left % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
     } catch {
       // Another sweep will.
@@ -41,14 +42,10 @@ export class ReaderTable {
 
   /** Resolves with the readers of a key that `sql` finds. `id`: the lock as the server knows it. */
   async show(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
-    const { rows } = await this.#tokens.query(sql, { key: this.#tokens.stored(key), id }, deadline);
+    const { rows } = await this.#tokens.query(sql, { key: storedKey(key), id }, deadline);
     return rows.map(({ owner, token }) => {
       const fencingToken = tokenIn(String(token), this.statements.name, key, "holderToken");
       return { owner: String(owner), mode: "shared", fencingToken, since: tokenTime(fencingToken) };
     });
-  }
-
-  #named(key: string, claim: string): { readonly key: string; readonly claim: string } {
-    return { key: this.#tokens.stored(key), claim };
   }
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { FencingToken } from "@dlock/core";
 import { Batch } from "@dlock/core/adapter";
+import type { Bindings } from "../../families/contract/database.js";
 import { reservedKey } from "../../families/tables/stored-key.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
@@ -24,8 +25,9 @@ export class Revocations {
     this.#tokens = tokens;
   }
 
-  revoke(key: string, token: FencingToken): Promise<void> {
-    return this.#tokens.addRow(rowOf(key, token), "revocation", defaultDeadline());
+  async revoke(key: string, token: FencingToken): Promise<void> {
+    const run = (sql: string, bindings: Bindings) => this.#tokens.query(sql, bindings, defaultDeadline());
+    await this.#tokens.statements.nextToken(run, { key: rowOf(key, token), claim: "", owner: "revocation" });
   }
 
   /** Looks in the background, and calls `revoked` if the hold with this token is. */
@@ -36,7 +38,7 @@ export class Revocations {
   async #ask(questions: readonly Question[]): Promise<void> {
     const rows = questions.map(({ row }) => row);
     // The hold does not depend on the answer, and its next renewal asks again.
-    const found = await this.#tokens.findRows(rows, defaultDeadline()).catch(() => undefined);
+    const found = await this.#tokens.leases.remaining(rows, { deadline: defaultDeadline() }).catch(() => undefined);
     for (const { row, revoked } of questions) if (found?.has(row)) revoked();
   }
 }

@@ -1,11 +1,9 @@
-import { type FencingToken, type Guarantees, type HolderStatus, type Signal } from "@dlock/core";
-import { monotonicNow } from "@dlock/core/adapter";
-import type { Bindings, Reply } from "../../families/contract/database.js";
-import { waitSlice } from "../../families/contract/session.js";
+import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
+import type { Reply } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
+import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import type { LockPrimitive, TakenLock, WantedLock } from "./lock-primitive.js";
-import type { LockSession } from "./lock-session.js";
+import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
@@ -31,32 +29,31 @@ export class RowLock implements LockPrimitive {
     return this.#rows.gateOf?.(key) ?? key;
   }
 
-  async take(session: LockSession, wanted: WantedLock, deadline: number): Promise<TakenLock | undefined> {
+  async take(step: LockStep): Promise<TakenLock | undefined> {
     const { look, free } = this.#rows;
     for (let tries = 1; ; tries++) {
-      const { isLocked, token } = await this.#lockNow(session, wanted, deadline);
+      const { isLocked, token } = await this.#lockNow(step);
       if (isLocked) return { token };
       // Who has the gate keeps it until there is a row: else all who come first could refuse each other. Others may lock a row past the gate.
       const keepsGate = token !== undefined && tries < 3;
-      const [row] = await this.#runAll(session, keepsGate ? [look, "ROLLBACK"] : [look, ...free], wanted, deadline);
-      if (!hasRow(row)) await this.#insert(session, wanted, deadline);
+      const [row] = await this.#tokens.runAllOn(step, keepsGate ? [look, "ROLLBACK"] : [look, ...free]);
+      if (!hasRow(row)) await this.#insert(step);
       else if (!keepsGate) return undefined;
     }
   }
 
-  async wait(session: LockSession, wanted: WantedLock, signal: Signal): Promise<boolean> {
-    const deadline = monotonicNow() + 2 * waitSlice;
+  async wait(step: LockStep): Promise<boolean> {
     const { free } = this.#rows;
     try {
-      if (await this.#takes("wait", session, wanted, deadline, signal)) return true;
+      if (await this.#takes("wait", step)) return true;
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
-      await this.#runAll(session, free, wanted, deadline, signal);
+      await this.#tokens.runAllOn(step, free);
       return false;
     }
-    await this.#runAll(session, free, wanted, deadline, signal);
+    await this.#tokens.runAllOn(step, free);
     try {
-      await this.#insert(session, wanted, deadline, signal);
+      await this.#insert(step);
     } catch (error) {
       // A session that has entered `alone` has to end.
       if (this.#rows.alone !== undefined || !this.#tokens.isLockTimeout(error)) throw error;
@@ -65,29 +62,27 @@ export class RowLock implements LockPrimitive {
   }
 
   /** The proof comes last: a holder that died in between gets a token larger than that of the next holder, and must not have been one. */
-  async nextToken(session: LockSession, wanted: WantedLock, deadline: number): Promise<FencingToken> {
+  async nextToken(step: LockStep): Promise<FencingToken> {
+    const { session, wanted, deadline } = step;
     const token = await this.#tokens.nextToken(wanted, deadline);
     if (wanted.mode === "exclusive") await session.run("SELECT 1", [], deadline);
     else {
       await this.#readers.add(wanted, token, deadline);
       // Shows to others that this reader lives.
-      const { key, claim } = wanted;
-      const named = { key: this.#tokens.stored(key), claim };
-      const statements = [this.#readers.statements.lock, ...this.#rows.forget];
-      await this.#tokens.runAllOn(session, statements, named, deadline);
+      await this.#tokens.runAllOn(step, [this.#readers.statements.lock, ...this.#rows.forget]);
     }
     return token;
   }
 
-  async free(session: LockSession, wanted: WantedLock, deadline: number): Promise<void> {
-    await this.#runAll(session, this.#rows.free, wanted, deadline);
-    if (wanted.mode === "shared") await this.#readers.remove(wanted);
-    this.#tokens.released();
+  async free(step: LockStep): Promise<void> {
+    await this.#tokens.runAllOn(step, this.#rows.free);
+    if (step.wanted.mode === "shared") await this.#readers.remove(step.wanted);
+    void this.#tokens.leases.released();
     if (++this.#taken % sweepEvery === 0) void this.#sweep();
   }
 
   async isHeldAlone(key: string, deadline: number): Promise<boolean> {
-    const bindings = { key: this.#tokens.stored(key), gate: this.idOf(key) };
+    const bindings = { key: storedKey(key), gate: this.idOf(key) };
     return hasRow(await this.#tokens.query(this.#rows.held, bindings, deadline));
   }
 
@@ -96,66 +91,43 @@ export class RowLock implements LockPrimitive {
   }
 
   /** Where there is a gate, the session keeps it from before the token is counted until the end of the hold. A token says that it has the gate. */
-  async #lockNow(
-    session: LockSession,
-    wanted: WantedLock,
-    deadline: number,
-  ): Promise<TakenLock & { readonly isLocked: boolean }> {
+  async #lockNow(step: LockStep): Promise<TakenLock & { readonly isLocked: boolean }> {
     const { begin, takeGate, take, forget, free } = this.#rows;
-    if (takeGate === undefined || wanted.mode === "shared")
-      return { isLocked: await this.#takes("take", session, wanted, deadline) };
+    if (takeGate === undefined || step.wanted.mode === "shared") return { isLocked: await this.#takes("take", step) };
     // A token has to be committed before anybody works with it.
     const statements = [begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
     try {
-      const replies = await this.#runAll(session, statements, wanted, deadline);
-      const token = this.#tokens.countedIn(replies[takeGate.length]?.rows[0], wanted.key);
+      const replies = await this.#tokens.runAllOn(step, statements);
+      const token = this.#tokens.countedIn(replies[takeGate.length]?.rows[0], step.wanted.key);
       return { isLocked: hasRow(replies[statements.indexOf(take.exclusive)]), token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
     // Somebody keeps the table of leases: whether the row is free can be told all the same. The session may have got the gate.
-    await this.#runAll(session, free, wanted, deadline);
-    return { isLocked: await this.#takes("take", session, wanted, deadline) };
+    await this.#tokens.runAllOn(step, free);
+    return { isLocked: await this.#takes("take", step) };
   }
 
   /** Locks the row, for a token that is yet to be counted. */
-  async #takes(
-    how: "take" | "wait",
-    session: LockSession,
-    wanted: WantedLock,
-    deadline: number,
-    signal?: Signal,
-  ): Promise<boolean> {
+  async #takes(how: "take" | "wait", step: LockStep): Promise<boolean> {
     const { begin, [how]: lock } = this.#rows;
-    return hasRow((await this.#runAll(session, [begin, lock[wanted.mode]], wanted, deadline, signal)).at(-1));
+    return hasRow((await this.#tokens.runAllOn(step, [begin, lock[step.wanted.mode]])).at(-1));
   }
 
   /** Inserts the row in a transaction of its own: nobody ever waits for a row whose inserter has not committed. */
-  async #insert(session: LockSession, wanted: WantedLock, deadline: number, signal?: Signal): Promise<void> {
+  async #insert(step: LockStep): Promise<void> {
     const { insert, inserted, alone, look } = this.#rows;
-    const key = this.#tokens.stored(wanted.key);
-    if (alone === undefined) return void (await this.#tokens.runOn(session, insert, { key }, deadline, signal));
-    const id = alone.idOf(wanted.key);
-    await this.#tokens.runOn(session, alone.enter, { id }, deadline, signal);
+    if (alone === undefined) return void (await this.#tokens.runOn(step, insert));
+    const gate = { ...step, wanted: { ...step.wanted, id: alone.idOf(step.wanted.key) } };
+    await this.#tokens.runOn(gate, alone.enter);
     // If something fails in here the session is ended, and what was entered with it.
-    if (!hasRow(await this.#tokens.runOn(session, look, { key }, deadline, signal))) {
-      await this.#tokens.runOn(session, insert, { key }, deadline, signal).catch((error: unknown) => {
+    if (!hasRow(await this.#tokens.runOn(step, look))) {
+      await this.#tokens.runOn(step, insert).catch((error: unknown) => {
         // A transaction of the application does not enter.
         if (!hasCode(error, inserted)) throw error;
       });
     }
-    await this.#tokens.runOn(session, alone.leave, { id }, deadline, signal);
-  }
-
-  #runAll(
-    session: LockSession,
-    statements: readonly string[],
-    { id: gate, key, claim, owner }: WantedLock,
-    deadline: number,
-    signal?: Signal,
-  ): Promise<readonly Reply[]> {
-    const bindings: Bindings = { gate, key: this.#tokens.stored(key), claim, owner };
-    return this.#tokens.runAllOn(session, statements, bindings, deadline, signal);
+    await this.#tokens.runOn(gate, alone.leave);
   }
 
   /** Deletes rows that no token is counted for any more: nothing depends on it. A row that is locked is left alone. */

@@ -1,5 +1,5 @@
-import { type FencingToken, type HolderStatus, type Signal } from "@dlock/core";
-import { monotonicNow, tokenTime } from "@dlock/core/adapter";
+import { type FencingToken, type HolderStatus } from "@dlock/core";
+import { defaultBackendTimeout, monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { RunStatement, ServerLeaseStatements } from "../../families/contract/statements/leases.js";
@@ -9,9 +9,9 @@ import type { TableLocation } from "../../client/database/table-location.js";
 import { textOf } from "../leases/column-text.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import type { Connector } from "../../client/connector.js";
+import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import type { WantedLock } from "./lock-primitive.js";
-import type { LockSession } from "./lock-session.js";
+import type { LockStep, WantedLock } from "./lock-primitive.js";
 
 /** Statements beside the locks are few and short. */
 const connections = 2;
@@ -21,10 +21,10 @@ type TokenRequest = Pick<WantedLock, "key" | "claim" | "owner">;
 /** The table of leases, as a counter of tokens for locks that do not live in it. */
 export class TokenTable {
   readonly family: ServerFamily;
+  readonly leases: LeaseTable;
   readonly #location: TableLocation;
   readonly #database: ServerDatabase;
-  readonly #statements: ServerLeaseStatements;
-  readonly #leases: LeaseTable;
+  readonly statements: ServerLeaseStatements;
   readonly #besides: readonly OwnTable[];
   #ready = false;
 
@@ -34,33 +34,24 @@ export class TokenTable {
     this.family = connector.source.family;
     this.#location = location;
     this.#database = new ServerDatabase(connector, location, connections);
-    this.#statements = this.family.leases(table);
-    this.#leases = new LeaseTable(this.#database, this.#statements, table);
+    this.statements = this.family.leases(table);
+    this.leases = new LeaseTable(this.#database, this.statements, table);
     this.#besides = besides;
-  }
-
-  /** A key as the tables have it. */
-  stored(key: string): string {
-    return this.#statements.stored(key);
-  }
-
-  /** Finds the keys that were locked lately, a part at a time. */
-  keys(): AsyncIterable<readonly string[]> {
-    return this.#leases.keys(() => ({ deadline: defaultDeadline() }), true);
   }
 
   /** Creates the tables that are missing. */
   async create(limits: CallLimits): Promise<void> {
-    await this.#leases.table.create(limits);
-    for (const table of this.#besides) await this.#ensure(table, limits);
-    this.#ready = true;
+    await this.leases.table.create(limits);
+    this.#ready = false;
+    await this.prepare(limits);
   }
 
   /** Resolves when the tables are there; asks only if that is not known. */
   async prepare(limits: CallLimits): Promise<void> {
     if (this.#ready) return;
-    await this.#leases.table.prepare(limits);
-    for (const table of this.#besides) await this.#ensure(table, limits);
+    await this.leases.table.prepare(limits);
+    for (const { name, schema } of this.#besides)
+      await this.leases.table.ensure({ schema, exists: this.family.leases(name).exists }, limits);
     this.#ready = true;
   }
 
@@ -80,19 +71,14 @@ export class TokenTable {
   }
 
   /** Resolves with the next token, counted on the session of the lock. */
-  nextTokenOn(session: LockSession, wanted: TokenRequest, deadline: number): Promise<FencingToken> {
-    return this.#next((sql, bindings) => this.runOn(session, sql, bindings, deadline), wanted, deadline);
-  }
-
-  /** A lock was given up: tidies up from time to time, in the background. */
-  released(): void {
-    void this.#leases.released();
+  nextTokenOn(step: LockStep): Promise<FencingToken> {
+    return this.#next((sql) => this.runOn(step, sql), step.wanted, step.deadline);
   }
 
   /** Returns the token in the answer of a statement that takes a lock and counts; `undefined`: the lock was not free. */
   countedIn(row: Row | undefined, key: string): FencingToken | undefined {
     if (row?.["taken"] !== "t") return undefined;
-    if (row["token"] === null) throw this.#leases.corrupt(key, "version");
+    if (row["token"] === null) throw this.leases.corrupt(key, "version");
     return BigInt(textOf(row["token"]));
   }
 
@@ -101,20 +87,19 @@ export class TokenTable {
     return hasCode(error, this.family.codes.lockTimeout);
   }
 
-  /** Runs a statement on the session of a lock. */
-  runOn(session: LockSession, sql: string, bindings: Bindings, deadline: number, signal?: Signal): Promise<Reply> {
-    const { text, values } = this.#location.bind(sql, bindings);
+  /** Runs a statement about the wanted lock on its session. */
+  runOn({ session, wanted, deadline, signal }: LockStep, sql: string): Promise<Reply> {
+    const { text, values } = this.#location.bind(sql, bindingsOf(wanted));
     return session.run(text, values, deadline, signal);
   }
 
   /** Runs statements with the same bindings on the session of a lock, as `Connection.runAll` does. They may begin a transaction. */
   runAllOn(
-    session: LockSession,
+    step: LockStep,
     statements: readonly string[],
-    bindings: Bindings,
-    deadline: number,
-    signal?: Signal,
+    bindings: Bindings = bindingsOf(step.wanted),
   ): Promise<readonly Reply[]> {
+    const { session, deadline, signal } = step;
     let failed = false;
     return this.#withTables(async () => {
       if (failed) await session.run("ROLLBACK", [], deadline, signal);
@@ -129,8 +114,8 @@ export class TokenTable {
    * got one late. The row then stays for another day at least.
    */
   async raise(wanted: TokenRequest, floor: FencingToken): Promise<void> {
-    const bindings = { key: this.stored(wanted.key), floor: String(floor) };
-    const raise = () => this.query(this.#statements.raiseAny, bindings, defaultDeadline());
+    const bindings = { key: storedKey(wanted.key), floor: String(floor) };
+    const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
     if ((await raise()).affected > 0) return;
     // Tidied away during a hold of days.
     await this.nextToken(wanted, defaultDeadline());
@@ -139,34 +124,16 @@ export class TokenTable {
 
   /** Resolves with the owner of the last token, who is the holder if somebody has the lock alone. */
   async lastTokenOwner(key: string): Promise<HolderStatus | undefined> {
-    const [row] = (await this.query(this.#statements.last, { key: this.stored(key) }, defaultDeadline())).rows;
+    const [row] = (await this.query(this.statements.last, { key: storedKey(key) }, defaultDeadline())).rows;
     if (row === undefined) return undefined;
-    const fencingToken = this.#leases.tokenIn(row["token"], key);
+    const fencingToken = this.leases.tokenIn(row["token"], key);
     return { owner: String(row["owner"]), mode: "exclusive", fencingToken, since: tokenTime(fencingToken) };
-  }
-
-  /** Writes a row with a reserved key, which stays for a day at least. `label` is for people. */
-  async addRow(key: string, label: string, deadline: number): Promise<void> {
-    await this.#statements.nextToken((sql, values) => this.query(sql, values, deadline), {
-      key,
-      claim: "",
-      owner: label,
-    });
-  }
-
-  /** Resolves with those of the stored keys that have a row. */
-  async findRows(keys: readonly string[], deadline: number): Promise<ReadonlySet<string>> {
-    return new Set((await this.#leases.remaining(keys, { deadline })).keys());
-  }
-
-  #ensure({ name, schema }: OwnTable, limits: CallLimits): Promise<unknown> {
-    return this.#leases.table.ensure({ schema, exists: this.family.leases(name).exists }, limits);
   }
 
   #next(run: RunStatement, { key, claim, owner }: TokenRequest, deadline: number): Promise<FencingToken> {
     return this.#withTables(async () => {
-      const token = await this.#statements.nextToken(run, { key: this.stored(key), claim, owner });
-      if (token === undefined) throw this.#leases.corrupt(key, "version");
+      const token = await this.statements.nextToken(run, { key: storedKey(key), claim, owner });
+      if (token === undefined) throw this.leases.corrupt(key, "version");
       return token;
     }, deadline);
   }
@@ -177,14 +144,19 @@ export class TokenTable {
     try {
       return await work();
     } catch (error) {
-      if (!this.#database.isMissingTable(error)) throw this.#leases.table.explain(error);
+      if (!this.#database.isMissingTable(error)) throw this.leases.table.explain(error);
       await this.create({ deadline });
       return await work();
     }
   }
 }
 
+/** Returns all that a statement may name of a lock. */
+export function bindingsOf({ id, key, claim, owner }: WantedLock): Bindings {
+  return { id, gate: id, key: storedKey(key), claim, owner };
+}
+
 /** Monotonic ms until which a call without a deadline of its own waits: as long as core waits for a backend by default. */
 export function defaultDeadline(): number {
-  return monotonicNow() + 10_000;
+  return monotonicNow() + defaultBackendTimeout;
 }

@@ -3,7 +3,7 @@ import type { NamedTable, RowFamily } from "../../families/contract/row-family.j
 import type { RowStore, StoredRow } from "../../families/contract/row-store.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { SqlAnswer, SqlExecutor } from "../../families/contract/sql-executor.js";
-import { families } from "../../client/families.js";
+import { familyOfDialect } from "../../client/families.js";
 import { numbered } from "../../families/tables/placeholders.js";
 import { SqlFragment } from "./sql-fragment.js";
 
@@ -14,11 +14,8 @@ export class ExecutorRows implements RowStore {
 
   /** Throws `LockConfigError` for a dialect that dlock does not know. */
   constructor(executor: SqlExecutor) {
-    const { dialect } = executor;
-    if (!Object.hasOwn(families, dialect))
-      throw new LockConfigError("dialect", dialect, Object.keys(families).join(" or "));
     this.#executor = executor;
-    this.#server = families[dialect];
+    this.#server = familyOfDialect("dialect", executor.dialect);
   }
 
   get family(): RowFamily {
