@@ -1,5 +1,5 @@
 import { shortestTtl } from "../contract/check.js";
-import type { Claim } from "../contract/claim.js";
+import { type Claim, isLease } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { hadNoEffect, isLockError, isRetryable, LockBackendError, LockLostError } from "../errors/errors.js";
 import { masked } from "../errors/masked.js";
@@ -108,11 +108,14 @@ export class TrackedClaim {
    * has to call `checkCertain`.
    */
   tryAcquireAfresh(deadline: number): Promise<Grant | undefined> {
-    return this.tryAcquire(deadline).then((first) =>
-      first === undefined || isFresh(this.claim, first.asked, this.#terms.ttl) || this.#givenUp
-        ? first
-        : this.#startAnew(first, deadline),
-    );
+    const { ttl } = this.#terms;
+    return this.tryAcquire(deadline).then((first) => {
+      if (first === undefined || this.#givenUp) return first;
+      if (!isFresh(this.claim, first.asked, ttl)) return this.#startAnew(first, deadline);
+      // A session may be certain however late its answer is, but core ends a hold without renewal a ttl after its beginning.
+      const isLate = !isLease(this.claim) && monotonicNow() - first.asked.at > ttl / 2;
+      return isLate ? { ...first, since: monotonicNow() } : first;
+    });
   }
 
   async #startAnew(first: Grant, deadline: number): Promise<Grant | undefined> {

@@ -182,6 +182,19 @@ test("a round trip longer than the lease is a backend too slow: no wait goes on 
   await until(() => store.size === 0);
 });
 
+test("a hold without renewal that a session grants late has most of its ttl left", async () => {
+  const session = { lost: new AbortController().signal, certainUntil: () => performance.now() + 10_000 };
+  const slow = faulty({ tryAcquire: (inner) => sleep(300).then(inner) });
+  const provider = faulty({ claim: (_, make) => Object.assign(make(), session) }, slow);
+  await using locks = await createLocks(provider);
+  for (const call of ["acquire", "tryAcquire"] as const) {
+    const lock = (await locks[call](call, { ttl: 200, autoRenew: false }))!;
+    lock.throwIfLost(100);
+    await sleep(200);
+    expect(lock.signal.aborted).toBe(true);
+  }
+});
+
 test("a provider that throws where nobody expects it still ends the call", async () => {
   let calls = 0;
   const provider = faulty({
