@@ -34,7 +34,7 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   const { driver, ...options } = mergeOptions(named.query, beside) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
   if ("filename" in named) return sqliteProvider("url", { filename: named.filename, driver }, { ...options, emit });
-  return openServer(urlSource("url", { url: named.url, tls: tlsBeside(named.url, tls), password }), {
+  return openServer(urlSource({ url: named.url, tls: tlsBeside(named.url, tls), password }), {
     ...options,
     emit,
   });

@@ -1,7 +1,7 @@
 import { driverModules } from "./families/contract/driver/driver-modules.js";
 
 export { createProvider } from "./create-provider.js";
-export type { KnexLike } from "./families/contract/knex-like.js";
+export type { KnexLike } from "./families/contract/knex-client.js";
 export type { Mysql2Pool, PgPool } from "./client/pool-source.js";
 export type { SqlAnswer, SqlExecutor } from "./families/contract/sql-executor.js";
 export type { SqlOptions } from "./config/options.js";

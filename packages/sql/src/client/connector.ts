@@ -1,5 +1,12 @@
-import { LockBackendError, LockClosedError, LockConfigError } from "@dlock/core";
-import { ConnectBackoff, monotonicNow, onAbort, type ProviderContext, withDeadline } from "@dlock/core/adapter";
+import { LockBackendError, LockClosedError, LockConfigError, LockError } from "@dlock/core";
+import {
+  ConnectBackoff,
+  isError,
+  monotonicNow,
+  onAbort,
+  type ProviderContext,
+  withDeadline,
+} from "@dlock/core/adapter";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionSettings } from "../families/contract/session.js";
 import type { Strategy } from "../families/contract/strategy.js";
@@ -134,12 +141,13 @@ export class Connector {
     try {
       const settings = await this.source.settings();
       failed.throwIfAborted();
-      const driver = family.driver.open(module, settings, { checksHost, name });
+      const driver = family.driver.open(module, settings, checksHost, name);
       await logIn(driver, !this.#isProven, failed);
       const connection = new Connection(driver, value, () => this.#writeRefused());
       onAbort(failed, () => void connection.destroy(failed.reason));
       return { connection, driver };
     } catch (error) {
+      if (!isError(error) || error instanceof LockError) throw error;
       throw family.driver.refusalOf(error, value) ?? error;
     }
   }

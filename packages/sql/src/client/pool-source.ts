@@ -2,7 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { connectingSettings, type MysqlPool } from "../families/mysql/driver/mysql2.js";
 import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
-import { load, outageOf, type ServerSource } from "./server-source.js";
+import { lentSource, load, outageOf, type ServerSource } from "./server-source.js";
 
 /** A pool of `pg`, with only what is used here. */
 export interface PgPool {
@@ -14,13 +14,6 @@ export interface PgPool {
 /** A pool of `mysql2` or `mysql2/promise`, with only what is used here. */
 export interface Mysql2Pool {
   getConnection(...given: never[]): unknown;
-}
-
-interface ServerAddress {
-  readonly host?: unknown;
-  readonly port?: unknown;
-  readonly user?: unknown;
-  readonly database?: unknown;
 }
 
 /**
@@ -45,17 +38,12 @@ function pgSource(pool: PgPoolParts): ServerSource {
   const { onConnect, max } = options;
   const size = typeof max === "number" ? max : 10;
   return {
-    ...lent,
+    ...lentSource(families.postgres, options),
     pool: { id: pool, size, isFull: () => pool.waitingCount > 0 && pool.totalCount >= size },
-    family: families.postgres,
-    address: addressOf(options),
     driver: { Client },
     // The pool hides the password from enumeration.
     settings: async () => ({ ...options, ...("password" in options ? { password: outageOf(options.password) } : {}) }),
-    prepare: async (client) => {
-      if (typeof onConnect === "function") await (onConnect as (client: unknown) => unknown)(client);
-    },
-    changesSessions: typeof onConnect === "function",
+    prepare: typeof onConnect === "function" ? (client) => onConnect(client) as unknown : undefined,
   };
 }
 
@@ -63,17 +51,9 @@ function mysqlSource(pool: MysqlPool): ServerSource {
   const { connectionConfig } = (pool.pool ?? pool).config ?? {};
   if (connectionConfig === undefined) throw new LockConfigError("pool", "a cluster", "a pool of one server");
   return {
-    ...lent,
-    family: families.mysql,
-    address: addressOf(connectionConfig),
+    ...lentSource(families.mysql, connectionConfig),
     driver: load(families.mysql.driver.name),
     // Read for each connection: applications change the password there.
     settings: async () => connectingSettings(connectionConfig),
   };
-}
-
-const lent = { field: "pool", value: "its connection", checksHost: false } as const;
-
-function addressOf({ host, port, user, database }: ServerAddress): string | undefined {
-  return host === undefined ? undefined : JSON.stringify([host, port, user, database]);
 }

@@ -1,9 +1,7 @@
-import { promisify } from "node:util";
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { driverModules } from "../families/contract/driver/driver-modules.js";
 import type { NamedServer } from "../families/contract/driver/named-server.js";
-import type { KnexClient } from "../families/contract/knex-client.js";
-import type { KnexLike } from "../families/contract/knex-like.js";
+import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } from "../families/contract/knex-client.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import { families, serverFamilyOf } from "./families.js";
 
@@ -20,8 +18,6 @@ export interface TransactionPool {
 /** A server, and how to connect to it. */
 export interface ServerSource {
   readonly family: ServerFamily;
-  /** The option that named the server, for errors. */
-  readonly field: string;
   /** The server without a password, for errors. */
   readonly value: string;
   /** The user and the server, where they never change: connections to one address share the pauses between attempts. */
@@ -37,10 +33,8 @@ export interface ServerSource {
    * application, whose driver does not check it.
    */
   readonly checksHost: boolean;
-  /** Does to a connection what a knex of the application does when its pool opens one. */
-  prepare?(client: unknown): Promise<void>;
-  /** true: `prepare` does something. */
-  readonly changesSessions?: boolean | undefined;
+  /** Does to a connection what a knex or a pool of the application does when it opens one. Left out: it does nothing. */
+  readonly prepare?: ((client: unknown) => unknown) | undefined;
   /** The pool that named the server, where it tells whether it is full. */
   readonly pool?: TransactionPool | undefined;
   /** PostgreSQL: the schemas that a knex of the application looks in. Only our table is looked for there, once: it is never set. */
@@ -48,7 +42,7 @@ export interface ServerSource {
 }
 
 /** Returns the server that a URL names. Throws `LockConfigError` when its driver is not installed, which is loaded here, and only here. */
-export function urlSource(field: string, server: NamedServer): ServerSource {
+export function urlSource(server: NamedServer): ServerSource {
   const { url } = server;
   const [scheme = ""] = /^[^:]*/.exec(url.toLowerCase()) ?? [];
   const family = Object.values(families).find(({ urls }) => urls.schemes.includes(scheme)) ?? families.mysql;
@@ -57,7 +51,7 @@ export function urlSource(field: string, server: NamedServer): ServerSource {
   const place = url.replace(/\?.*$/s, "");
   const value = place.replace(/\/\/.*@/s, "//…@");
   const address = place.replace(/(\/\/[^:@]*):.*@/s, "$1@");
-  return { family, field, value, address, driver, settings, checksHost: true };
+  return { family, value, address, driver, settings, checksHost: true };
 }
 
 /**
@@ -65,13 +59,11 @@ export function urlSource(field: string, server: NamedServer): ServerSource {
  * the application's queries. Throws `LockConfigError`.
  */
 export function knexSource(knex: KnexLike): ServerSource {
-  if (knex.isTransaction) {
-    throw new LockConfigError("knex", "a transaction", "the knex it belongs to: its rollback would undo locks");
-  }
+  checkNoTransaction(knex);
   const client = knex.client as KnexClient;
   const family = serverFamilyOf(client.driverName);
   if (family === undefined) throw new LockConfigError("knex", client.driverName, 'a knex with client "pg" or "mysql2"');
-  const { connection, searchPath, pool } = client.config;
+  const { connection, searchPath } = client.config;
   if (typeof connection !== "function" && (typeof connection !== "object" || connection === null)) {
     throw new LockConfigError("knex", "no connection", "a knex that was told how to connect (connection)");
   }
@@ -85,25 +77,21 @@ export function knexSource(knex: KnexLike): ServerSource {
     const { password, expirationChecker: _, ...rest } = given as Readonly<Record<string, unknown>>;
     return { ...rest, ...(password === undefined ? {} : { password: outageOf(password) }) };
   };
-  const { host, port, user, database } = Object(connection) as { readonly [field: string]: unknown };
-  const address = host === undefined ? undefined : JSON.stringify([host, port, user, database]);
-  const changesSessions = typeof pool?.afterCreate === "function";
   const path = searchPath ? namesIn([searchPath].flat()) : [];
-  const prepare = async (raw: unknown) => {
-    if (typeof pool?.afterCreate === "function") await promisify(pool.afterCreate as AfterCreate)(raw);
-  };
   return {
-    family,
-    field: "knex",
-    value: "its connection",
-    address,
+    ...lentSource(family, connection),
     driver: client.driver,
     settings,
-    checksHost: false,
-    prepare,
-    changesSessions,
+    prepare: afterCreateOf(client),
     searchPath: path.length > 0 ? path : undefined,
   };
+}
+
+/** Returns what is the same for every server that the `settings` of a knex or a pool of the application name. */
+export function lentSource(family: ServerFamily, settings: object): Omit<ServerSource, "driver" | "settings"> {
+  const { host, port, user, database } = settings as { readonly [field: string]: unknown };
+  const address = host === undefined ? undefined : JSON.stringify([host, port, user, database]);
+  return { family, address, value: "its connection", checksHost: false };
 }
 
 /**
@@ -120,8 +108,6 @@ export function outageOf(value: unknown): unknown {
     }
   };
 }
-
-type AfterCreate = (raw: unknown, done: (error: Error | null) => void) => void;
 
 /** Returns the schemas as knex would quote them. */
 function namesIn(path: readonly unknown[]): readonly string[] {

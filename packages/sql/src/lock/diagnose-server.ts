@@ -11,7 +11,7 @@ export async function diagnoseServer({ connector, location, strategy }: Strategy
     const schema = await location.find(opened, deadline);
     const place = location.found ? `is ${schema}.${table}` : `is missing: the first lock creates ${schema}.${table}`;
     return [
-      ...(await connector.source.family.diagnose({ ask: location.askOn(opened, deadline), schema, table })),
+      ...(await connector.source.family.diagnose(location.askOn(opened, deadline), schema, table)),
       poolerFinding(opened.direct, strategy),
       { check: "schema", level: "ok", message: `the table of locks ${place}` },
     ];

@@ -9,7 +9,7 @@ import {
   passwordFields,
   takePassword,
 } from "@dlock/core/adapter";
-import type { KnexLike } from "../families/contract/knex-like.js";
+import type { KnexLike } from "../families/contract/knex-client.js";
 import { type Settings, settingsOf, type SqlOptions } from "../config/options.js";
 import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
@@ -88,7 +88,7 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
         Object.keys(named.query)[0],
         "options not in its query, but in the second argument: sqlProvider({ url }, { table })",
       );
-    return openServer(urlSource("url", { url: named.url, tls: tlsBeside(named.url, where.tls), password }), options);
+    return openServer(urlSource({ url: named.url, tls: tlsBeside(named.url, where.tls), password }), options);
   }
   checkFile(where);
   return sqliteProvider("filename", where, options);

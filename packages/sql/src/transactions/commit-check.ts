@@ -1,5 +1,5 @@
 import { LockBackendError } from "@dlock/core";
-import { isError } from "@dlock/core/adapter";
+import { messageOf } from "@dlock/core/adapter";
 import { isExecutor } from "../families/contract/sql-executor.js";
 import type { DoubtfulTransaction } from "../families/contract/transaction-family.js";
 import { type KyselyLike, kyselyExecutor } from "./executors/kysely.js";
@@ -37,7 +37,7 @@ export async function checkCommittable(trx: unknown, key: string): Promise<void>
   } catch (error) {
     const cause = driverErrorOf(serverErrorOf(error));
     if (codeOf(cause) === tooManyRows) throw endedEarly(key);
-    if (unknownQuestion.test(textOf(cause)) && !isExpired(error)) return;
+    if (unknownQuestion.test(messageOf(cause)) && !isExpired(error)) return;
     throw rolledBack(key, cause);
   }
   throw endedEarly(key);
@@ -49,13 +49,10 @@ export function isExpired(error: unknown): boolean {
 }
 
 /** Returns the error for a transaction that was rolled back instead of committed. */
-export function rolledBack(key: string, cause: unknown): LockBackendError {
-  const message = `the transaction under "${key}" was rolled back: a statement in it had failed (${textOf(cause)})`;
+export function rolledBack(key: string, cause?: unknown): LockBackendError {
+  const said = cause === undefined ? "" : ` (${messageOf(cause)})`;
+  const message = `the transaction under "${key}" was rolled back: a statement in it had failed${said}`;
   return new LockBackendError(message, { key, noEffect: true, cause });
-}
-
-function textOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }
 
 /** Returns the error for a transaction that the server has ended before its COMMIT. */

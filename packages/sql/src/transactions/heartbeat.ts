@@ -1,5 +1,6 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
+import { unlessAborted } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** ms that a transaction is idle, at most, while it waits. */
@@ -17,36 +18,29 @@ export class Heartbeat {
 
   /** Waits as `turn` does. Rejects if the transaction has ended. No statement is left on its way, unless the signal aborts. */
   async during(turn: (signal: Signal) => Promise<void>, signal: Signal): Promise<void> {
-    const over = new AbortController();
-    let stop = () => {};
-    const aborted = new Promise<void>((resolve) => {
-      stop = onAbort(signal, () => {
-        over.abort();
-        resolve();
-      });
-    });
-    let isOver = false;
-    const waiting = turn(over.signal).finally(() => (isOver = true));
+    const done = new AbortController();
+    const stop = onAbort(signal, () => done.abort());
+    const waiting = turn(done.signal).finally(() => done.abort());
     // Nobody may be waiting for it when a beat has failed.
     waiting.catch(() => {});
     try {
-      while (!isOver && !signal.aborted) {
-        const idle = new AbortController();
-        const due = delay(this.#next - monotonicNow(), { background: true, signal: idle.signal });
-        await Promise.race([waiting, due]).finally(() => idle.abort());
-        if (monotonicNow() >= this.#next && !signal.aborted) await Promise.race([this.#beat(), aborted]);
+      while (!done.signal.aborted) {
+        await delay(this.#next - monotonicNow(), { background: true, signal: done.signal });
+        if (monotonicNow() >= this.#next && !signal.aborted) await unlessAborted(this.#beat(), signal);
       }
       await waiting;
     } finally {
       stop();
-      over.abort();
+      done.abort();
     }
   }
 
   async #beat(): Promise<void> {
     const silent = () => new LockBackendError("the transaction did not answer in time");
     const deadline = monotonicNow() + defaultBackendTimeout;
-    await withDeadline(() => this.#trx.beat(), deadline, silent, { background: true });
+    const { heartbeat } = this.#trx.family;
+    if (heartbeat !== undefined)
+      await withDeadline(() => this.#trx.count(heartbeat), deadline, silent, { background: true });
     this.#next = monotonicNow() + longestIdle;
   }
 }

@@ -1,4 +1,4 @@
-import { LockBackendError, LockConfigError } from "@dlock/core";
+import { LockConfigError } from "@dlock/core";
 import { endedEarly, rolledBack } from "./commit-check.js";
 import { serverFamilyOf } from "../client/families.js";
 import type { ApplicationTransaction } from "./executors/knex.js";
@@ -54,12 +54,7 @@ async function commit(trx: OpenTransaction, key: string): Promise<void> {
   const [ended, outcome] = await Promise.allSettled([trx.commit(), trx.executionPromise]);
   if (outcome.status === "rejected") throw outcome.reason;
   // PostgreSQL answers this, without an error, if a statement of the transaction had failed.
-  if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") {
-    throw new LockBackendError(`the transaction under "${key}" was rolled back: a statement in it had failed`, {
-      key,
-      noEffect: true,
-    });
-  }
+  if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") throw rolledBack(key);
 }
 
 /** Returns the command tag of an answer of PostgreSQL. */

@@ -41,15 +41,7 @@ export async function tryUntilTaken(
 ): Promise<void> {
   const isLate = () => monotonicNow() >= end;
   const over = new AbortController();
-  let stop = () => {};
-  const cancelled = new Promise<never>((_, reject) => {
-    if (signal === undefined) return;
-    stop = onAbort(signal, () => {
-      over.abort();
-      reject(signal.reason);
-    });
-  });
-  cancelled.catch(() => {});
+  const stop = signal && onAbort(signal, () => over.abort());
   if (Number.isFinite(end))
     void delay(end - monotonicNow(), { background: true, signal: over.signal }).then(() => over.abort());
   try {
@@ -58,8 +50,9 @@ export async function tryUntilTaken(
       let since = monotonicNow();
       const deadline = Math.min(end, since + attemptTimeout);
       try {
-        const answer = () => Promise.race([attempt(deadline), cancelled]);
+        const answer = () => unlessAborted(attempt(deadline), signal);
         if (await withDeadline(answer, deadline + lateAnswer, () => unanswered(key), { background: false })) return;
+        if (signal?.aborted) throw signal.reason;
         if (waitTimeout === 0 || isLate()) throw new LockTimeoutError(key, waitTimeout);
         failing = undefined;
         since = monotonicNow();
@@ -74,9 +67,17 @@ export async function tryUntilTaken(
       }
     }
   } finally {
-    stop();
+    stop?.();
     over.abort();
   }
+}
+
+/** Settles as the promise does, or resolves with `undefined` when the signal aborts. */
+export function unlessAborted<Value>(promise: Promise<Value>, signal: Signal | undefined): Promise<Value | undefined> {
+  return new Promise((resolve, reject) => {
+    const stop = signal && onAbort(signal, () => resolve(undefined));
+    void promise.then(resolve, reject).then(stop);
+  });
 }
 
 /** True if nothing may be sent in the transaction any more: its connection may have another one by now. `deadline`: monotonic ms. */

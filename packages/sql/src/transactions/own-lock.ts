@@ -3,7 +3,7 @@ import { monotonicNow } from "@dlock/core/adapter";
 import type { OwnLock } from "../families/contract/statements/own-lock.js";
 import { isReaderGroup } from "../lock/leases/holder-group.js";
 import { corruptRow } from "../families/tables/corrupt-row.js";
-import { type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
+import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** ms of the first wait in the server. Each lasts twice as long as the one before: a call that is given up leaves one behind. */
@@ -48,9 +48,28 @@ export async function takeOwnLock(
   return isPossible;
 }
 
-/** Rejects with `LockConfigError` when the transaction, having waited for its lock, would not see what the holder before it committed. */
-export async function checkIsolation(trx: TransactionRunner): Promise<void> {
-  const level = await trx.strictIsolation();
-  if (level === undefined) return;
-  throw new LockConfigError("trx", level, "a transaction at READ COMMITTED, as this strategy waits inside of it");
+/** Takes a lock that can be had in no other way than on the transaction's own connection: where the server cannot wait, it asks again and again. */
+export async function lockOnOwn(
+  trx: TransactionRunner,
+  wait: TransactionWait,
+  find: (deadline: number) => Promise<OwnLock>,
+): Promise<void> {
+  let lock: OwnLock | undefined;
+  const check = async (deadline: number) => {
+    const level = await trx.strictIsolation();
+    if (level === undefined) return (lock = await find(deadline));
+    throw new LockConfigError("trx", level, "a transaction at READ COMMITTED, as this strategy waits inside of it");
+  };
+  if (await takeOwnLock(trx, wait, check)) return;
+  await tryUntilTaken(wait, async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0, pauses());
+}
+
+/** The strategy `advisory` in a transaction: the lock that its holders take, taken until the transaction ends. */
+export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const { own } = trx.family;
+  const id = trx.server?.advisoryLocks.idOf(wait.table, wait.key);
+  if (own !== undefined && id !== undefined) return lockOnOwn(trx, wait, async () => own.number(id));
+  const accepted =
+    "another one: MySQL and MariaDB free what GET_LOCK took with the connection, not with the transaction";
+  throw new LockConfigError("strategy", "advisory", accepted, wait.key);
 }

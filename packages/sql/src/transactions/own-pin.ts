@@ -1,5 +1,5 @@
 import { LockConfigError, type Signal } from "@dlock/core";
-import { delay, monotonicNow, withAnySignal } from "@dlock/core/adapter";
+import { monotonicNow, onAbort, withAnySignal } from "@dlock/core/adapter";
 import type { CompanionLeases } from "./companion-leases.js";
 import { isOver, type TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
@@ -66,8 +66,7 @@ export class OwnPin {
 
   /** Resolves when the transaction pins a further lease, or when the signal aborts. */
   next(signal: Signal): Promise<void> {
-    const until = (any: Signal) => delay(Number.POSITIVE_INFINITY, { background: true, signal: any });
-    return withAnySignal([signal, this.#pins.added.signal], until);
+    return withAnySignal([signal, this.#pins.added.signal], (any) => new Promise((resolve) => onAbort(any, resolve)));
   }
 
   /** Resolves with true if the transaction has the lock already. It asks, because a savepoint that was rolled back has undone its pins. */

@@ -1,7 +1,6 @@
 import { withDeadline } from "@dlock/core/adapter";
 import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
 import type { LockRowStatements } from "../families/contract/statements/lock-rows.js";
-import type { OwnLock } from "../families/contract/statements/own-lock.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import type { ServerSource } from "../client/server-source.js";
@@ -10,7 +9,7 @@ import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
 import { isOver, pauses, type TransactionWait, tryUntilTaken, unanswered } from "./lock-attempts.js";
-import { checkIsolation, takeOwnLock } from "./own-lock.js";
+import { lockOnOwn } from "./own-lock.js";
 import { RowWait } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
@@ -26,18 +25,10 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
   if (own === undefined) return lockAtOnce(trx, wait, sql, share());
-  let lock: OwnLock | undefined;
-  const find = async (deadline: number) => {
-    await checkIsolation(trx);
+  await lockOnOwn(trx, wait, async (deadline) => {
     const schema = await findSchema(trx, wait, sql.name, share, deadline);
-    return (lock = own.row(
-      trx.tableIn(schema, sql.name),
-      String(family.stored(wait.key)),
-      sql.gateOf?.(wait.key) ?? "",
-    ));
-  };
-  if (await takeOwnLock(trx, wait, find)) return;
-  await tryUntilTaken(wait, async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0, pauses());
+    return own.row(trx.tableIn(schema, sql.name), String(family.stored(wait.key)), sql.gateOf?.(wait.key) ?? "");
+  });
 }
 
 /** Takes the lock where a transaction must not wait for a row: MySQL and MariaDB may be set to roll it back when the wait is over. */

@@ -111,12 +111,6 @@ export class TransactionRunner {
     return level === "read committed" ? undefined : level;
   }
 
-  /** Runs a statement that reads no data. Rejects if the transaction has ended. */
-  async beat(): Promise<void> {
-    const { heartbeat } = this.family;
-    if (heartbeat !== undefined) await this.#run(heartbeat, []);
-  }
-
   /**
    * Resolves with false if the transaction has ended, as MySQL and MariaDB end it at DDL and after a deadlock, and any server with its connection: what
    * is locked or written then has no transaction around it, and most libraries do not tell.

@@ -10,7 +10,7 @@ const [server] = await openServers("postgres");
 const sql = "SELECT $1::text AS value";
 
 async function open(url: string): Promise<Connection> {
-  const connector = new Connector(urlSource("url", { url }));
+  const connector = new Connector(urlSource({ url }));
   onTestFinished(() => connector.close());
   return (await connector.open(now() + 10_000)).connection;
 }

@@ -12,7 +12,7 @@ const oldest = createRequire(import.meta.url)("pg-oldest") as typeof pg;
 const [postgres] = await openServers("postgres");
 
 async function connectionTo(url: string) {
-  const connection = postgresDriver.open(oldest, await postgresDriver.settingsOf({ url })(), { checksHost: true });
+  const connection = postgresDriver.open(oldest, await postgresDriver.settingsOf({ url })(), true);
   onTestFinished(() => connection.destroy());
   return connection;
 }

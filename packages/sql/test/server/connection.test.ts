@@ -17,7 +17,7 @@ const servers = await openServers("postgres", "mariadb", "mysql");
 
 describe.each(servers)("connections to $name", ({ name, database, postgres }) => {
   const connectorOf = (url = database.url): Connector => {
-    const connector = new Connector(urlSource("url", { url }));
+    const connector = new Connector(urlSource({ url }));
     onTestFinished(() => connector.close());
     return connector;
   };

@@ -82,13 +82,13 @@ export class TableLocation {
   }
 
   #search(opened: Opened, deadline: number): TableSearch {
-    const { changesSessions = false, searchPath } = this.#source;
+    const { prepare, searchPath } = this.#source;
     return {
       table: this.table,
       named: this.#named,
       known: this.#known,
       searchPath,
-      hasOwnPath: changesSessions && opened.direct,
+      hasOwnPath: prepare !== undefined && opened.direct,
       emit: this.#emit,
       ask: this.askOn(opened, deadline),
       run: (sql) => opened.connection.ask(sql, deadline),

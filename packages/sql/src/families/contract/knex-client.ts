@@ -1,3 +1,12 @@
+import { promisify } from "node:util";
+import { LockConfigError } from "@dlock/core";
+
+/** A knex instance, with only what is used here: any copy of knex 3 will do. */
+export interface KnexLike {
+  readonly client: unknown;
+  readonly isTransaction?: boolean | undefined;
+}
+
 /**
  * The client of a knex, or of a transaction in it, by what is used of it here. knex has it in its types, for dialects of third parties, and
  * does not document it. Seen in 0.95.0 to 3.3.0; `test/server/driver-insides.test.ts` tells when a version changes it.
@@ -25,4 +34,18 @@ export interface KnexClient {
     connection: unknown,
     statement: { readonly sql: string; readonly bindings: readonly unknown[] },
   ): Promise<{ readonly response?: unknown }>;
+}
+
+/** Returns what a knex does to each connection that its pool opens; `undefined`: nothing. */
+export function afterCreateOf({ config }: KnexClient): ((connection: unknown) => Promise<unknown>) | undefined {
+  const afterCreate = config.pool?.afterCreate;
+  return typeof afterCreate === "function"
+    ? promisify(afterCreate as (connection: unknown, done: () => void) => void)
+    : undefined;
+}
+
+/** Throws `LockConfigError` for a transaction in place of the knex of a provider. */
+export function checkNoTransaction(knex: KnexLike): void {
+  if (knex.isTransaction)
+    throw new LockConfigError("knex", "a transaction", "the knex it belongs to: its rollback would undo locks");
 }

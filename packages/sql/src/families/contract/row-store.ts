@@ -10,8 +10,6 @@ export interface StoredRow {
 export interface RowStore {
   readonly family: RowFamily;
   readonly isTransaction: boolean;
-  /** Resolves when `isTransaction` is up to date. */
-  checkTransaction?(): Promise<void>;
   /** Returns a piece of SQL for the methods below; `??` is a name, `?` a value or another piece. */
   raw(sql: string, values: readonly unknown[]): unknown;
   /**

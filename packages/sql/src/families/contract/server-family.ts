@@ -19,13 +19,6 @@ interface NotifyOption {
   readonly notify?: boolean;
 }
 
-/** A way to ask a server, and the place of the table of leases there. */
-export interface ServerQuestions {
-  readonly ask: Ask;
-  readonly schema: string;
-  readonly table: string;
-}
-
 /** All that dlock has to know about a family of database servers. A new one is a folder that exports this. */
 export interface ServerFamily {
   readonly name: "postgres" | "mysql";
@@ -67,8 +60,8 @@ export interface ServerFamily {
   readers(table: string): ReaderStatements;
   readonly advisoryLocks: AdvisoryLockStatements;
 
-  /** Resolves with what the settings of the server mean for locks. */
-  diagnose(server: ServerQuestions): Promise<readonly Finding[]>;
+  /** Resolves with what the settings of the server mean for locks, whose table of leases is in `schema`. */
+  diagnose(ask: Ask, schema: string, table: string): Promise<readonly Finding[]>;
   /** Resolves with what people should know about the kind of server, for locks of this strategy. */
   inspect?(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

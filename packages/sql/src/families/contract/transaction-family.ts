@@ -1,10 +1,7 @@
 import type { Strategy } from "./strategy.js";
 import type { Codes } from "./failure-codes.js";
-import type { SqlAnswer } from "./sql-executor.js";
+import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 import type { OwnLock } from "./statements/own-lock.js";
-
-/** Runs a statement in the transaction of an application; placeholders are `?`. */
-type RunInTransaction = (sql: string, bindings: readonly unknown[]) => Promise<SqlAnswer>;
 
 /** A transaction that may be over, with only what is used here. */
 export interface DoubtfulTransaction {
@@ -90,9 +87,9 @@ export interface TransactionFamily {
   /**
    * Rejects with `LockConfigError` when the transaction may only read, or its role may not lock rows of the table. For servers where a
    * statement that is refused ends the transaction; elsewhere it ends the statement, and nothing is asked. Also when its session would write
-   * the key in another way than others.
+   * the key in another way than others. The placeholders of `run` are `?`.
    */
-  checkRights?(run: RunInTransaction, schema: string, table: string, key: string): Promise<void>;
+  checkRights?(run: SqlExecutor["run"], schema: string, table: string, key: string): Promise<void>;
   /**
    * Left out: whoever locks a row keeps it until the transaction ends, also one that turns out not to be free, and whoever looks first goes on seeing
    * what he saw.

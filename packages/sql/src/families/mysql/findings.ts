@@ -1,11 +1,11 @@
 import type { Finding } from "@dlock/core";
-import type { ServerQuestions } from "../contract/server-family.js";
+import type { Ask } from "../contract/table-place.js";
 
 const settings = `SELECT VERSION() AS version, @@innodb_flush_log_at_trx_commit AS flushes,
   CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS frozen`;
 
 /** Resolves with what the settings of a MySQL or MariaDB server mean for locks. */
-export async function diagnoseMysql({ ask }: ServerQuestions): Promise<readonly Finding[]> {
+export async function diagnoseMysql(ask: Ask): Promise<readonly Finding[]> {
   const [{ version, flushes, frozen } = {}] = await ask(settings, {});
   const forgets = "a crash may forget locks: set innodb_flush_log_at_trx_commit = 1";
   return [

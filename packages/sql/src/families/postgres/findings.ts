@@ -1,5 +1,5 @@
 import type { Finding } from "@dlock/core";
-import type { ServerQuestions } from "../contract/server-family.js";
+import type { Ask } from "../contract/table-place.js";
 import { openTableWarning } from "./table-creation.js";
 
 const settings = `SELECT pg_catalog.current_setting('server_version') AS version, pg_catalog.current_setting('fsync') AS fsync,
@@ -7,7 +7,7 @@ const settings = `SELECT pg_catalog.current_setting('server_version') AS version
   pg_catalog.current_setting('default_transaction_read_only') AS frozen`;
 
 /** Resolves with what the settings of a PostgreSQL server mean for locks. */
-export async function diagnosePostgres({ ask, schema, table }: ServerQuestions): Promise<readonly Finding[]> {
+export async function diagnosePostgres(ask: Ask, schema: string, table: string): Promise<readonly Finding[]> {
   const [{ version, fsync, commits, standby, frozen } = {}] = await ask(settings, {});
   const off = fsync === "off" ? "fsync" : commits === "off" ? "synchronous_commit" : undefined;
   const readOnly = standby === "true" ? "the server is a standby" : frozen === "on" && "the database is read-only";

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
-import { isError } from "@dlock/core/adapter";
+import { messageOf } from "@dlock/core/adapter";
 import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isDanglingLink, isWritable, statsOf } from "./file.js";
 
@@ -31,13 +31,13 @@ export function sqliteFailure(error: unknown, { field }: FileSource, file: strin
   const result = resultOf(error);
   // This process may have no file descriptor left.
   if (result === "CANTOPEN" && (isProven || mayBeOpened(file))) {
-    const message = `SQLite could not open ${file}, for now: ${isError(error) ? error.message : String(error)}`;
+    const message = `SQLite could not open ${file}, for now: ${messageOf(error)}`;
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
   }
   if (["PERM", "READONLY", "CANTOPEN", "NOTADB"].includes(result)) {
     return new LockConfigError(field, file, acceptedFile(file, result), undefined, error);
   }
-  const said = isError(error) ? error.message : String(error);
+  const said = messageOf(error);
   const why = isBusy(error) ? "another connection kept it locked" : said;
   const passing = isBusy(error) || ["FULL", "IOERR"].includes(result) || /no such table/.test(said);
   return new LockBackendError(`SQLite failed on ${file}: ${why}`, {

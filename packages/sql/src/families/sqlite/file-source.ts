@@ -1,7 +1,5 @@
-import { promisify } from "node:util";
 import { LockConfigError } from "@dlock/core";
-import type { KnexClient } from "../contract/knex-client.js";
-import type { KnexLike } from "../contract/knex-like.js";
+import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } from "../contract/knex-client.js";
 
 /** The name of the driver for SQLite files in knex, also where a class puts libsql in its place. */
 export const fileDriver = "better-sqlite3";
@@ -62,22 +60,18 @@ export function knexFileSource(knex: KnexLike): FileSource {
   const accepted = 'a knex instance with client "pg", "mysql2", "better-sqlite3" or a class that extends one of them';
   if (typeof application?.acquireRawConnection !== "function") throw new LockConfigError("knex", knex, accepted);
   if (application.driverName !== fileDriver) throw new LockConfigError("knex", application.driverName, accepted);
-  if (knex.isTransaction) {
-    throw new LockConfigError("knex", "a transaction", "the knex it belongs to: its rollback would undo locks");
-  }
+  checkNoTransaction(knex);
   const open = async () => {
-    const { connection: settings, pool } = application.config;
+    const settings = application.config.connection;
     const connecting: unknown = typeof settings === "function" ? await settings() : settings;
     const Client = application.constructor as ClientClass;
     const client = new Client({ ...apart, client: Client, connection: connecting });
     const connection = (await client.acquireRawConnection()) as Connection;
-    if (typeof pool?.afterCreate === "function") await promisify(pool.afterCreate as AfterCreate)(connection);
+    await afterCreateOf(application)?.(connection);
     return { connection, close: () => client.destroyRawConnection(connection) };
   };
   return { field: "knex", value: fileOf(application.config.connection), open };
 }
-
-type AfterCreate = (connection: Connection, done: (error: Error | null) => void) => void;
 
 function fileOf(settings: unknown): string {
   const named = typeof settings === "object" && settings !== null && "filename" in settings;

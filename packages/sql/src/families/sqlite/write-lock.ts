@@ -1,10 +1,9 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { monotonicNow, delay } from "@dlock/core/adapter";
+import { hasAnyCode } from "../transport/error-code.js";
 import { isBusy } from "./failure.js";
 import type { Connection } from "./file-source.js";
-
-/** The number of SQLITE_BUSY_SNAPSHOT, which libsql gives. */
-const snapshot = 517;
+import { sqliteRows } from "./rows.js";
 
 /**
  * Makes an SQLite transaction the one that writes, by a statement that changes nothing. By `exec`, since under libsql a
@@ -17,7 +16,7 @@ export async function takeWriteLock(connection: Connection, table: string, end: 
       connection.exec(`DELETE FROM ${table} WHERE 0`);
       return;
     } catch (error) {
-      if (isBehind(error)) {
+      if (hasAnyCode(error, sqliteRows.conflicts)) {
         const accepted = "a transaction that takes its lock before it reads: SQLite lets this one write no more";
         throw new LockConfigError("trx", "a snapshot", accepted, undefined, error);
       }
@@ -29,10 +28,4 @@ export async function takeWriteLock(connection: Connection, table: string, end: 
       await delay(ceiling * (0.5 + Math.random() / 2), { background: false });
     }
   }
-}
-
-/** Returns true if the transaction goes on seeing an older state, in which it may not write. */
-function isBehind(error: unknown): boolean {
-  const { code, rawCode } = error as { readonly code?: unknown; readonly rawCode?: unknown };
-  return code === "SQLITE_BUSY_SNAPSHOT" || rawCode === snapshot;
 }

@@ -33,6 +33,12 @@ export function hasCode(error: unknown, codes: Codes): boolean {
   return code !== undefined && codes.includes(code);
 }
 
+/** As `hasCode`, for the error of any driver: those of SQLite have a name, a number or both. */
+export function hasAnyCode(error: unknown, codes: readonly unknown[]): boolean {
+  const { code, errno, rawCode } = Object(error) as { readonly [field: string]: unknown };
+  return [code, errno, rawCode].some((one) => codes.includes(one));
+}
+
 /** Returns the error of the driver, if a library has put one of its own around it. */
 export function driverErrorOf(error: unknown): unknown {
   const isWrapper = isError(error) && !(error instanceof LockError) && codeOf(error) === undefined;

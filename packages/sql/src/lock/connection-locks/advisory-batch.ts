@@ -1,6 +1,5 @@
 // Not `process.nextTick`, which fake timers replace.
 import { nextTick } from "node:process";
-import type { FencingToken } from "@dlock/core";
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { storedKey } from "../../families/tables/stored-key.js";
@@ -33,16 +32,8 @@ export class AdvisoryBatch {
     this.#take = take;
   }
 
-  /** Resolves with the token; `undefined`: the lock was not free. */
-  async take(step: LockStep): Promise<FencingToken | undefined> {
-    return this.#tokens.countedIn(await this.#add(true, step), step.wanted.key);
-  }
-
-  async free(step: LockStep): Promise<void> {
-    await this.#add(false, step);
-  }
-
-  #add(takes: boolean, step: LockStep): Promise<Row | undefined> {
+  /** Takes or frees a lock. Resolves with the row about a lock to take. */
+  add(step: LockStep, takes: boolean): Promise<Row | undefined> {
     return new Promise((resolve, reject) => {
       this.#steps.push({ ...step, takes, resolve, reject });
       if (this.#busy) return;

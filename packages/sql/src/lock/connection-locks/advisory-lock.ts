@@ -1,5 +1,8 @@
 import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
-import type { AdvisoryModeStatements } from "../../families/contract/statements/advisory-locks.js";
+import type {
+  AdvisoryLockStatements,
+  AdvisoryModeStatements,
+} from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
 import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
@@ -11,6 +14,8 @@ export class AdvisoryLock implements LockPrimitive {
   readonly sharesSessions = true;
   readonly modes: Guarantees["modes"];
   readonly downgrade: LockPrimitive["downgrade"];
+  readonly held: string;
+  readonly #statements: AdvisoryLockStatements;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly #readers: ReaderTable | undefined;
@@ -18,6 +23,8 @@ export class AdvisoryLock implements LockPrimitive {
 
   /** `readers`: where the server has shared locks. */
   constructor(table: string, tokens: TokenTable, readers: ReaderTable | undefined) {
+    this.#statements = tokens.family.advisoryLocks;
+    this.held = this.#statements.held;
     this.#table = table;
     this.#tokens = tokens;
     this.#readers = readers;
@@ -45,7 +52,7 @@ export class AdvisoryLock implements LockPrimitive {
     const batch = this.#batchFor(step);
     if (batch === undefined) return (await this.#isTaken(step, this.#inMode(step).take)) ? {} : undefined;
     try {
-      const token = await batch.take(step);
+      const token = this.#tokens.countedIn(await batch.add(step, true), step.wanted.key);
       return token === undefined ? undefined : { token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
@@ -92,13 +99,9 @@ export class AdvisoryLock implements LockPrimitive {
   async free(step: LockStep): Promise<void> {
     const batch = this.#batchFor(step);
     if (batch === undefined) await this.#tokens.runOn(step, this.#inMode(step).free);
-    else await batch.free(step);
+    else await batch.add(step, false);
     if (step.wanted.mode === "shared") await this.#readers?.remove(step.wanted);
     void this.#tokens.leases.released();
-  }
-
-  async isHeldAlone(key: string, deadline: number): Promise<boolean> {
-    return (await this.#tokens.query(this.#statements.held, { id: this.idOf(key) }, deadline)).rows.length > 0;
   }
 
   async readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
@@ -121,10 +124,6 @@ export class AdvisoryLock implements LockPrimitive {
       this.#batches.set(session, batch);
     }
     return batch;
-  }
-
-  get #statements() {
-    return this.#tokens.family.advisoryLocks;
   }
 
   #inMode({ wanted: { mode } }: LockStep): AdvisoryModeStatements {

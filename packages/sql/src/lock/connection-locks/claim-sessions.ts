@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Signal } from "@dlock/core";
-import { hadNoEffect, monotonicNow } from "@dlock/core/adapter";
+import { monotonicNow } from "@dlock/core/adapter";
 import { waitSlice } from "../../families/contract/session.js";
+import { unserved } from "../../client/connection-queue.js";
 import { isFull } from "../../client/server-failure.js";
 import type { LockPrimitive, TakenLock, WantedLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
@@ -88,7 +89,7 @@ export class ClaimSessions {
     for (let last = false; ; last = true) {
       // Locks may live by every connection there is. One more needs only a place among them.
       const end = primitive.sharesSessions ? monotonicNow() + waitSlice : Number.POSITIVE_INFINITY;
-      const session = await unlessUnserved(pool.wait(find, end, signal, last));
+      const session = await pool.wait(find, end, signal, last);
       if (session === undefined) return undefined;
       if (await this.#waitOn(session, signal)) return session;
     }
@@ -137,10 +138,12 @@ export class ClaimSessions {
   async #find(deadline: number): Promise<LockSession | undefined> {
     const { pool, primitive } = this.#access;
     const find = () => (primitive.sharesSessions ? pool.share(this.wanted.id, this.#ttl) : pool.own(this.#ttl));
-    if (!this.#join) return pool.wait(find, deadline, this.#released);
     // Others may wait for a connection of their own, while this lock needs only a place in one.
-    const last = !primitive.sharesSessions;
-    return unlessUnserved(pool.wait(find, Math.min(deadline, monotonicNow() + briefWait), this.#released, last));
+    const last = this.#join && !primitive.sharesSessions;
+    const end = this.#join ? Math.min(deadline, monotonicNow() + briefWait) : deadline;
+    const session = await pool.wait(find, end, this.#released, last);
+    if (session !== undefined || this.#join) return session;
+    throw unserved(this.#released.aborted ? "the call was given up" : `all ${pool.size} connections are taken`);
   }
 
   /** Resolves with false if it gave the connection to those who have none: whoever has the lock may need one more to come to its end. */
@@ -174,15 +177,5 @@ export class ClaimSessions {
     } finally {
       this.#answerDue = Number.POSITIVE_INFINITY;
     }
-  }
-}
-
-/** Resolves with `undefined` for a call that got no connection. */
-async function unlessUnserved(waiting: Promise<LockSession>): Promise<LockSession | undefined> {
-  try {
-    return await waiting;
-  } catch (error) {
-    if (hadNoEffect(error)) return undefined;
-    throw error;
   }
 }

@@ -18,7 +18,7 @@ import { ReaderTable } from "./reader-table.js";
 import { Revocations } from "./revocations.js";
 import { RowLock } from "./row-lock.js";
 import { SessionPool } from "./session-pool.js";
-import { defaultDeadline, TokenTable } from "./token-table.js";
+import { bindingsOf, defaultDeadline, TokenTable } from "./token-table.js";
 
 const guarantees: Omit<Guarantees, "modes"> = {
   exclusion: "server",
@@ -109,9 +109,11 @@ class ConnectionProvider implements SqlProvider {
   }
 
   async #inspect(key: string): Promise<LockStatus> {
-    const alone = await this.#access.primitive.isHeldAlone(checkKey(key), defaultDeadline());
-    const holder = alone ? await this.#access.tokens.lastTokenOwner(key) : undefined;
-    const holders = holder === undefined ? await this.#access.primitive.readers(key, defaultDeadline()) : [holder];
+    const { primitive, tokens } = this.#access;
+    const bindings = bindingsOf({ id: primitive.idOf(checkKey(key)), key, claim: "", owner: "" });
+    const { rows } = await tokens.query(primitive.held, bindings, defaultDeadline());
+    const holder = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
+    const holders = holder === undefined ? await primitive.readers(key, defaultDeadline()) : [holder];
     return { key, holders, waiters: [] };
   }
 

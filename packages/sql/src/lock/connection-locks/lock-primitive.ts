@@ -46,8 +46,8 @@ export interface LockPrimitive {
   free(step: LockStep): Promise<void>;
   /** Makes an exclusive lock a shared one, without a moment in between. */
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
-  /** Resolves with true if somebody has the lock alone. Asks on another connection. */
-  isHeldAlone(key: string, deadline: number): Promise<boolean>;
+  /** Finds a row, on any connection, if somebody has the lock alone. */
+  readonly held: string;
   /** Resolves with those who share the lock. Asks on another connection. */
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]>;
 }

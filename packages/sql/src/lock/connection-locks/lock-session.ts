@@ -36,8 +36,8 @@ export class LockSession {
     this.idle = idle;
     this.#connector = connector;
     opened.then(
-      ({ connection, ...rest }) => {
-        this.#opened = { connection, ...rest };
+      (ready) => {
+        const { connection } = (this.#opened = ready);
         connection.onLost(() => {
           this.#end(connection.lost.reason);
           // The server has one connection more until it was told.
@@ -149,8 +149,8 @@ export class LockSession {
   /** Rejects, and ends the session, if another server has taken the place of this one: it may grant the same locks. */
   async #ask({ connection }: Opened): Promise<void> {
     const { heartbeat } = this.#connector.source.family.session;
-    const { rows } = await connection.run(heartbeat, [], monotonicNow() + this.idle);
-    const [takesWrites, tookWrites] = [Number(rows[0]?.["writes"]) === 1, Number(rows[0]?.["wrote"]) === 1];
+    const [role] = await connection.ask(heartbeat, monotonicNow() + this.idle);
+    const [takesWrites, tookWrites] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
     this.#wasPrimary ||= takesWrites || tookWrites;
     if (takesWrites || !this.#wasPrimary) return;
     const replaced = new LockBackendError("the server takes no writes any more", { retryable: true });

@@ -1,7 +1,6 @@
 import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
 import type { Reply } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
-import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
@@ -14,12 +13,14 @@ const sweepEvery = 512;
 export class RowLock implements LockPrimitive {
   readonly sharesSessions = false;
   readonly modes: Guarantees["modes"] = ["exclusive", "shared"];
+  readonly held: string;
   readonly #rows: LockRowStatements;
   readonly #tokens: TokenTable;
   readonly #readers: ReaderTable;
   #taken = 0;
 
   constructor(rows: LockRowStatements, tokens: TokenTable, readers: ReaderTable) {
+    this.held = rows.held;
     this.#rows = rows;
     this.#tokens = tokens;
     this.#readers = readers;
@@ -79,11 +80,6 @@ export class RowLock implements LockPrimitive {
     if (step.wanted.mode === "shared") await this.#readers.remove(step.wanted);
     void this.#tokens.leases.released();
     if (++this.#taken % sweepEvery === 0) void this.#sweep();
-  }
-
-  async isHeldAlone(key: string, deadline: number): Promise<boolean> {
-    const bindings = { key: storedKey(key), gate: this.idOf(key) };
-    return hasRow(await this.#tokens.query(this.#rows.held, bindings, deadline));
   }
 
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {

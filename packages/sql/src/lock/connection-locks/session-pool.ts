@@ -1,14 +1,14 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { waitSlice } from "../../families/contract/session.js";
-import { ConnectionQueue, unserved } from "../../client/connection-queue.js";
+import { ConnectionQueue } from "../../client/connection-queue.js";
 import type { Connector, Opened } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
 
 /** The connections that locks live by, `size` at most. Whoever finds none free waits in the queue. */
 export class SessionPool {
   readonly #connector: Connector;
-  readonly #size: number;
+  readonly size: number;
   readonly #strategy: string;
   readonly #sessions = new Set<LockSession>();
   readonly #queue: ConnectionQueue;
@@ -17,7 +17,7 @@ export class SessionPool {
   /** `strategy` names the option in the error for a server that does not offer what it takes. */
   constructor(connector: Connector, size: number, strategy: string) {
     this.#connector = connector;
-    this.#size = size;
+    this.size = size;
     this.#strategy = strategy;
     const message = `all ${size} connections that locks may have are taken, and others wait for one: sections that wait for a further lock while they hold one may wait for each other. The option "connections" raises their number`;
     this.#queue = new ConnectionQueue(connector.emit, message);
@@ -33,7 +33,7 @@ export class SessionPool {
    * claims of one lock never share a session: both would get the lock. `idle`: ms after which the server ends the session.
    */
   share(id: string, idle: number): LockSession | undefined {
-    this.#assertOpen();
+    if (this.#closed) throw new LockClosedError();
     for (const session of this.#sessions) {
       if (session.exclusive || session.idle !== idle || session.carries(id) || session.stale) continue;
       session.enter(id);
@@ -48,7 +48,7 @@ export class SessionPool {
 
   /** Returns a session for the caller alone; `undefined`: none is free. */
   own(idle: number): LockSession | undefined {
-    this.#assertOpen();
+    if (this.#closed) throw new LockClosedError();
     const idlers = [...this.#sessions].filter((session) => !session.exclusive && session.empty);
     const found = idlers.find((session) => session.idle === idle && !session.stale) ?? this.#openAnother(idle);
     if (found === undefined) {
@@ -66,7 +66,7 @@ export class SessionPool {
   }
 
   /**
-   * Resolves with what `find` returns, as soon as that is a session. Rejects when the signal aborts or the deadline (monotonic ms) comes.
+   * Resolves with what `find` returns, as soon as that is a session. Resolves with `undefined` when the signal aborts or the deadline (monotonic ms) comes.
    * `last`: those who wait come first.
    */
   async wait(
@@ -74,16 +74,15 @@ export class SessionPool {
     deadline: number,
     signal: Signal,
     last = false,
-  ): Promise<LockSession> {
+  ): Promise<LockSession | undefined> {
     for (let waits = 0, since = monotonicNow(); ; waits++) {
       if (signal.aborted) {
         // It may have been served in the same moment: then the next one is.
         if (waits > 0) this.#queue.next();
-        throw unserved("the call was given up");
+        return undefined;
       }
       const found = last && waits === 0 && this.wanted ? undefined : find();
-      if (found !== undefined) return found;
-      if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections are taken`);
+      if (found !== undefined || monotonicNow() >= deadline) return found;
       await this.#queue.wait({ since, deadline, signal, background: false });
     }
   }
@@ -101,7 +100,7 @@ export class SessionPool {
   }
 
   #openAnother(idle: number): LockSession | undefined {
-    if (this.#sessions.size >= this.#size) return undefined;
+    if (this.#sessions.size >= this.size) return undefined;
     if (this.alive && this.#queue.isPaused) return undefined;
     const opened = this.#open(idle, monotonicNow() + defaultBackendTimeout);
     // The server has room: others may have been kept from asking.
@@ -135,9 +134,5 @@ export class SessionPool {
       this.#strategy,
       '"version" behind a connection pooler such as pgbouncer: it lends one connection to many, and this strategy\'s locks belong to a connection. Or name the server itself',
     );
-  }
-
-  #assertOpen(): void {
-    if (this.#closed) throw new LockClosedError();
   }
 }

@@ -152,7 +152,7 @@ export class TokenTable {
 }
 
 /** Returns all that a statement may name of a lock. */
-export function bindingsOf({ id, key, claim, owner }: WantedLock): Bindings {
+export function bindingsOf({ id, key, claim, owner }: Omit<WantedLock, "mode">): Bindings {
   return { id, gate: id, key: storedKey(key), claim, owner };
 }
 

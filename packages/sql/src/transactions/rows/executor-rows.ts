@@ -26,10 +26,6 @@ export class ExecutorRows implements RowStore {
     return this.#executor.transaction !== undefined;
   }
 
-  async checkTransaction(): Promise<void> {
-    await this.#executor.checkTransaction?.();
-  }
-
   raw(sql: string, given: readonly unknown[]): SqlFragment {
     const values: unknown[] = [];
     let next = 0;

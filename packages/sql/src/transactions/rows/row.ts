@@ -4,6 +4,7 @@ import type { RowStore } from "../../families/contract/row-store.js";
 import { isExecutor, type SqlExecutor } from "../../families/contract/sql-executor.js";
 import { families } from "../../client/families.js";
 import { sqliteRows } from "../../families/sqlite/rows.js";
+import { hasAnyCode } from "../../families/transport/error-code.js";
 import { ExecutorRows } from "./executor-rows.js";
 import { type ApplicationKnex, KnexRows } from "./knex-rows.js";
 import { RowConflictError, type RowKey, RowMissingError } from "./row-errors.js";
@@ -16,19 +17,19 @@ export interface RowPlace {
 }
 
 /** The errors that databases call a conflict. No two families have a code in common: which one it was need not be known. */
-const conflicts: readonly unknown[] = [...Object.values(families).map(({ rows }) => rows), sqliteRows].flatMap(
-  (family) => family.conflicts,
-);
+const conflicts = [...Object.values(families).flatMap(({ rows }) => rows.conflicts), ...sqliteRows.conflicts];
 /** ms between two attempts, at most. */
 const longestPause = 250;
 
 /** One row of the application's, read and written in the way of the application. */
 export class Row {
   readonly #store: RowStore;
+  readonly #executor: SqlExecutor | undefined;
   readonly table: string;
   readonly key: RowKey;
 
   constructor(where: ApplicationKnex | SqlExecutor, { table, key }: RowPlace) {
+    this.#executor = isExecutor(where) ? where : undefined;
     this.#store = isExecutor(where) ? new ExecutorRows(where) : new KnexRows(where);
     this.table = checkText("table", table);
     // Without a condition every row of the table would match.
@@ -75,7 +76,7 @@ export class Row {
    * `RowConflictError` after the last attempt.
    */
   async attempt<Outcome>(retries: number | undefined, once: () => Promise<Outcome | undefined>): Promise<Outcome> {
-    await this.#store.checkTransaction?.();
+    await this.#executor?.checkTransaction?.();
     const limit = this.#attempts(retries);
     const { isTransaction, family } = this.#store;
     if (isTransaction) await family.checkTable?.(this.#store.named(this.table));
@@ -85,7 +86,7 @@ export class Row {
         const outcome = await once();
         if (outcome !== undefined) return outcome;
       } catch (error) {
-        if (!isConflict(error)) throw error;
+        if (!hasAnyCode(error, conflicts)) throw error;
         cause = error;
       }
       if (attempts >= limit) throw new RowConflictError(this.table, this.key, attempts, cause);
@@ -116,12 +117,6 @@ export class Row {
   #ambiguous(): LockConfigError {
     return new LockConfigError("key", Object.keys(this.key).join(", "), "columns that name one row, not several");
   }
-}
-
-function isConflict(error: unknown): boolean {
-  if (typeof error !== "object" || error === null) return false;
-  const { code, errno, rawCode } = error as { code?: unknown; errno?: unknown; rawCode?: unknown };
-  return [code, errno, rawCode].some((name) => conflicts.includes(name));
 }
 
 /** Returns the changes. Throws `LockConfigError` if they change `column`, which the update itself writes. */

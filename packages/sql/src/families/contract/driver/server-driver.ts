@@ -2,14 +2,6 @@ import type { LockConfigError } from "@dlock/core";
 import type { DriverConnection } from "./driver-connection.js";
 import type { NamedServer } from "./named-server.js";
 
-/** What a connection has to be, beside the settings of the driver. */
-interface WantedConnection {
-  /** Over TLS the certificate has to be for the host, unless the settings say otherwise. */
-  readonly checksHost: boolean;
-  /** PostgreSQL: the name of the session; default: that of the settings. */
-  readonly name?: string | undefined;
-}
-
 /** Connects to a family of servers, with the driver that an application installs. */
 export interface ServerDriver {
   /** The package of the driver, which is also what knex calls it. */
@@ -18,11 +10,11 @@ export interface ServerDriver {
   settingsOf(server: NamedServer): () => Promise<object>;
   /** The driver's settings for a URL that a knex of the application was given as text. */
   settingsOfText(url: string): object;
-  /** Makes a connection that is not connected yet. */
-  open(module: unknown, settings: object, wanted: WantedConnection): DriverConnection;
+  /** Makes a connection that is not connected yet. `checksHost`: as a `ServerSource` has it. `name`: PostgreSQL: that of the session. */
+  open(module: unknown, settings: object, checksHost: boolean, name?: string): DriverConnection;
   /**
    * The error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `server` names
    * the server in the message.
    */
-  refusalOf(error: unknown, server: string): LockConfigError | undefined;
+  refusalOf(error: Error, server: string): LockConfigError | undefined;
 }

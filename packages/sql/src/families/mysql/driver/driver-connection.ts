@@ -6,7 +6,7 @@ import { connectionOptions } from "./url-settings.js";
 
 /** A connection of `mysql2`, over a stream that looks at all that the server says. */
 export class MysqlDriverConnection implements DriverConnection {
-  readonly #client: MysqlClient;
+  readonly raw: MysqlClient;
   #stream: MysqlStream | undefined;
   #ended: unknown;
   #terminate: (() => Promise<void>) | undefined;
@@ -29,17 +29,13 @@ export class MysqlDriverConnection implements DriverConnection {
         // An error of the log-in, which `done` throws.
         .catch((error: Error) => this.#stream?.destroy(error));
     };
-    this.#client = connectionOf(driver, { ...settings, stream }, secure);
+    this.raw = connectionOf(driver, { ...settings, stream }, secure);
     // An error without a listener would end the process.
-    this.#client.on("error", (error) => (this.#ended ??= error));
-  }
-
-  get raw(): unknown {
-    return this.#client;
+    this.raw.on("error", (error) => (this.#ended ??= error));
   }
 
   get backend(): number | null {
-    return this.#client.threadId;
+    return this.raw.threadId;
   }
 
   get address(): { readonly host: string; readonly port: number } | undefined {
@@ -52,7 +48,7 @@ export class MysqlDriverConnection implements DriverConnection {
 
   connect(): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#client.connect((error) => (error ? reject(error) : resolve()));
+      this.raw.connect((error) => (error ? reject(error) : resolve()));
     });
   }
 
@@ -66,8 +62,8 @@ export class MysqlDriverConnection implements DriverConnection {
     const answered = new Promise<unknown>((resolve, reject) => {
       const done: Done = (error, result) => (error ? reject(error) : resolve(result));
       // The server binds: escaping here would depend on its sql_mode. Some statements cannot be prepared; they bind nothing.
-      if (values.length === 0) this.#client.query({ sql }, done);
-      else this.#client.execute({ sql }, values, done);
+      if (values.length === 0) this.raw.query({ sql }, done);
+      else this.raw.execute({ sql }, values, done);
     });
     // Not in `done`, where nobody would catch the error for a number that is none.
     return answered.then(replyOf);
@@ -85,19 +81,19 @@ export class MysqlDriverConnection implements DriverConnection {
   }
 
   end(): Promise<void> {
-    return new Promise((resolve) => this.#client.end(() => resolve()));
+    return new Promise((resolve) => this.raw.end(() => resolve()));
   }
 
   destroy(): void {
-    this.#client.destroy();
+    this.raw.destroy();
     // The driver would leave it half open.
     this.#stream?.destroy();
   }
 
   onEnd(ended: (reason: unknown) => void): void {
     const end = () => ended(this.#ended ?? new Error("the connection ended"));
-    this.#client.on("end", end);
-    this.#client.on("error", ended);
+    this.raw.on("end", end);
+    this.raw.on("error", ended);
     // For a reset in the middle of a statement the driver emits nothing: only the statement fails.
     this.#stream?.on("close", end);
   }

@@ -30,7 +30,7 @@ export const mysqlDriver: ServerDriver = {
   name: "mysql2",
   settingsOf: mysqlSettings,
   settingsOfText: (url) => ({ uri: url }),
-  open: (module, settings, { checksHost }) =>
+  open: (module, settings, checksHost) =>
     new MysqlDriverConnection(module as MysqlDriver, { ...settings, ...fixedSettings }, checksHost),
   refusalOf: mysqlRefusal,
 };

@@ -1,6 +1,6 @@
-import { LockConfigError, LockError } from "@dlock/core";
+import { LockConfigError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
-import { textOf } from "../../transport/error-code.js";
+import { codeOf, textOf } from "../../transport/error-code.js";
 import { tlsRefusal } from "../../transport/tls-refusal.js";
 
 const tls = "ssl={} in the URL, or tls: {}";
@@ -18,8 +18,7 @@ const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
  * Returns the error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `what`
  * names the server.
  */
-export function mysqlRefusal(error: unknown, what: string): LockConfigError | undefined {
-  if (!isError(error) || error instanceof LockError) return undefined;
+export function mysqlRefusal(error: Error, what: string): LockConfigError | undefined {
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
   const refuse = (wanted: string, field = "database") =>
     new LockConfigError(field, what, `${wanted} (${textOf(error)})`, undefined, error);
@@ -42,8 +41,4 @@ export function mysqlRefusal(error: unknown, what: string): LockConfigError | un
     );
   // A server refuses a certificate of the client only after TLS is up.
   return tlsRefusal(error, what, advice);
-}
-
-function codeOf(error: unknown): unknown {
-  return (error as { readonly code?: unknown } | undefined)?.code;
 }

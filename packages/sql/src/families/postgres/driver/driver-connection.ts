@@ -31,7 +31,7 @@ const ignore = (): void => {};
 
 /** A connection of `pg`, over a stream that looks at all that the server says. */
 export class PostgresDriverConnection implements DriverConnection {
-  readonly #client: PgClient;
+  readonly raw: PgClient;
   readonly #stream: PostgresStream;
   readonly #address: PostgresAddress;
   /** true: a knex of the application has one socket, and no other can be made. */
@@ -44,8 +44,8 @@ export class PostgresDriverConnection implements DriverConnection {
   constructor(driver: PgDriver, settings: object, name?: string) {
     const { stream, mustBind = false, directTls } = settings as OwnSettings;
     this.#stream = new PostgresStream(new PostgresReplyGuard(mustBind));
-    this.#client = new driver.Client({ ...settings, stream: this.#stream });
-    const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.#client;
+    this.raw = new driver.Client({ ...settings, stream: this.#stream });
+    const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.raw;
     if (mustBind && !enableChannelBinding)
       throw new LockConfigError("channel_binding", "require", "pg 8.14 or later beside it: npm install pg@latest");
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
@@ -53,17 +53,13 @@ export class PostgresDriverConnection implements DriverConnection {
     this.#address = { host, port, tls: tlsOf(ssl), direct: directTls ?? sslNegotiation === "direct", dial };
     this.#stream.address = this.#address;
     // The stream sees to it: what the driver asks and hears in clear would not be looked at.
-    this.#client.ssl = false;
-    this.#client.connection.ssl = false;
+    this.raw.ssl = false;
+    this.raw.connection.ssl = false;
     // Each call has a deadline of its own. That of the application would end waits, and with them the connection.
-    this.#client.connectionParameters.query_timeout = 0;
-    if (name !== undefined) this.#client.connectionParameters.application_name = name;
+    this.raw.connectionParameters.query_timeout = 0;
+    if (name !== undefined) this.raw.connectionParameters.application_name = name;
     // An error without a listener would end the process.
-    this.#client.on("error", (error) => (this.#ended ??= error));
-  }
-
-  get raw(): unknown {
-    return this.#client;
+    this.raw.on("error", (error) => (this.#ended ??= error));
   }
 
   get backend(): number | null {
@@ -80,7 +76,7 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   async connect(): Promise<void> {
-    await this.#client.connect();
+    await this.raw.connect();
     this.#stream.guard.checkBinding();
   }
 
@@ -108,14 +104,14 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   async #runText(text: string): Promise<Reply> {
-    return replyOf(await this.#client.query({ text, types }));
+    return replyOf(await this.raw.query({ text, types }));
   }
 
   #runBatch(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     return new Promise((resolve, reject) => {
       const answered: StatementBatch["callback"] = (error, replies) =>
         error ? reject(error as Error) : resolve(replies);
-      this.#client.query(new StatementBatch(statements, this.#names, answered));
+      this.raw.query(new StatementBatch(statements, this.#names, answered));
     });
   }
 
@@ -142,7 +138,7 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   end(): Promise<void> {
-    return this.#client.end();
+    return this.raw.end();
   }
 
   destroy(): void {
@@ -150,12 +146,12 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   onEnd(ended: (reason: unknown) => void): void {
-    this.#client.on("end", () => ended(this.#ended ?? new Error("the connection ended")));
-    this.#client.on("error", ended);
+    this.raw.on("end", () => ended(this.#ended ?? new Error("the connection ended")));
+    this.raw.on("error", ended);
   }
 
   onNotification(listener: (channel: string, payload: string) => void): void {
-    this.#client.on("notification", ({ channel, payload = "" }) => listener(channel, payload));
+    this.raw.on("notification", ({ channel, payload = "" }) => listener(channel, payload));
   }
 }
 

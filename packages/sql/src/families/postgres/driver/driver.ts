@@ -12,7 +12,7 @@ export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,
   settingsOfText: (url) => ({ connectionString: url }),
-  open: (module, settings, { name }) =>
+  open: (module, settings, _, name) =>
     new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name),
   refusalOf: postgresRefusal,
 };

@@ -1,5 +1,4 @@
-import { LockConfigError, LockError } from "@dlock/core";
-import { isError } from "@dlock/core/adapter";
+import { LockConfigError } from "@dlock/core";
 import { textOf } from "../../transport/error-code.js";
 import { tlsRefusal } from "../../transport/tls-refusal.js";
 
@@ -35,8 +34,7 @@ const said: readonly (readonly [RegExp, string])[] = [
  * Returns the error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `what`
  * names the server.
  */
-export function postgresRefusal(error: unknown, what: string): LockConfigError | undefined {
-  if (!isError(error) || error instanceof LockError) return undefined;
+export function postgresRefusal(error: Error, what: string): LockConfigError | undefined {
   const refusal = tlsRefusal(error, what, advice);
   if (refusal !== undefined) return refusal;
   const { severity } = error as { readonly severity?: unknown };
