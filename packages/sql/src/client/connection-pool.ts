@@ -50,7 +50,7 @@ export class ConnectionPool {
     const reserveFrom = urgent ? Math.min(slowFrom, since + (atOnce ? 0 : renewalPatience)) : Number.POSITIVE_INFINITY;
     for (;;) {
       if (signal?.aborted) throw unserved("the call was given up");
-      const idle = urgent || this.#lent.size - this.#slow.size < this.#size ? this.#idle.pop() : undefined;
+      const idle = urgent || !this.#isOnlyReserveLeft ? this.#idle.pop() : undefined;
       if (idle !== undefined) return this.#lend(idle.opened, slowFrom);
       const hasReserve = monotonicNow() >= reserveFrom;
       const isRoom = this.#count - this.#slow.size < this.#size + Number(hasReserve) && !this.#hasEnough;
@@ -60,7 +60,9 @@ export class ConnectionPool {
       }
       if (isRoom) {
         const opened = await this.#openAnother(urgent, deadline, signal);
-        if (opened !== undefined) return this.#lend(opened, slowFrom);
+        if (opened === undefined) continue;
+        if (urgent || !this.#isOnlyReserveLeft) return this.#lend(opened, slowFrom);
+        this.give(opened);
       } else {
         if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections were taken until the deadline`);
         const until = hasReserve ? deadline : Math.min(deadline, reserveFrom);
@@ -87,6 +89,10 @@ export class ConnectionPool {
       if (this.#idle.push({ opened, since: now }) > 1) this.#tidy();
     }
     this.#queue.next();
+  }
+
+  get #isOnlyReserveLeft(): boolean {
+    return this.#lent.size - this.#slow.size >= this.#size;
   }
 
   /** true: there is a connection that answers. */
