@@ -9,6 +9,12 @@ import { root, run } from "./run.mjs";
 
 const [name, ...args] = process.argv.slice(2);
 const vitest = ["node_modules/vitest/vitest.mjs", "run", ...args];
+/**
+ * Node 20 reads all certificates of NODE_EXTRA_CA_CERTS when it starts, which triples the cost of a start. Tests and fault runs start
+ * thousands of processes, and their servers have certificates of their own. Only a lent server may need the variable.
+ */
+const isLent = Object.keys(process.env).some((variable) => /^DLOCK_TEST_\w+_URL$/.test(variable));
+const quickStart = isLent ? {} : { NODE_EXTRA_CA_CERTS: undefined };
 
 const commands = {
   demo: () => watched((env) => run(process.execPath, ["examples/flash-sale/dist/main.js", ...args], { env })),
@@ -26,7 +32,7 @@ const commands = {
   "test:drivers": () => run(process.execPath, ["scripts/drivers.mjs", ...args]),
   "test:nodes": testNodes,
   bench,
-  chaos: () => run(process.execPath, ["chaos/dist/main.js", ...args]),
+  chaos: () => run(process.execPath, ["chaos/dist/main.js", ...args], { env: quickStart }),
   access,
   check,
   generate,
@@ -37,7 +43,7 @@ const commands = {
 
 /** Runs the tests of a part that `vitest.config.ts` knows. */
 function test(part) {
-  return run(process.execPath, vitest, { env: { DLOCK_TEST_PART: part } });
+  return run(process.execPath, vitest, { env: { ...quickStart, DLOCK_TEST_PART: part } });
 }
 
 /** Spoils what servers answer for as many rounds as are asked for, and plays twelve times as many schedules on the model; files among the arguments choose whose. */

@@ -33,7 +33,10 @@ export function soon(ms = 5_000): number {
  * part.
  */
 export async function until(condition: () => boolean | Promise<boolean>, ms = 30_000): Promise<void> {
-  for (const watch = new Stopwatch(); !(await condition()); await sleep(5)) {
+  const since = now();
+  // A condition often asks a server. In a long wait that is work for nothing, which all other tests pay for.
+  const pause = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
+  for (const watch = new Stopwatch(); !(await condition()); await sleep(pause())) {
     if (await watch.passed(ms)) throw new Error(`not within ${ms} ms: ${condition.toString()}`);
   }
 }

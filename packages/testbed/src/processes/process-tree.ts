@@ -6,11 +6,11 @@ import { until } from "./until.js";
 export async function killTree(root: number): Promise<void> {
   const family = signalTree(root, "SIGSTOP");
   for (const pid of family) signal(pid, "SIGKILL");
-  const gone = (): boolean => {
-    const living = new Set(processes().map(({ pid }) => pid));
-    return !family.some((pid) => living.has(pid));
-  };
-  await until(gone, 10_000, () => `process ${root} and its children do not end`);
+  await until(
+    () => family.every(hasEnded),
+    10_000,
+    () => `process ${root} and its children do not end`,
+  );
 }
 
 /**
@@ -29,6 +29,11 @@ export async function pauseTree(root: number): Promise<void> {
 /** Sends SIGCONT to a program and its descendants. */
 export function resumeTree(root: number): void {
   signalTree(root, "SIGCONT");
+}
+
+/** Returns true also for a zombie. */
+function hasEnded(pid: number): boolean {
+  return statesOf(pid).every((state) => /^[ZX]/.test(state));
 }
 
 /** Returns true also for a process that is gone. */
@@ -92,7 +97,7 @@ function fromProc(): readonly (readonly string[])[] {
 /** Returns the state and the parent's id. */
 function stateIn(file: string): readonly string[] | undefined {
   try {
-    const stat = readFileSync(file, "latin1");
+    const stat = readFileSync(file, "utf8");
     // The program's name stands in brackets before this part and may itself contain brackets and spaces.
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ", 2);
   } catch {
