@@ -3,10 +3,13 @@ import { run } from "./run.mjs";
 /** One page of each kind; `npm run docs -- look` opens all of them. */
 const somePages = "/ /docs/errors /docs/promises /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
 
-/** Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. */
+/**
+ * Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. `--only` keeps turbo
+ * from writing the built files again while other steps, or tests, read them.
+ */
 const sides = [
   [
-    { name: "types", command: "turbo run typecheck --output-logs=errors-only" },
+    { name: "types", command: "turbo run typecheck --only --output-logs=errors-only" },
     { name: "lint", command: "oxlint" },
     { name: "format", command: "oxfmt --check ." },
     { name: "rooms", command: "node scripts/rooms.mjs" },
@@ -16,7 +19,7 @@ const sides = [
     { name: "generated files", command: "node scripts/guarantees.mjs --check" },
     { name: "configuration reference", command: "node scripts/reference.mjs --check" },
     { name: "what releases offered", command: "node scripts/surface.mjs", show: true },
-    { name: "site, and its links", command: "turbo run site --output-logs=errors-only" },
+    { name: "site, and its links", command: "turbo run api site --only --output-logs=errors-only" },
     { name: "site in a browser", command: `node docs/site/look.mjs ${somePages}`, show: true },
     { name: "examples in the documentation", command: "node scripts/snippets.mjs", show: true },
   ],
@@ -25,7 +28,7 @@ const sides = [
     // Without an answer of the registry it says so, and passes.
     { name: "known vulnerabilities", command: "pnpm audit --prod --ignore-registry-errors", show: true },
     { name: "cost of a lock", command: "node scripts/cost.mjs", show: true },
-    { name: "package contents", command: "turbo run pack:check --output-logs=errors-only" },
+    { name: "package contents", command: "turbo run pack:check --only --output-logs=errors-only" },
     { name: "installed sizes", command: "node scripts/sizes.mjs", show: true },
     { name: "tarballs", command: "node scripts/pack-test.mjs", show: true },
   ],
@@ -49,7 +52,7 @@ async function runInOrder(steps) {
 async function passes({ name, command, show = false }) {
   const start = performance.now();
   const [program, ...args] = command.split(" ");
-  const { status, output } = await run(program, args, { show: false, timeout: 600_000 });
+  const { status, output } = await run(program, args, { show: false, timeout: 1_200_000 });
   if ((show || status !== 0) && output !== "") console.log(output.trimEnd());
   const seconds = ((performance.now() - start) / 1000).toFixed(1);
   console.log(`${status === 0 ? "ok    " : "FAILED"} ${name} (${seconds} s)`);

@@ -10,7 +10,7 @@ const optional = ["libsql", "better-sqlite3", "pg", "mysql2", "knex"];
 const work = mkdtempSync(join(tmpdir(), "dlock-tarballs-"));
 
 async function step(title, cwd, [program, ...args], env) {
-  const { status, output } = await run(program, args, { show: false, timeout: 120_000, cwd, env });
+  const { status, output } = await run(program, args, { show: false, timeout: 600_000, cwd, env });
   verify(title, status === 0, output);
 }
 

@@ -1,15 +1,18 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 
 const dist = join(import.meta.dirname, "../dist");
+const modules = join(import.meta.dirname, "../../../node_modules");
 
 /** Runs a test file of its own with Vitest, as the tests of this repository run. The verdict ends with "; the rest". */
 export async function runVitest(body: string): Promise<{ readonly status: number | null; readonly output: string }> {
-  const folder = mkdtempSync(join(import.meta.dirname, "vitest-"));
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "dlock-vitest-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync(modules, join(folder, "node_modules"));
   writeFileSync(join(folder, "it.test.mjs"), body);
   // The second one ends first, which leaves a child time to die after the last file.
   writeFileSync(
@@ -25,7 +28,7 @@ export async function runVitest(body: string): Promise<{ readonly status: number
   const verdict = `import { Verdict } from ${JSON.stringify(join(dist, "vitest-verdict.js"))};`;
   const config = `{ test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } }`;
   writeFileSync(join(folder, "vitest.config.mjs"), `${verdict} export default ${config}`);
-  const vitest = join(import.meta.dirname, "../../../node_modules/vitest/vitest.mjs");
+  const vitest = join(modules, "vitest/vitest.mjs");
   const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none" };
   const child = fork(vitest, ["run", "--root", folder], { env, execArgv: [], silent: true });
   let output = "";
