@@ -69,9 +69,9 @@ function fuzz() {
 async function bench() {
   const [first, ...rest] = args;
   if (first === "outage") return run(process.execPath, ["bench/outage.mjs", ...rest]);
-  if (first === "growth" || first === "sizing")
-    return run(process.execPath, ["--expose-gc", `bench/dist/${first}.js`, ...rest]);
-  const { status } = await run(process.execPath, ["bench/dist/main.js", ...args]);
+  const isOwnProgram = first === "growth" || first === "sizing";
+  const program = isOwnProgram ? ["--expose-gc", `bench/dist/${first}.js`, ...rest] : ["bench/dist/main.js", ...args];
+  const { status } = await run(process.execPath, program);
   if (args.includes("--write") || args.includes("--report")) {
     await run("oxfmt", ["docs/performance.md", "bench/results"]);
     // The README has figures from the results.

@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { type GrowthCase, growthCases, type Measure } from "./growth/cases.js";
 import { formatRatio } from "./report/format-figure.js";
+import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
 import { writeTable } from "./report/results.js";
 import { isWanted, readSettings } from "./run/settings.js";
@@ -13,7 +14,10 @@ if (write && only.length > 0) throw new Error("--write replaces the whole table:
 const table = [["case", "cost", "smaller", "ms", "larger", "ms", "ratio"]];
 for (const each of growthCases) if (isWanted(each.name, only)) table.push(await rowOf(each));
 printTable("Growth", table);
-if (write) writeTable("growth", table);
+if (write) {
+  writeTable("growth", table);
+  writePage();
+}
 
 /** Takes the least cost of all rounds: the first one warms up, and other programs only add to it. */
 async function rowOf({ name, server: serverName, sizes, cost, run }: GrowthCase): Promise<string[]> {

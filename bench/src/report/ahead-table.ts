@@ -11,15 +11,17 @@ const contests: readonly (readonly [title: string, comparison: string, workload:
   ["Redis: 64 free", "redisson", "uncontended-64"],
   ["Redis: contended", "redisson", "clients-16", "Redisson"],
   ["Redis: contended", "redisson", "clients-16", "Redisson, fair"],
-  ["Five Redis: free", "redis-quorum", "uncontended-1"],
-  ["Five Redis: 8 free", "redis-quorum", "uncontended-8"],
+  ["Five Redis: free", "redis-quorum", "uncontended-1", "redlock 5"],
+  ["Five Redis: free", "redis-quorum", "uncontended-1", "redis-semaphore"],
+  ["Five Redis: 8 free", "redis-quorum", "uncontended-8", "redlock 5"],
+  ["Five Redis: 8 free", "redis-quorum", "uncontended-8", "redis-semaphore"],
   ["ZooKeeper: free", "zookeeper", "uncontended-1"],
   ["ZooKeeper: 64 free", "zookeeper", "uncontended-64"],
   ["ZooKeeper: contended", "zookeeper", "clients-16"],
   ["Memory: free", "memory", "uncontended-1"],
 ];
 
-/** Returns dlock beside the fastest other library of each contest. Leaves out those that were never measured. */
+/** Returns dlock beside the other library of each contest. Leaves out those that were never measured. */
 export function aheadTable(results: readonly ComparisonResult[]): Table {
   const rows = contests.flatMap(([title, name, workload, other]) => {
     const measured = results.find(({ comparison }) => comparison === name)?.measurements ?? [];
@@ -29,9 +31,10 @@ export function aheadTable(results: readonly ComparisonResult[]): Table {
     const [best] = peers.toSorted((one, next) => rateOf(next) - rateOf(one));
     if (ours === undefined || best === undefined) return [];
     const waits = [ours, best].map((each) => columns.p99.format(median(each, "p99") ?? 0));
-    return [[title, best.subject, formatRatio(medianRatio(ours, best, "rate")), waits.join(" / ")]];
+    const ratios = (["rate", "cpu"] as const).map((figure) => formatRatio(medianRatio(ours, best, figure)));
+    return [[title, best.subject, ...ratios, waits.join(" / ")]];
   });
-  return [["work", "fastest other", "dlock ÷ other", "p99: dlock / other"], ...rows];
+  return [["work", "other", "rate", "CPU", "p99: dlock / other"], ...rows];
 }
 
 function rateOf(measurement: Measurement): number {

@@ -2,10 +2,11 @@ import { writeFileSync } from "node:fs";
 import { comparisons } from "../subjects/all-comparisons.js";
 import { aheadTable } from "./ahead-table.js";
 import { columns, formatRatio } from "./format-figure.js";
+import { freeLocksOf } from "./free-locks.js";
 import { growthTable } from "./growth-table.js";
 import { medianTable } from "./median-table.js";
 import { plotFreeLocks, plotSubjects } from "./plots.js";
-import { type ComparisonResult, median, medianRatio, readResults, writeTable } from "./results.js";
+import { type ComparisonResult, median, medianRatio, readResults, readRows, writeTable } from "./results.js";
 import type { Table } from "./workload-table.js";
 
 const docs = new URL("../../docs/", import.meta.url);
@@ -24,13 +25,16 @@ function page(results: readonly ComparisonResult[]): string {
   const redis = results.find(({ comparison }) => comparison === "redis");
   const contended = ["clients-16", "callers-64", "processes-8"];
   const [node, machine] = redis?.runs.at(-1)?.versions.ground.slice(-2) ?? [];
+  const freeOnRedis = (redis ? freeLocksOf(redis) : []).map(
+    ({ rate, inFlight }, at) => `${formatRatio(rate)}${at === 0 ? " of the bare rate" : ""} with ${inFlight} in flight`,
+  );
   return `# Performance
 
 What a lock costs beside other libraries and bare drivers. \`npm run bench\` generates this page.
 
 ## Who is ahead where
 
-A ratio above 1 means that dlock takes more locks a second. _Free_: nobody else wants the key; a number counts the calls in flight. _Contended_: 16 clients want one key and hold it for 1 ms. _p99_: 99 of 100 calls wait less than this for their lock.
+_Rate_ is locks a second, and _CPU_ the client's time for one lock: both are dlock ÷ other. On one Redis server, the other is the fastest of five libraries for Node, or Redisson. _Free_: nobody else wants the key; a number counts the calls in flight. _Contended_: 16 clients want one key and hold it for 1 ms. _p99_: 99 of 100 calls wait less than this for their lock.
 
 ${markdown(aheadTable(results))}
 
@@ -40,13 +44,15 @@ ${redis ? plot("redis-p99", "The longest waits for one key of Redis", plotSubjec
 
 ${aboutSqlOrder(results)}
 
+${aboutPausedServers(results)}
+
 ## Beside the bare driver
 
 The bare driver does not wait, has no fencing tokens and renews nothing.
 
 ${plot("backends", "Free locks of dlock on each backend, as a part of the bare driver", plotFreeLocks(results))}
 
-On Redis, a free lock costs little more than the bare driver, and a hand-off takes the two round trips that a fair queue needs: there is almost nothing left to save.
+On Redis, a free lock has ${freeOnRedis.join(" and ")}, and a hand-off takes the two round trips that a fair queue needs: there is almost nothing left to save.
 
 ## Round trips
 
@@ -69,6 +75,8 @@ For many short sections on one key, use [hand-offs inside the process](locks.md#
 
 Each permit of a semaphore on SQL counts the other holders, so it costs more the more there are. Calls that come at once share that count.
 
+${aboutGrowth()}
+
 ## Method
 
 - Subjects take turns, each in its own warm process, so a disturbance hits them all. Figures are medians of the rounds, and a ratio compares two subjects of one round.
@@ -89,6 +97,31 @@ function aboutSqlOrder(results: readonly ComparisonResult[]): string {
   const [p99, without] = [queued, polling].map((each) => columns.p99.format(median(each, "p99") ?? 0));
   const ratio = formatRatio(medianRatio(queued, polling, "rate"));
   return `On PostgreSQL, with holds of 5 ms, [the queue](sql.md#waiting) has ${ratio} of the rate of \`queue=false\`, and a p99 of ${p99} instead of ${without}.`;
+}
+
+/** Returns a sentence about a quorum without two of its servers; nothing if that was never measured. */
+function aboutPausedServers(results: readonly ComparisonResult[]): string {
+  const measured = results.find(({ comparison }) => comparison === "redis-quorum")?.measurements ?? [];
+  const paused = measured.find(({ workload, subject }) => workload === "paused-1" && subject === "dlock");
+  const wait = paused && median(paused, "p50");
+  if (wait === undefined) return "";
+  return `With two of five Redis servers paused, a caller has its lock after ${columns.p50.format(wait)}: [a quorum](combinators.md#quorum) returns at the majority.`;
+}
+
+/** Returns the section about `npm run bench -- growth`; nothing if that was never written. */
+function aboutGrowth(): string {
+  const rows = readRows("growth").map(([name = "", cost = "", smaller, , larger, , ratio = ""]) => [
+    name,
+    `${cost} time`,
+    `${smaller} → ${larger}`,
+    ratio,
+  ]);
+  if (rows.length === 0) return "";
+  return `## Growth
+
+What more work costs, from \`npm run bench -- growth\`. The readers are always 300.
+
+${markdown([["case", "cost", "size", "factor"], ...rows])}`;
 }
 
 function plot(name: string, title: string, svg: string): string {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { Versions } from "../run/versions.js";
 import type { Subject } from "../subjects/subject.js";
 import type { FigureName, Figures } from "./figures.js";
@@ -49,6 +49,13 @@ export function writeResult(comparison: string, run: Run, measurements: readonly
 export function writeTable(name: string, table: readonly (readonly string[])[]): void {
   const quoted = (cell: string) => (/[",]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
   writeFileSync(new URL(`${name}.csv`, folder), table.map((row) => `${row.map(quoted).join(",")}\n`).join(""));
+}
+
+/** Returns the rows of a table without quoted cells, and without its titles; none if it was never written. */
+export function readRows(name: string): readonly (readonly string[])[] {
+  const file = new URL(`${name}.csv`, folder);
+  const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
+  return lines.slice(1).map((line) => line.split(","));
 }
 
 /** Returns the last results of all comparisons that were ever run. */
