@@ -70,10 +70,8 @@ export class WakeUp {
       };
       const timer = new DeadlineTimer(end, { background: false });
       let stop = () => {};
-      this.#reschedule = () => {
-        if (this.#at <= monotonicNow()) end();
-        else timer.set(this.#at);
-      };
+      const reschedule = () => (this.#at <= monotonicNow() ? end() : timer.set(this.#at));
+      this.#reschedule = reschedule;
       stop = onAbort(signal, end);
       this.#reschedule?.();
     });

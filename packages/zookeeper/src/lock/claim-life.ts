@@ -53,10 +53,11 @@ export class ClaimLife {
       // A waiting claim sends nothing. It has to ask now, or it would not learn that no server can be reached.
       else if (!connected) this.wakeUp.now();
     });
-    this.#stopListening = () => {
+    const stopBoth = (): void => {
       forgetNode();
       stopListening();
     };
+    this.#stopListening = stopBoth;
   }
 
   /** Forgets a session that is over. */

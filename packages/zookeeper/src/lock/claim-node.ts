@@ -141,10 +141,11 @@ export class ClaimNode implements RememberedNode {
     const stop = session.keepChecking(this.path, gone);
     const stopChecks = this.isSole ? this.#watchSole(session, gone, stop) : stop;
     const stopListening = onAbort(this.#life.lost, stopChecks);
-    this.#stopChecking = () => {
+    const stopBoth = (): void => {
       stopListening();
       stopChecks();
     };
+    this.#stopChecking = stopBoth;
   }
 
   stopChecking(): void {

@@ -45,7 +45,8 @@ export abstract class MigrationClaim {
     this.#second = second;
     this.#renewsHere = renewsHere;
     this.#claims = [this.#makeClaim(0), this.#makeClaim(1)];
-    if (raisesTokens) this.raise = (floor) => this.#all((claim) => claim.raise(floor));
+    const raise = (floor: FencingToken) => this.#all((claim) => claim.raise(floor));
+    if (raisesTokens) this.raise = raise;
   }
 
   get holder(): string | undefined {
