@@ -1,6 +1,6 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
-import { unlessAborted } from "./lock-attempts.js";
+import { abortable } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** ms that a transaction is idle, at most, while it waits. */
@@ -26,7 +26,7 @@ export class Heartbeat {
     try {
       while (!done.signal.aborted) {
         await delay(this.#next - monotonicNow(), { background: true, signal: done.signal });
-        if (monotonicNow() >= this.#next && !signal.aborted) await unlessAborted(this.#beat(), signal);
+        if (monotonicNow() >= this.#next && !signal.aborted) await abortable(this.#beat(), signal);
       }
       await waiting;
     } finally {

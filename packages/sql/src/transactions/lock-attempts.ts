@@ -50,7 +50,7 @@ export async function tryUntilTaken(
       let since = monotonicNow();
       const deadline = Math.min(end, since + attemptTimeout);
       try {
-        const answer = () => unlessAborted(attempt(deadline), signal);
+        const answer = () => abortable(attempt(deadline), signal);
         if (await withDeadline(answer, deadline + lateAnswer, () => unanswered(key), { background: false })) return;
         if (signal?.aborted) throw signal.reason;
         if (waitTimeout === 0 || isLate()) throw new LockTimeoutError(key, waitTimeout);
@@ -73,7 +73,7 @@ export async function tryUntilTaken(
 }
 
 /** Settles as the promise does, or resolves with `undefined` when the signal aborts. */
-export function unlessAborted<Value>(promise: Promise<Value>, signal: Signal | undefined): Promise<Value | undefined> {
+export function abortable<Value>(promise: Promise<Value>, signal: Signal | undefined): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     const stop = signal && onAbort(signal, () => resolve(undefined));
     void promise.then(resolve, reject).then(stop);
