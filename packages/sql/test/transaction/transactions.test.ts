@@ -258,6 +258,8 @@ describe.each(places)("$title", (place) => {
   test("a try that was given up at any moment does not stand in the way of the next one of its transaction", async () => {
     const { knex, lock, locks, key } = await setUp(place);
     await knex.transaction((trx) => lock(trx, newKey()));
+    // The short wait below is for the lock, and has no time for a first connection.
+    await locks.withLock(newKey(), () => {});
     for (let ms = 0; ms < 12; ms++) {
       await knex.transaction(async (trx) => {
         const signal = AbortSignal.timeout(ms);
