@@ -10,6 +10,7 @@ type HarnessFeature =
   | "server.pause"
   | "spawn"
   | "residue"
+  | "queued"
   | "aliases"
   | "quorum";
 
@@ -58,6 +59,7 @@ function hasFeature(harness: Harness, ability: HarnessFeature): boolean {
     case "openLinked":
     case "spawn":
     case "residue":
+    case "queued":
     case "aliases":
     case "quorum":
       return harness[ability] !== undefined;

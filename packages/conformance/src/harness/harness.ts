@@ -21,6 +21,11 @@ export interface Harness {
   readonly spawn?: (() => Promise<Holder>) | undefined;
   /** Resolves with the names of everything that the store contains now, read without the provider. Leave out what stays there by design. */
   readonly residue?: (() => Promise<readonly string[]>) | undefined;
+  /**
+   * For a backend that serves short waits in order, although it does not guarantee an order. Resolves with the number of waiters that the
+   * server has queued for the key. It may count those of all keys: its law runs alone.
+   */
+  readonly queued?: ((key: string) => Promise<number>) | undefined;
   /** Pairs of configurations that lead to the same locks though they look different. */
   readonly aliases?: readonly Alias[] | undefined;
   /** For a backend whose locks are held by a majority of members. */

@@ -1,7 +1,7 @@
 import type { Harness } from "@dlock/conformance";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { aliased, refused, wholeAndInParts } from "../model/aliases.js";
-import { modelHarness, type Client } from "../model/model-harness.js";
+import { modelHarness, orderedForShortWaits, type Client } from "../model/model-harness.js";
 import { family } from "../model/model-provider.js";
 import { HeartbeatClaim } from "../model/session-claim.js";
 import { LetsNewcomersIn } from "./server/broken-queues.js";
@@ -24,6 +24,7 @@ export const soundProviders: Readonly<Record<string, () => Harness>> = {
       client: () => (request, remote) => polled(remote(request)),
       guarantees: { ...family, waiting: "poll", order: "none" },
     }),
+  "keeps an order for short waits": orderedForShortWaits,
   "has two names for the same locks": () => {
     const harness = modelHarness();
     return { ...harness, aliases: [wholeAndInParts(harness.open)] };

@@ -46,3 +46,9 @@ export function modelHarness({ store = new ModelStore(), client, guarantees: oth
     residue: async () => store.residue(),
   };
 }
+
+/** Guarantees no order, and says that it keeps one for short waits. */
+export function orderedForShortWaits(store: ModelStore = new ModelStore()): Harness {
+  const queued = async (key: string) => store.lines.get(key)?.length ?? 0;
+  return { ...modelHarness({ store, guarantees: { order: "none" } }), queued };
+}

@@ -25,6 +25,12 @@ const timings = {
   mariadb: { ttl: 1_000, slack: 900 },
   mysql: { ttl: 1_000, slack: 900 },
 };
+// `guarantees.order` is "none", because a wait at the server begins anew after five seconds. MySQL promises none.
+const waitingSessions = {
+  postgres: "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'",
+  mariadb:
+    "SELECT 1 FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info IS NOT NULL AND time_ms > 50",
+};
 
 const places = (["postgres", "mariadb", "mysql"] as const)
   .filter((name) => isSelected(name))
@@ -61,7 +67,8 @@ describe.each(portions)("strategy $strategy on $name", ({ name, strategy, isWant
         ...(hasReaders && strategy === "advisory" ? (["downgrade"] as const) : []),
       ],
       timing: timings[name],
+      queued: name === "mysql" ? undefined : async () => (await database.query(waitingSessions[name])).length,
     };
-    conformance(test.concurrent, harness, isWanted);
+    conformance(test.concurrent, harness, (id) => id === "order/short-waits" || isWanted(id));
   });
 });

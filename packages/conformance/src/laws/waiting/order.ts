@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import type { Locks } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { withoutOrder } from "../../context/exemptions.js";
 import type { LawContext } from "../../context/law-context.js";
 import type { Law } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 
 /** Laws about the order in which waiters are served. */
 export const order: readonly Law[] = [
@@ -80,6 +81,32 @@ export const order: readonly Law[] = [
       await lock.release();
       await settledWithin(2_000 + 10 * context.slack, Promise.all(waits), "all waiters");
       assert.deepEqual(served, [0, 1, 2, 3, 4]);
+    },
+  },
+  {
+    id: "order/short-waits",
+    title: "waiters that the server has just queued are served in their order, and before the last holder",
+    needs: ["queued"],
+    runsAlone: true,
+    async run(context) {
+      const key = context.key();
+      const all: Locks[] = [];
+      while (all.length < 4) all.push(await context.locks(await context.peer()));
+      // Connections are opened before anybody waits, so that the waits are short.
+      for (const locks of all) await locks.withLock(key, () => {});
+      const [holder, ...waiters] = all as [Locks, ...Locks[]];
+      const served: number[] = [];
+      const wait = (locks: Locks) => handledLater(locks.withLock(key, () => void served.push(all.indexOf(locks))));
+      const lock = await holder.acquire(key);
+      const waits: Promise<void>[] = [];
+      for (const locks of waiters) {
+        waits.push(wait(locks));
+        const isQueued = async () => (await context.harness.queued?.(key)) === waits.length;
+        await until(isQueued, 2 * context.slack, "joining the queue");
+      }
+      await lock.release();
+      await settledWithin(2_000 + 10 * context.slack, Promise.all([...waits, wait(holder)]), "all waiters");
+      assert.deepEqual(served, [1, 2, 3, 0]);
     },
   },
 ];

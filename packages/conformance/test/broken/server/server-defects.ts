@@ -1,4 +1,4 @@
-import { modelHarness } from "../../model/model-harness.js";
+import { modelHarness, orderedForShortWaits } from "../../model/model-harness.js";
 import type { ModelStore } from "../../model/model-store.js";
 import type { Defect } from "../defect.js";
 import * as counters from "./broken-counters.js";
@@ -135,6 +135,10 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     also: {
       "whoever comes or leaves, the order is the wrong one": ["order/leaver", "order/place-kept", "order/processes"],
     },
+  },
+  "serves the last one of short waits first": {
+    harness: () => orderedForShortWaits(new lines.ServesTheLastFirst()),
+    breaks: "order/short-waits",
   },
   "sends whoever asks again to the end of the queue": {
     harness: over(lines.SendsAskersToTheEnd),
