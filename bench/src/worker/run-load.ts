@@ -18,6 +18,8 @@ export async function runLoad(
   { warmUp, length }: Times,
 ): Promise<LoadSample> {
   const lockers = await Promise.all(Array.from({ length: clients }, async () => open(url)));
+  // Clients connect at their first lock, and some again at their first wait. That takes longer than the warm-up, and would count as a wait.
+  if (clients > 1) await Promise.all(lockers.map(async (locker) => (await locker.acquire(key, false))()));
   const window = new MeasuringWindow(clients * callers, warmUp, length);
 
   async function call(locker: Locker, caller: number): Promise<void> {
