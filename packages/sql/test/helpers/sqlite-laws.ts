@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { conformance, type Peer, spawnHolder } from "@dlock/conformance";
@@ -8,7 +8,8 @@ import { connect } from "./store.js";
 
 /** Runs the laws on files that this driver opens. */
 export function sqliteLaws(driver: "libsql" | "node:sqlite"): void {
-  const directory = mkdtempSync(join(tmpdir(), "dlock-sql-laws-"));
+  // In memory, where that is possible. A checkpoint waits for the disk in this thread, and all laws with it; no stall monitor sees that.
+  const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));
   const filename = join(directory, "locks.db");
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
