@@ -10,7 +10,8 @@ import { loadDriver } from "../../src/families/sqlite/driver.js";
 import { fileSource } from "../../src/families/sqlite/file-source.js";
 import { sqliteHolders } from "../../src/families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../src/families/sqlite/statements/leases.js";
-import { directory } from "../helpers/store.js";
+import { putSchema } from "../../src/families/tables/schema-prefix.js";
+import { directory, foreign } from "../helpers/store.js";
 
 const table = "dlock_leases";
 const sql = sqliteHolders(table);
@@ -71,4 +72,18 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
   };
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: renews }, filename);
   expect((await holders.take(permit("new"), soon())).token).toBeUndefined();
+});
+
+test("no step of a permit reads the rows of all holders, and one that knows its claims goes to their rows", async () => {
+  const filename = join(directory(), "locks.db");
+  await tables(undefined, filename).holders.take(request("first", { mode: "exclusive", limit: 2 }), soon());
+  const side = foreign(filename);
+  const planOf = (statement: string) =>
+    JSON.stringify(side.prepare(`EXPLAIN QUERY PLAN ${putSchema(putGroupColumn(statement), "main")}`).all({}));
+  for (const statement of [sql.look, sql.settle]) {
+    expect(planOf(statement)).toContain("COVERING INDEX dlock_leases_holders_expires");
+    expect(planOf(statement)).not.toMatch(/(holders|mine) USING PRIMARY KEY \(key=\?\)/);
+  }
+  for (const statement of [sql.tokens, sql.leave, sql.raise, ...sql.renew.split(";\n")])
+    expect(planOf(statement)).toContain("PRIMARY KEY (key=? AND claim=?)");
 });

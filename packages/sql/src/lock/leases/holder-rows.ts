@@ -8,6 +8,7 @@ import {
   holderTable,
   putGroupColumn,
 } from "../../families/contract/statements/holders.js";
+import type { RunStatement } from "../../families/contract/statements/leases.js";
 import { tokenIn } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 import { isReaderGroup } from "./holder-group.js";
@@ -43,6 +44,8 @@ export class HolderRows {
   /** Creates the table if it is missing. */
   async create(limits: CallLimits): Promise<void> {
     this.#groupColumn = groupColumnOf(await this.#leases.table.ensure(this.#statements, limits));
+    const { index } = this.#statements;
+    if (index !== undefined) await this.#leases.table.query(putGroupColumn(index, this.#groupColumn), {}, limits);
     // It could not be prepared when the connection was opened, and the first renewal has no round trip to lose.
     const renew = putGroupColumn(this.#statements.renew, this.#groupColumn);
     await this.#leases.table.query(renew, { key: "", claims: ["nobody"], ttl: 1 }, limits);
@@ -94,10 +97,7 @@ export class HolderRows {
       ttl: Math.ceil(ttl),
       deadline: this.#clock.at(limits.deadline),
     };
-    return this.#tokensIn(
-      await this.#statements.join((sql, values) => this.#query(sql, values, limits), bindings),
-      key,
-    );
+    return this.#tokensIn(await this.#use(limits, (run) => this.#statements.join(run, bindings)), key);
   }
 
   /** Resolves with the tokens of those claims that are in the group, by id. */
@@ -122,8 +122,7 @@ export class HolderRows {
   downgrade(claim: ClaimKey, group: string, limits: CallLimits): Promise<boolean> {
     // The renewals of the hold wait for this statement: on a slow link, each round trip before it may cost the hold.
     this.#groupColumn ??= groupColumnOf(this.#leases.table.found);
-    const run = (sql: string, values: Bindings) => this.#query(sql, values, limits);
-    return this.#statements.downgrade(run, { ...this.#bindings(claim), group });
+    return this.#use(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
   }
 
   /** For `ttl` ms, readers that come from now on let the claim go first. */
@@ -210,10 +209,14 @@ export class HolderRows {
     return { key: this.#leases.stored(claims[0]?.key ?? ""), claims: claims.map(({ id }) => id) };
   }
 
-  async #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
+  #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
+    return this.#use(limits, (run) => run(sql, bindings));
+  }
+
+  async #use<Value>(limits: CallLimits, step: (run: RunStatement) => Promise<Value>): Promise<Value> {
     if (this.#groupColumn === undefined) await this.create(limits);
-    return this.#leases.table.query(putGroupColumn(sql, this.#groupColumn), bindings, limits, (again) =>
-      this.create(again),
-    );
+    const withColumn = (run: RunStatement) =>
+      step((sql, values) => run(putGroupColumn(sql, this.#groupColumn), values));
+    return this.#leases.table.use(limits, withColumn, () => this.create(limits));
   }
 }

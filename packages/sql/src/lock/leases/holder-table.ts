@@ -1,15 +1,14 @@
-import type { FencingToken, HolderStatus } from "@dlock/core";
+import type { FencingToken } from "@dlock/core";
 import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import type { HolderStatements } from "../../families/contract/statements/holders.js";
-import { decideAdmission, timeUntilAdmission } from "./admission.js";
+import { decideAdmission } from "./admission.js";
 import { groupOf } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
 import { KeyBatch } from "./key-batch.js";
 import { LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import type { Leases, Taken } from "./leases.js";
-import type { Occupancy } from "./occupancy.js";
 import { revokedId } from "./revoked-claim.js";
 
 /** The number of times that a lease may look the same although it could not be joined: a transaction has locked it then. */
@@ -28,26 +27,21 @@ interface HolderRenewal extends ClaimKey {
  * the last one of them: hence whoever wants it alone need not know of them. Claims of one process on one key enter, renew and leave together.
  */
 export class HolderTable implements Leases {
+  readonly rows: HolderRows;
   readonly #leases: LeaseTable;
-  readonly #rows: HolderRows;
   readonly #entries = new KeyBatch<ClaimRequest, Taken>((requests, limits) => this.#enter(requests, limits));
   readonly #exits = new KeyBatch<ClaimKey, void>((claims, limits) => this.#leave(claims, limits));
   readonly #renewals = new LeaseBatch<HolderRenewal, boolean>({
-    one: (renewal, limits) => this.#rows.renew([renewal], renewal.ttl, limits),
+    one: (renewal, limits) => this.rows.renew([renewal], renewal.ttl, limits),
     all: async (renewals, limits) =>
-      (await this.#rows.renew(renewals, renewals[0]?.ttl ?? 0, limits)) ? renewals.map(() => true) : [],
+      (await this.rows.renew(renewals, renewals[0]?.ttl ?? 0, limits)) ? renewals.map(() => true) : [],
     alike: ({ key, ttl }) => `${ttl} ${key}`,
   });
   #exitCount = 0;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
-    this.#rows = new HolderRows(leases, statements);
-  }
-
-  /** Creates the table if it is missing. */
-  create(limits: CallLimits): Promise<void> {
-    return this.#rows.create(limits);
+    this.rows = new HolderRows(leases, statements);
   }
 
   take(request: ClaimRequest, limits: CallLimits): Promise<Taken> {
@@ -57,19 +51,19 @@ export class HolderTable implements Leases {
 
   async renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits, how = { shorter: false }): Promise<boolean> {
     if (!(await this.#renewals.add({ key, id, ttl }, limits))) return false;
-    if (how.shorter) await this.#rows.settle(key, limits);
+    if (how.shorter) await this.rows.settle(key, limits);
     return true;
   }
 
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {
-    return this.#rows.raise(request, floor, limits);
+    return this.rows.raise(request, floor, limits);
   }
 
   /** Makes a claim that holds alone a reader. Resolves with false if it does not hold. A repeat is harmless. */
   async downgrade(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
-    if (await this.#rows.downgrade(request, groupOf({ ...request, mode: "shared" }), limits)) return true;
-    if ((await this.#rows.look([request], limits)).present > 0) return true;
-    await this.withdraw(request, limits);
+    if (await this.rows.downgrade(request, groupOf({ ...request, mode: "shared" }), limits)) return true;
+    if ((await this.rows.look([request], limits)).present > 0) return true;
+    await this.rows.leave([request], limits);
     return false;
   }
 
@@ -77,35 +71,10 @@ export class HolderTable implements Leases {
     return this.#exits.add(request.key, request, limits);
   }
 
-  /** For `ttl` ms, readers that come from now on let the claim go first. */
-  wait(request: ClaimRequest, ttl: number, limits: CallLimits): Promise<void> {
-    return this.#rows.wait(request, ttl, limits);
-  }
-
-  /** Deletes the row of a claim that does not hold, and leaves the lease as it is. */
-  withdraw(request: ClaimRequest, limits: CallLimits): Promise<void> {
-    return this.#rows.leave([request], limits);
-  }
-
-  /** Resolves with all who are in a holder group. */
-  holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
-    return this.#rows.holders(key, group, limits);
-  }
-
   /** Revokes or evicts the hold with this token, whether it shares its lease or not. */
   async end(how: "revoke" | "evict", key: string, token: FencingToken, limits: CallLimits): Promise<void> {
     const group = await this.#leases.end(how, key, token, limits);
-    if (group !== undefined) await this.#rows.end(how, key, group, token, limits);
-  }
-
-  /** Resolves with what is known of each key, by stored key. */
-  occupancies(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, Occupancy>> {
-    return this.#rows.occupancies(keys, limits);
-  }
-
-  /** Returns the ms until the claim may enter, unless somebody leaves earlier. */
-  timeLeft(request: ClaimRequest, seen: Occupancy): number {
-    return timeUntilAdmission(request, seen, this.#rows.perMs);
+    if (group !== undefined) await this.rows.end(how, key, group, token, limits);
   }
 
   /** Lets claims enter that want one key on the same terms, in their order. */
@@ -118,13 +87,13 @@ export class HolderTable implements Leases {
       const waiting = claims.filter(({ id }) => !tokens.has(id));
       const [first] = waiting;
       if (first === undefined) break;
-      const seen = await this.#rows.look(waiting, limits);
-      this.#rows.check(seen, first.key);
+      const seen = await this.rows.look(waiting, limits);
+      this.rows.check(seen, first.key);
       if (seen.present > 0) {
         // An earlier attempt had no answer, and took effect.
-        const found = await this.#rows.tokens(waiting, limits);
+        const found = await this.rows.tokens(waiting, limits);
         const present = waiting.filter(({ id }) => found.has(id));
-        const renewed = present.length > 0 && (await this.#rows.renew(present, first.ttl, limits));
+        const renewed = present.length > 0 && (await this.rows.renew(present, first.ttl, limits));
         if (renewed) for (const [id, token] of found) tokens.set(id, token);
         continue;
       }
@@ -133,11 +102,11 @@ export class HolderTable implements Leases {
       refusals = state === before ? refusals + 1 : 0;
       before = state;
       if (join === undefined || refusals === mostRefusals || monotonicNow() >= limits.deadline) {
-        if (tried) await this.#rows.leave(waiting, limits);
+        if (tried) await this.rows.leave(waiting, limits);
         break;
       }
       tried = true;
-      const entered = await this.#rows.join(waiting, join, seen, limits);
+      const entered = await this.rows.join(waiting, join, seen, limits);
       for (const [id, token] of entered) tokens.set(id, token);
       // Somebody else was faster: there may still be room.
       if (entered.size === 0) await delay(Math.random() * 2 ** refusals, { background: false });
@@ -147,10 +116,10 @@ export class HolderTable implements Leases {
 
   /** Takes claims on one key out of their group. The lease then ends with the last who is left. */
   async #leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
-    await this.#rows.leave([...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))], limits);
-    await this.#rows.settle(claims[0]?.key ?? "", limits);
+    await this.rows.leave([...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))], limits);
+    await this.rows.settle(claims[0]?.key ?? "", limits);
     await this.#leases.released();
-    if (++this.#exitCount % sweepEvery === 0) await this.#rows.sweep(limits);
+    if (++this.#exitCount % sweepEvery === 0) await this.rows.sweep(limits);
     return [];
   }
 }

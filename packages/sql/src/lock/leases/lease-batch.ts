@@ -4,8 +4,8 @@ import type { CallLimits } from "../../families/contract/database.js";
 /** What is asked of the database about leases, for one or for several at a time. */
 export interface LeaseStatement<Item, Answer> {
   one(item: Item, limits: CallLimits): Promise<Answer>;
-  /** Waits for nobody's row. Resolves with an answer for each item; `undefined`: it is asked for alone, which tells why. */
-  all(items: readonly Item[], limits: CallLimits): Promise<readonly (Answer | undefined)[]>;
+  /** Waits for nobody's row. Resolves with an answer for each item; `undefined`: it is asked for alone, which tells why. Not every database has it. */
+  readonly all: ((items: readonly Item[], limits: CallLimits) => Promise<readonly (Answer | undefined)[]>) | undefined;
   /** Items share a statement only if this is the same for them. */
   alike?(item: Item): number | string;
 }
@@ -25,12 +25,9 @@ const deadlineStep = 10;
 export class LeaseBatch<Item, Answer> {
   readonly #statement: LeaseStatement<Item, Answer>;
   readonly #batch = new Batch<Call<Item, Answer>>((calls) => void this.#run(calls), mostTogether);
-  readonly #shares: boolean;
   #unanswered = 0;
 
-  /** `shares: false`: the database has no statement for several, so `ask` waits for no others. */
-  constructor(statement: LeaseStatement<Item, Answer>, { shares = true }: { readonly shares?: boolean } = {}) {
-    this.#shares = shares;
+  constructor(statement: LeaseStatement<Item, Answer>) {
     this.#statement = statement;
   }
 
@@ -41,7 +38,7 @@ export class LeaseBatch<Item, Answer> {
 
   /** Asks at once if nobody else waits for an answer to `ask`: a caller who is alone need not wait for others. */
   ask(item: Item, limits: CallLimits): Promise<Answer> {
-    if (!this.#shares) return this.#statement.one(item, limits);
+    if (this.#statement.all === undefined) return this.#statement.one(item, limits);
     const answer = this.#unanswered++ === 0 ? this.#statement.one(item, limits) : this.add(item, limits);
     const answered = (): void => void this.#unanswered--;
     answer.then(answered, answered);
@@ -63,11 +60,12 @@ export class LeaseBatch<Item, Answer> {
   async #runGroup(calls: readonly Call<Item, Answer>[]): Promise<void> {
     const [first] = calls as readonly [Call<Item, Answer>, ...Call<Item, Answer>[]];
     const alone = ({ item, limits }: Call<Item, Answer>) => this.#statement.one(item, limits);
-    if (calls.length === 1) return first.resolve(alone(first));
+    const { all } = this.#statement;
+    if (calls.length === 1 || all === undefined) return calls.forEach((call) => call.resolve(alone(call)));
     const deadline = Math.min(...calls.map(({ limits }) => limits.deadline));
     const { slowFrom, atOnce } = first.limits;
     const items = calls.map(({ item }) => item);
-    await this.#statement.all(items, { deadline, slowFrom, atOnce }).then(
+    await all(items, { deadline, slowFrom, atOnce }).then(
       (answers) => calls.forEach((call, at) => call.resolve(answers[at] ?? alone(call))),
       // What the server refuses for one lease must not cost the others. After other trouble, core asks again for all of them together.
       (error: unknown) =>

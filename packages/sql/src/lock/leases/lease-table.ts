@@ -7,8 +7,8 @@ import { nameOfCut } from "../../families/tables/stored-key.js";
 import { textOf } from "./column-text.js";
 import { isGroup } from "./holder-group.js";
 import { LeaseBatch } from "./lease-batch.js";
-import { type Attempt, LeaseTaker } from "./lease-taker.js";
-import { LeaseUpdate, type OwnLease } from "./lease-update.js";
+import { type Attempt, leaseTaker } from "./lease-taker.js";
+import { leaseUpdate, type OwnLease } from "./lease-update.js";
 import type { Leases, Taken } from "./leases.js";
 import { PreparedTable } from "./prepared-table.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
@@ -35,11 +35,9 @@ export class LeaseTable implements Leases {
     const { renew, renewAll, giveUp, giveUpAll } = statements;
     this.table = new PreparedTable(database, statements, name);
     this.#statements = statements;
-    this.#takes = new LeaseBatch(new LeaseTaker(this.table), { shares: statements.takeAll !== undefined });
-    this.#renewals = new LeaseBatch(new LeaseUpdate(this.table, renew, renewAll));
-    this.#releases = new LeaseBatch(new LeaseUpdate(this.table, giveUp, giveUpAll), {
-      shares: giveUpAll !== undefined,
-    });
+    this.#takes = new LeaseBatch(leaseTaker(this.table));
+    this.#renewals = new LeaseBatch(leaseUpdate(this.table, renew, renewAll));
+    this.#releases = new LeaseBatch(leaseUpdate(this.table, giveUp, giveUpAll));
   }
 
   take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {

@@ -1,8 +1,7 @@
 import { LockConfigError } from "@dlock/core";
-import { monotonicNow } from "@dlock/core/adapter";
+import { monotonicNow, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
-import type { LeaseStatements } from "../../families/contract/statements/leases.js";
-import { ServerClock } from "@dlock/core/adapter";
+import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
@@ -33,7 +32,7 @@ export class PreparedTable {
     this.#found = await this.#ensure(this.statements, limits);
     if (await this.#hasLayout(limits)) return;
     // Somebody has emptied it.
-    await this.#explained(this.#database.query(this.statements.mark, {}, limits));
+    await this.#explained(this.statements.mark, limits);
     await this.#hasLayout(limits);
   }
 
@@ -58,22 +57,26 @@ export class PreparedTable {
     await this.prepare(limits);
   }
 
-  /** Runs one statement on tables that are there. `create` makes what is missing beside this one. */
-  async query(
-    sql: string,
-    bindings: Bindings,
+  /** Runs one statement on tables that are there. */
+  query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
+    return this.use(limits, (run) => run(sql, bindings));
+  }
+
+  /** Runs the statements of one step on tables that are there. If one is missing, `create` makes what belongs beside this one, and the step begins again. */
+  async use<Value>(
     limits: CallLimits,
-    create?: (limits: CallLimits) => Promise<void>,
-  ): Promise<Reply> {
+    step: (run: RunStatement) => Promise<Value>,
+    create?: () => Promise<void>,
+  ): Promise<Value> {
     for (;;) {
       await this.prepare(limits);
       try {
-        return await this.#database.query(sql, bindings, limits);
+        return await step((sql, bindings) => this.#database.query(sql, bindings, limits));
       } catch (error) {
         if (!this.#database.isMissingTable(error)) throw this.explain(error);
         // It is made anew: it may be gone with the file it was in, or this is another server.
         this.#ready = false;
-        await create?.(limits);
+        await create?.();
       }
     }
   }
@@ -111,7 +114,7 @@ export class PreparedTable {
    */
   async #hasLayout(limits: CallLimits): Promise<boolean> {
     const askedAt = monotonicNow();
-    const [row] = (await this.#explained(this.#database.query(this.statements.look, {}, limits))).rows;
+    const [row] = (await this.#explained(this.statements.look, limits)).rows;
     if (row === undefined) return false;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), askedAt);
     const [found, { layout }] = [Number(row["layout"]), this.statements];
@@ -120,11 +123,7 @@ export class PreparedTable {
     throw new LockConfigError("table", this.name, accepted);
   }
 
-  async #explained(answer: Promise<Reply>): Promise<Reply> {
-    try {
-      return await answer;
-    } catch (error) {
-      throw this.explain(error);
-    }
+  #explained(sql: string, limits: CallLimits): Promise<Reply> {
+    return this.#database.query(sql, {}, limits).catch((error: unknown) => Promise.reject(this.explain(error)));
   }
 }

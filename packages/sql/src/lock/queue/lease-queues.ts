@@ -1,6 +1,7 @@
 import type { Signal } from "@dlock/core";
 import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
+import { turns } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
 import type { Place } from "./place.js";
 import type { QueueRows, QueueView } from "./queue-rows.js";
@@ -9,8 +10,13 @@ import type { QueueRows, QueueView } from "./queue-rows.js";
 const pollInterval = { shortest: 2_000, longest: 2_000 };
 /** ms without queues after the database has refused one of their statements: the table or a right is missing. */
 const refusalPause = 60_000;
+/** ms that the deletion of a place may take. */
+const leaveTimeout = 1_000;
 
-/** The places of this process in the queues of leases. One look serves all that are due; it also writes the places and the marks. */
+/**
+ * The places of this process in the queues of leases. One look serves all that are due; it also writes the places and the marks. Whatever
+ * goes wrong there ends a place: its claim then polls, and ignores the queue.
+ */
 export class LeaseQueues {
   readonly poller: LeasePoller<QueueView>;
   readonly #rows: QueueRows;
@@ -32,10 +38,6 @@ export class LeaseQueues {
     return this.#refusedUntil === 0 || monotonicNow() >= this.#refusedUntil;
   }
 
-  get hasWaiters(): boolean {
-    return this.#waiting.size > 0;
-  }
-
   /** true: the poller gets a hint for every release from now on. */
   set isTold(isTold: boolean) {
     this.#isTold = isTold;
@@ -48,24 +50,27 @@ export class LeaseQueues {
     this.#waiting.set(place.key, places.add(place));
     try {
       const timeLeft = (view: QueueView) => place.see(view, this.#isTold);
-      return await this.poller.wait(place.key, signal, timeLeft, () => place.hearRelease());
+      const held = await this.poller.wait(place.key, signal, timeLeft, () => place.hearRelease());
+      return held || place.turn === turns.early;
+    } catch (error) {
+      void this.leave(place);
+      if (isRetryable(error)) throw error;
+      return true;
     } finally {
       if (places.delete(place) && places.size === 0) this.#waiting.delete(place.key);
     }
   }
 
-  /** Lets the place see its queue once, and writes nothing. */
-  async peek(place: Place, limits: CallLimits): Promise<void> {
-    const view = (await this.#noted(this.#rows.look([place.key], limits))).get(place.key);
+  /** Lets the place see its queue once, and writes nothing. Never rejects. `deadline`: monotonic ms. */
+  async peek(place: Place, deadline: number): Promise<void> {
+    const views = await this.#noted(this.#rows.look([place.key], { deadline })).catch(() => void this.leave(place));
+    const view = views?.get(place.key);
     if (view !== undefined) place.see(view, this.#isTold);
   }
 
-  /** Deletes the place; `passed`: also those before it. Never rejects: places end by themselves. */
-  async leave(place: Place, passed: boolean, limits: CallLimits): Promise<void> {
-    if (place.writing === undefined) return;
-    await place.writing;
-    const deletions = [this.#rows.leave(place, limits), ...(passed ? [this.#rows.pass(place, limits)] : [])];
-    await Promise.allSettled(deletions.map((deletion) => this.#noted(deletion)));
+  /** Gives up the place. `holds`: the claim has the lease, so it has passed whoever was still ahead. Never rejects: places end by themselves. */
+  leave(place: Place, holds: boolean = false): Promise<void> {
+    return (place.left ??= this.#delete(place, holds && place.ahead > 0));
   }
 
   /** To be called when this process has released the lease of a stored key: its own waiters need no announcement. */
@@ -74,8 +79,7 @@ export class LeaseQueues {
   }
 
   async #look(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueView>> {
-    const now = monotonicNow();
-    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((place) => place.due <= now));
+    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((place) => place.isDue));
     if (due.length > 0) {
       const entering = this.#rows.enter(due, limits);
       for (const place of due) place.written(entering);
@@ -85,6 +89,14 @@ export class LeaseQueues {
     const unmarked = keys.filter((key) => views.get(key)?.unmarked && this.#waiting.has(key));
     if (unmarked.length > 0) await this.#rows.mark(unmarked, limits);
     return views;
+  }
+
+  async #delete(place: Place, passed: boolean): Promise<void> {
+    if (place.writing === undefined) return;
+    const limits = { deadline: monotonicNow() + leaveTimeout };
+    await place.writing;
+    const deletions = [this.#rows.leave(place, limits), ...(passed ? [this.#rows.pass(place, limits)] : [])];
+    await Promise.allSettled(deletions.map((deletion) => this.#noted(deletion)));
   }
 
   async #noted<Answer>(call: Promise<Answer>): Promise<Answer> {

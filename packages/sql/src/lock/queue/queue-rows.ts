@@ -14,6 +14,8 @@ export interface QueueView {
   readonly holder: string;
   /** Changes with each acquisition. */
   readonly version: string;
+  /** ms since the last acquisition, unless the version was raised. */
+  readonly age: number;
   /** ms until the lease ends; 0: it is free. */
   readonly remaining: number;
   /** The lease is held, and does not keep newcomers out yet. */
@@ -64,6 +66,7 @@ export class QueueRows {
       const view: QueueView = views.get(key) ?? {
         holder: textOf(row["holder"]),
         version: textOf(row["version"]),
+        age: (Number(row["clock"]) - Number(row["version"])) / 1_000,
         remaining: remainingOf(row["remaining"]),
         unmarked: Number(row["unmarked"]) === 1,
         length: Number(row["places"]),
@@ -88,7 +91,8 @@ export class QueueRows {
   }
 
   async leave(place: EnteringPlace, limits: CallLimits): Promise<void> {
-    await this.#exits.ask(place, limits);
+    // In the next turn of the event loop: a claim that has the lease hands it to its caller first.
+    await this.#exits.add(place, limits);
     if (++this.#exitCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
   }
 
@@ -100,6 +104,10 @@ export class QueueRows {
   /** Does not create a missing table of holders: the first release makes it at its first reader, and cannot use that of a later one. */
   #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     const missing = () => Promise.reject(new LockBackendError("there is no table of holders", { retryable: false }));
-    return this.#table.query(putGroupColumn(sql, groupColumnOf(this.#table.found)), bindings, limits, missing);
+    return this.#table.use(
+      limits,
+      (run) => run(putGroupColumn(sql, groupColumnOf(this.#table.found)), bindings),
+      missing,
+    );
   }
 }

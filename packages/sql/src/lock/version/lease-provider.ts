@@ -55,7 +55,7 @@ export class LeaseProvider implements VersionProvider {
       }, pollInterval),
       groupPoller: new LeasePoller((keys, deadline) => {
         this.#listen();
-        return holders.occupancies(keys, { deadline });
+        return holders.rows.occupancies(keys, { deadline });
       }, pollInterval),
       queues: queueRows && new LeaseQueues(queueRows, () => this.#listen()),
     };
@@ -92,7 +92,7 @@ export class LeaseProvider implements VersionProvider {
     if (holder === undefined) return { key, holders: [], waiters: [] };
     const holders =
       "group" in holder
-        ? await keepProcessAlive(group.holders(key, holder.group, defaultLimits()))
+        ? await keepProcessAlive(group.rows.holders(key, holder.group, defaultLimits()))
         : ([holder] as const);
     return { key, holders, waiters: [] };
   }
@@ -119,7 +119,7 @@ export class LeaseProvider implements VersionProvider {
 
   async createSchema(): Promise<void> {
     await keepProcessAlive(this.#access.leases.table.create(defaultLimits()));
-    await keepProcessAlive(this.#access.holders.create(defaultLimits()));
+    await keepProcessAlive(this.#access.holders.rows.create(defaultLimits()));
   }
 
   async connect(): Promise<void> {

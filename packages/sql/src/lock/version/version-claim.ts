@@ -1,14 +1,14 @@
-import { type FencingToken, type Signal } from "@dlock/core";
+import type { FencingToken, Signal } from "@dlock/core";
 import {
   checkFloor,
   type ClaimRequest,
+  ClaimSteps,
   hadNoEffect,
   isRetryable,
   type LeaseClaim,
   monotonicNow,
-  PlainSignal,
 } from "@dlock/core/adapter";
-import { turns } from "../../families/contract/statements/leases.js";
+import type { CallLimits } from "../../families/contract/database.js";
 import type { Leases } from "../leases/leases.js";
 import { revokedId } from "../leases/revoked-claim.js";
 import { callTimeout, type LeaseAccess, TurnWait } from "./turn-wait.js";
@@ -34,13 +34,10 @@ export class VersionClaim implements LeaseClaim {
   readonly #turn: TurnWait;
   /** More than one while it is not known whether a downgrade took effect. */
   #places: readonly HoldPlace[];
-  readonly #released = new PlainSignal();
-  /** Settles when no statement that may take a lease is under way. */
-  #attempts: Promise<unknown> = Promise.resolve();
+  /** Renewals are no steps: they must not wait for one. */
+  readonly #steps = new ClaimSteps("the database");
   /** The claim may have the lease. */
   #mayHold = false;
-  /** Attempts so far: core may ask again before one is over. */
-  #attemptCount = 0;
   /** There was an attempt without a known outcome: core has the claim release once more when it can take effect no more. */
   #inDoubt = false;
   /** Monotonic ms at which the lease ends at the latest, as far as was asked for. */
@@ -56,32 +53,19 @@ export class VersionClaim implements LeaseClaim {
     this.#request = request;
     const shares = request.mode === "shared" || request.limit > 1;
     this.#places = [{ table: shares ? access.holders : access.leases, request }];
-    this.#turn = new TurnWait(access, request, shares, this.#released.signal);
+    this.#turn = new TurnWait(access, request, shares, this.#steps);
   }
 
   get silentSince(): number | undefined {
     return this.#turn.silentSince;
   }
 
-  async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
-    if (this.#released.aborted) return undefined;
-    const mightHold = this.#mayHold;
-    const attemptNumber = ++this.#attemptCount;
-    this.#mayHold = true;
-    this.#ends = Math.max(this.#ends, monotonicNow() + this.#request.ttl);
-    const attempt = this.#take(deadline);
-    this.#attempts = Promise.allSettled([this.#attempts, attempt]);
-    try {
-      const token = this.#tokenOf(await attempt);
-      this.#mayHold = token !== undefined;
-      return this.#released.aborted ? undefined : token;
-    } catch (error) {
-      this.#inDoubt ||= !hadNoEffect(error);
-      // A claim that was not served has nothing to undo, for which a silent server would be asked again and again.
-      if (attemptNumber === this.#attemptCount && hadNoEffect(error) && isRetryable(error)) this.#mayHold = mightHold;
-      if (this.#released.aborted) return undefined;
-      throw error;
-    }
+  tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+    return this.#steps.tryAcquire(
+      deadline,
+      () => this.#attempt(deadline),
+      () => this.#giveUp(monotonicNow() + callTimeout),
+    );
   }
 
   waitTurn(signal: Signal): Promise<void> {
@@ -89,7 +73,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async renew(ttl: number): Promise<boolean> {
-    if (this.#released.aborted) return false;
+    if (this.#steps.released.aborted) return false;
     const now = monotonicNow();
     const ends = now + ttl;
     const shorter = ends < this.#ends;
@@ -98,7 +82,7 @@ export class VersionClaim implements LeaseClaim {
     const deadline = now + Math.min(ttl, longestRenewal);
     const slowFrom = now + Math.min(Math.max(ttl / 3, 5), slowRenewal);
     // A renewal that would have to wait behind the last one is better asked for anew when that is answered: its time counts from now.
-    const limits = { deadline, slowFrom, atOnce: this.#renewals > 0, signal: this.#released.signal };
+    const limits = { deadline, slowFrom, atOnce: this.#renewals > 0, signal: this.#steps.released };
     this.#renewals++;
     try {
       const renewed = await this.#anywhere(({ table, request }) => table.renew(request, ttl, limits, { shorter }));
@@ -112,7 +96,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async raise(floor: FencingToken): Promise<boolean> {
-    if (this.#released.aborted || this.#token === undefined) return false;
+    if (this.#steps.released.aborted || this.#token === undefined) return false;
     checkFloor(floor, this.#request.key);
     this.#floors.add(floor);
     const raised = await this.#anywhere(({ table, request }) => table.raise(request, floor, this.#limits()));
@@ -120,47 +104,58 @@ export class VersionClaim implements LeaseClaim {
     return raised;
   }
 
-  async downgrade(): Promise<boolean> {
-    if (this.#released.aborted) return false;
-    const before = this.#places;
-    const { holders } = this.#access;
-    const place: HoldPlace = { table: holders, request: { ...this.#request, mode: "shared" } };
-    this.#places = [place, ...before];
-    const downgrading = holders.downgrade(this.#request, this.#limits());
-    this.#attempts = Promise.allSettled([this.#attempts, downgrading]);
-    const done = await downgrading;
-    this.#places = done ? [place] : before;
-    return done;
+  downgrade(): Promise<boolean> {
+    return this.#steps.run(async () => {
+      if (this.#steps.released.aborted) return false;
+      const before = this.#places;
+      const { holders } = this.#access;
+      const place: HoldPlace = { table: holders, request: { ...this.#request, mode: "shared" } };
+      this.#places = [place, ...before];
+      const done = await holders.downgrade(this.#request, this.#limits());
+      this.#places = done ? [place] : before;
+      return done;
+    });
   }
 
-  async release(): Promise<void> {
-    // No statement is sent from now on; one that is on its way is not to be overtaken.
-    this.#released.abort("the claim was released");
-    await Promise.all([this.#attempts, this.#turn.settled()]);
-    const deadline = monotonicNow() + callTimeout;
-    if (this.#mayHold || this.#inDoubt) {
-      for (const { table, request } of this.#places) await table.giveUp(request, { deadline });
-      this.#mayHold = false;
-      const { leases, queues } = this.#access;
-      if (queues?.hasWaiters) queues.released(leases.stored(this.#request.key));
+  release(): Promise<void> {
+    return this.#steps.release(async () => {
+      const deadline = monotonicNow() + callTimeout;
+      if (this.#mayHold || this.#inDoubt) await this.#giveUp(deadline);
+      await this.#turn.withdraw(deadline);
+    });
+  }
+
+  async #attempt(deadline: number): Promise<FencingToken | undefined> {
+    this.#ends = Math.max(this.#ends, monotonicNow() + this.#request.ttl);
+    try {
+      let token = await this.#take(deadline);
+      while (token === undefined && (await this.#turn.triesAgain(deadline))) token = await this.#take(deadline);
+      this.#mayHold = token !== undefined;
+      return this.#tokenOf(token);
+    } catch (error) {
+      this.#inDoubt ||= !hadNoEffect(error);
+      // A claim that was not served has nothing to undo, for which a silent server would be asked again and again.
+      this.#mayHold ||= !isRetryable(error);
+      if (this.#steps.released.aborted) return undefined;
+      throw error;
     }
-    await this.#turn.withdraw(deadline);
   }
 
   async #take(deadline: number): Promise<FencingToken | undefined> {
     for (const place of this.#places) {
-      const limits = { deadline, signal: this.#released.signal };
-      const { turn } = this.#turn;
-      const taken = await place.table.take(place.request, limits, turn);
-      const { token, holder } = taken;
+      const taken = await place.table.take(place.request, { deadline, signal: this.#steps.released }, this.#turn.turn);
       this.#turn.tried(taken);
-      if (token === undefined && turn === turns.newcomer && !holder && (await this.#turn.isNext(deadline)))
-        return this.#take(deadline);
-      if (token === undefined) continue;
+      if (taken.token === undefined) continue;
       this.#places = [place];
-      return token;
+      return taken.token;
     }
     return undefined;
+  }
+
+  async #giveUp(deadline: number): Promise<void> {
+    for (const { table, request } of this.#places) await table.giveUp(request, { deadline });
+    this.#mayHold = false;
+    this.#access.queues?.released(this.#access.leases.stored(this.#request.key));
   }
 
   /**
@@ -181,8 +176,8 @@ export class VersionClaim implements LeaseClaim {
     );
   }
 
-  #limits(): { readonly deadline: number; readonly signal: Signal } {
-    return { deadline: monotonicNow() + changeTimeout, signal: this.#released.signal };
+  #limits(): CallLimits {
+    return { deadline: monotonicNow() + changeTimeout, signal: this.#steps.released };
   }
 
   /**

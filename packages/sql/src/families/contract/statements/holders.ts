@@ -12,6 +12,8 @@ export interface HolderStatements {
   readonly schema: readonly string[];
   /** A row if the table is there; `old` is 1 if the table has `oldGroupColumn`. */
   readonly exists: string;
+  /** Creates an index, by which a step need not read all holders of a key. It is not in `schema`, because the column depends on the table. */
+  readonly index?: string;
   /** Units of the time in the table that are one millisecond. */
   readonly perMs: bigint;
   /** Inserts a free lease, unless the key has one. */

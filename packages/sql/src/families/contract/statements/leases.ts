@@ -81,6 +81,8 @@ export const turns = {
   alone: 1,
   /** It takes the lease in any case, and leaves the mark for those who still wait. */
   beforeOthers: -1,
+  /** As `beforeOthers`, while the lease is most likely still held: a refusal need not say why. */
+  early: -2,
 } as const;
 
 /** One of `turns`. */

@@ -12,7 +12,7 @@ export interface QueueStatements {
    */
   readonly enter: string;
   /**
-   * Finds `key`, `holder`, `version`, `remaining` (ms), `unmarked` and the number of `places` for each of the `:keys` that has a lease, in
+   * Finds `key`, `holder`, `version`, `clock`, `remaining` (ms), `unmarked` and the number of `places` for each of the `:keys` that has a lease, in
    * one row or more. Among these is a row with `claim`, `ticket`, `waited` (ms) and `nth` (from 1) for the first place, and for each place
    * of the `:process`.
    */
@@ -52,7 +52,7 @@ export function commonQueueStatements({ leases, holders, key, now }: Dialect): O
   // The limit keeps the subquery from being merged, so the clock is read once for a key. A place that ends too late was written while the
   // clock was ahead. The holder may not have deleted its place yet.
   const look = `SELECT * FROM (
-  SELECT lease.${key}, lease.claim AS holder, lease.version, lease.unmarked,
+  SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unmarked,
     (greatest(lease.expires, lease.clock) - lease.clock) / 1000.0 AS remaining,
     waiter.claim, waiter.token AS ticket, (lease.clock - waiter.token) / 1000.0 AS waited, waiter.owner = :process AS mine,
     row_number() OVER (PARTITION BY lease.${key} ORDER BY waiter.token, waiter.claim) AS nth,

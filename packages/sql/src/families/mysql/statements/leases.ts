@@ -1,4 +1,4 @@
-import type { ServerLeaseStatements } from "../../contract/statements/leases.js";
+import { type ServerLeaseStatements, turns } from "../../contract/statements/leases.js";
 import { corruptColumn, countable } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
@@ -93,6 +93,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
       const updated = await (isMariadb ? run(updateAtOnce, bindings).catch(unlessLocked) : run(update, bindings));
       if (updated !== undefined && updated.affected > 0) return { token: updated.insertId };
+      if (bindings.turn === turns.early) return {};
       const [found] = (await run(look, { key: bindings.key })).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;

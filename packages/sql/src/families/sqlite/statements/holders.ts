@@ -15,23 +15,24 @@ import { day, now, tableExists } from "./leases.js";
 export function sqliteHolders(name: string): HolderStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
   const ends = `${now} + CAST(:ttl AS INTEGER)`;
-  const alive = (holder: string) =>
-    `${holder}.key = lease.key AND ${holder}.${group} = lease.claim AND ${holder}.expires > ${now}`;
+  // The plus keeps SQLite from reading the whole group by its index, where the claims are known.
+  const alive = `mine.key = lease.key AND +mine.${group} = lease.claim AND mine.expires > ${now}`;
   const asked = "(SELECT value FROM json_each(:claims))";
   const mine = (claims: string) => `lease.key = :key
-  AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive("mine")} AND mine.claim IN ${claims})`;
+  AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${claims})`;
   // A hold that was taken while the clock was ahead is a hold. A claim that only waits writes its row anew.
   const stale = `${group} = '${writer}' AND expires > ${now} + ${credible}`;
-  // By one look at the clock, which takes longer than all the rest for a row.
-  const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
-  const isWriter = `holder.${group} = '${writer}'`;
+  const ofGroup = (value: string, name: string, time: string) =>
+    `(SELECT ${value} FROM ${holders} WHERE key = lease.key AND ${group} = ${name} AND expires ${time})`;
+  const ofAlive = (value: string) => ofGroup(value, "lease.claim", "> lease.clock");
+  const ofWriters = (value: string, than: string) => ofGroup(value, `'${writer}'`, `${than} lease.clock + ${credible}`);
   const seen = "claim = :seen AND version = CAST(:version AS INTEGER) AND expires = CAST(:until AS INTEGER)";
   const enter = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
   const room = `CAST(:room AS INTEGER) - (SELECT count(*) FROM ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > ${now})`;
   const count = "CAST(:count AS INTEGER)";
-  const tokens = `SELECT mine.claim, CAST(mine.token AS TEXT) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON ${alive("mine")}
+  const tokens = `SELECT mine.claim, CAST(mine.token AS TEXT) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON ${alive}
 WHERE lease.key = :key AND mine.claim IN ${asked}`;
   const join = `UPDATE ${leases} SET claim = :group, owner = :owner, version = max(version + 1, ${now} * 1000) + ${count} - 1,
   expires = max(expires + 1, ${ends})
@@ -40,7 +41,7 @@ INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT lease.key, entering.value ->> 'claim', lease.claim, entering.value ->> 'owner',
   lease.version + 1 - ${count} + (entering.value ->> 'place'), min(lease.expires, ${ends})
 FROM ${leases} AS lease, json_each(:entering) AS entering
-WHERE lease.key = :key AND changes() > 0 AND entering.value ->> 'place' < ${room}
+WHERE lease.key = :key AND changes() > 0 AND (entering.value ->> 'place' = 0 OR entering.value ->> 'place' < ${room})
 ${enter};
 ${tokens}`;
   const downgrade = `UPDATE ${leases} SET claim = :group WHERE key = :key AND claim = :claim AND expires > ${now};
@@ -63,27 +64,21 @@ ${enter}`;
       holderTable(name),
       `(SELECT count(*) FROM pragma_table_info('${holderTable(name)}', 'main') WHERE name = '${oldGroupColumn}') AS old`,
     ),
+    index: `CREATE INDEX IF NOT EXISTS ${inSchema}"${holderTable(name)}_expires" ON "${holderTable(name)}" (key, ${group}, expires)`,
     perMs: 1n,
     insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires) VALUES (:key, '', '', 0, 0) ON CONFLICT DO NOTHING`,
-    look: `SELECT lease.key, lease.claim, CAST(lease.version AS TEXT) AS version, CAST(lease.expires AS TEXT) AS expires,
-  CAST(lease.clock AS TEXT) AS clock, count(CASE WHEN ${isAlive} THEN 1 END) AS others,
-  CAST(min(CASE WHEN ${isAlive} THEN holder.expires END) AS TEXT) AS first,
-  CAST(max(CASE WHEN ${isAlive} THEN holder.expires END) AS TEXT) AS last,
-  CAST(max(CASE WHEN ${isWriter} AND holder.expires <= lease.clock + ${credible} THEN holder.expires END) AS TEXT) AS writers,
-  count(CASE WHEN ${isWriter} AND holder.expires > lease.clock + ${credible} THEN 1 END) AS stale, lease.present
-FROM (
-  SELECT key, claim, version, expires, ${now} AS clock,
-    (SELECT count(*) FROM ${holders} AS mine WHERE ${alive("mine")} AND mine.claim IN ${asked}) AS present
-  FROM ${leases} AS lease WHERE key IN (SELECT value FROM json_each(:keys)) LIMIT 1000
-) AS lease
-LEFT JOIN ${holders} AS holder ON holder.key = lease.key GROUP BY lease.key`,
+    look: `SELECT key, claim, CAST(version AS TEXT) AS version, CAST(expires AS TEXT) AS expires, CAST(clock AS TEXT) AS clock,
+  ${ofAlive("count(*)")} AS others, CAST(${ofAlive("min(expires)")} AS TEXT) AS first, CAST(${ofAlive("max(expires)")} AS TEXT) AS last,
+  CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
+  (SELECT count(*) FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${asked}) AS present
+FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM json_each(:keys))) AS lease`,
     async join(run, bindings) {
       return (await run(join, bindings)).rows;
     },
     tokens,
     renew: `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${ends}) WHERE ${mine(asked)};
 UPDATE ${holders} AS mine SET expires = min(${ends}, lease.expires) FROM ${leases} AS lease
-WHERE lease.key = :key AND ${alive("mine")} AND mine.claim IN ${asked} AND changes() > 0`,
+WHERE lease.key = :key AND ${alive} AND mine.claim IN ${asked} AND changes() > 0`,
     renewedBesides: 0,
     raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${mine("(:claim)")}`,
     async downgrade(run, bindings) {
@@ -91,7 +86,7 @@ WHERE lease.key = :key AND ${alive("mine")} AND mine.claim IN ${asked} AND chang
     },
     leave: `DELETE FROM ${holders} WHERE key = :key AND claim IN ${asked}`,
     settle: `UPDATE ${leases} AS lease SET claim = CASE WHEN last IS NULL THEN '' ELSE lease.claim END, expires = coalesce(last, ${groupGone})
-FROM (SELECT max(other.expires) AS last FROM ${leases} AS lease JOIN ${holders} AS other ON ${alive("other")} WHERE lease.key = :key)
+FROM (SELECT ${ofGroup("max(expires)", "lease.claim", `> ${now}`)} AS last FROM ${leases} AS lease WHERE key = :key)
 WHERE key = :key AND ${isGroupClaim("claim")}`,
     wait: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writer}', '', 0, ${ends}) ${enter}`,
