@@ -16,7 +16,7 @@ const budgets = {
   "docs/errors.md": 1_900,
   "docs/glossary.md": 900,
   "docs/locks.md": 1_800,
-  "docs/performance.md": 900,
+  "docs/performance.md": 1_000,
   "docs/production.md": 1_000,
   "docs/promises.md": 800,
   "docs/redis.md": 900,
