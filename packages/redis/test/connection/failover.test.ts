@@ -114,10 +114,12 @@ describe("a hold that replicas have to acknowledge", () => {
     const late = claim(second, { join: false });
     const attempt = late.tryAcquire(soon(9_000));
     await sleep(100);
-    await late.release();
+    const released = late.release();
+    await sleep(100);
     redis.replication.heal();
     expect(await attempt.catch(() => undefined)).toBeUndefined();
-    await until(async () => (await redis.primary.client.exists(`dlock:${second}`)) === 0);
+    await released;
+    expect(await redis.primary.client.exists(`dlock:${second}`)).toBe(0);
     await early.catch(() => {});
   });
 

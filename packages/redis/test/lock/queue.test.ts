@@ -447,12 +447,14 @@ test("a holder that may not publish releases all the same, and the queue goes on
   const key = name();
   const holder = open(redis.url.replace("//", "//mute:secret@")).claim(key);
   await win(holder);
-  const turn = win(open(redis.url).claim(key));
-  await until(async () => (await queueLength(key)()) === 1);
+  const waiter = open(redis.url).claim(key);
+  expect(await waiter.tryAcquire(soon())).toBeUndefined();
+  // It polls, so it would take the lock before anybody has seen it free: here it asks only after that.
+  const turn = waiter.waitTurn?.(AbortSignal.timeout(10_000));
   await holder.release();
   expect(await redis.client.exists(`dlock:${key}`)).toBe(0);
   expect(await queueLength(key)()).toBe(1);
-  expect(await took(turn)).toBeLessThan(5_500);
+  expect(await took(Promise.resolve(turn).then(() => win(waiter)))).toBeLessThan(5_500);
 });
 
 test("a dead waiter does not block claims that may not publish, and a living one finds what it was granted", async () => {
