@@ -1,10 +1,10 @@
 import { LockConfigError, type LockProvider } from "@dlock/core";
 import { checkFields, mergeOptions, type ProviderContext, type ProviderEntry } from "@dlock/core/adapter";
 import { withPresentNames } from "./config/former-names.js";
-import { openProvider } from "./lock/lease-provider.js";
-import { optionFields, type RedisOptions } from "./config/redis-options.js";
+import { openProvider } from "./lock/open-provider.js";
+import { optionFields } from "./config/redis-options.js";
 import { openQuorum } from "./lock/quorum/open-quorum.js";
-import { quorumFields, type RedisQuorumOptions } from "./lock/quorum/quorum-options.js";
+import { quorumFields } from "./lock/quorum/quorum-options.js";
 import { quorumServerFields, type RedisServer, serverFields } from "./config/redis-server.js";
 import { isQuorumUrl, parseQuorumUrl, parseUrl } from "./config/server-url.js";
 
@@ -21,19 +21,11 @@ export function createProvider(given: ProviderEntry, context: ProviderContext): 
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
   const entry = withPresentNames(given, emit);
   if (isQuorumUrl(entry.url)) {
-    const server = serverOf(entry, quorumServerFields, quorumFields);
-    const { servers, query } = parseQuorumUrl(server);
-    return openQuorum(servers, {
-      ...(optionsOf(entry, withPresentNames(query, emit), quorumFields) as RedisQuorumOptions),
-      emit,
-    });
+    const { servers, query } = parseQuorumUrl(serverOf(entry, quorumServerFields, quorumFields));
+    return openQuorum(servers, optionsOf(entry, query, quorumFields, emit));
   }
-  const server = serverOf(entry, serverFields, optionFields);
-  const { source, query } = parseUrl(server);
-  return openProvider(source, {
-    ...(optionsOf(entry, withPresentNames(query, emit), optionFields) as RedisOptions),
-    emit,
-  });
+  const { source, query } = parseUrl(serverOf(entry, serverFields, optionFields));
+  return openProvider(source, optionsOf(entry, query, optionFields, emit));
 }
 
 function serverOf({ url, ...beside }: ProviderEntry, own: readonly string[], others: readonly string[]): RedisServer {
@@ -45,11 +37,16 @@ function serverOf({ url, ...beside }: ProviderEntry, own: readonly string[], oth
 }
 
 /** Returns the options of the query and of the entry. Only their names are checked here: their values are checked where they are used. */
-function optionsOf(entry: ProviderEntry, query: object, fields: readonly string[]): object {
-  const own = Object.entries(query).filter(([field]) => !ignored.includes(field));
+function optionsOf(
+  entry: ProviderEntry,
+  query: object,
+  fields: readonly string[],
+  emit: ProviderContext["emit"],
+): object {
+  const own = Object.entries(withPresentNames(query, emit)).filter(([field]) => !ignored.includes(field));
   // The two others were read with the address.
   checkFields("url", Object.fromEntries(own), [...fields, "tls", "driver"]);
   const said = own.map(([field, value]) => [field, numericFields.includes(field) ? Number(value) : value]);
   const beside = Object.entries(entry).filter(([field]) => fields.includes(field));
-  return mergeOptions(Object.fromEntries(said), Object.fromEntries(beside));
+  return { ...mergeOptions(Object.fromEntries(said), Object.fromEntries(beside)), emit };
 }

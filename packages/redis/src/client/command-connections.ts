@@ -1,6 +1,12 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
-import type { ServerClock } from "@dlock/core/adapter";
-import { type Connectable, ConnectBackoff, delay, isRetryable, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import {
+  type Connectable,
+  ConnectBackoff,
+  isRetryable,
+  monotonicNow,
+  type ServerClock,
+  withDeadline,
+} from "@dlock/core/adapter";
 import type { ConnectionSource, DriverClient, ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isUnknownScript } from "./errors/error-reply.js";
@@ -17,9 +23,6 @@ import { ServerClocks } from "./server-clocks.js";
 
 /** ms between two requests for the slots of a cluster, if commands fail for want of a connection. */
 const refreshPause = 250;
-/** ms for which a node of a cluster is looked for whose connection broke. */
-const searchTimeout = 1_000;
-const searchPause = 10;
 
 interface ReadyOptions {
   /** Returns true for a failed attempt after which the call goes on waiting. Default: none is tolerated. */
@@ -30,8 +33,8 @@ interface ReadyOptions {
 
 /** Hears what happens to the connections. Its methods must not throw. */
 interface ConnectionsListener {
-  /** Called after every connect. */
-  connected(): void;
+  /** Called after every connect. `isFirst`: there was none before. */
+  connected(isFirst: boolean): void;
   /** The servers may be others than before. */
   serversChanged(): void;
   /** A server refuses the connection because the configuration is wrong. */
@@ -51,7 +54,7 @@ export class CommandConnections implements Connectable {
   readonly #nodes = new ClusterNodes(
     this.#clocks,
     (error) => this.#diagnosis.failed(error),
-    (server) => this.#client.primaries().some(({ address, connected }) => connected && address === server),
+    (server) => this.primaryAt(server)?.connected === true,
   );
   readonly #scripts = new KnownScripts();
   readonly #backoff: ConnectBackoff;
@@ -111,7 +114,7 @@ export class CommandConnections implements Connectable {
 
   /** True if a script can be sent without a wait. */
   isReady(slot: number): boolean {
-    return this.#usable && this.#nodes.isReady(this.serverOf(slot));
+    return this.#usable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
   }
 
   /** Resolves with the decoded reply of the script. Connects before, until `deadline` (monotonic ms). Rejects with the driver's error. */
@@ -133,11 +136,11 @@ export class CommandConnections implements Connectable {
   }
 
   #send<Args, Reply>(script: Script<Args, Reply>, keys: LockKeys, args: Args): Promise<Reply> {
-    const client = this.#verifiedClient;
+    this.checkUsable();
     const call = script.call(keys, args);
     const server = this.serverOf(keys.slot);
     const mark = this.#scripts.sending(server, script);
-    return client.run(call, mark === undefined).then(
+    return this.#client.run(call, mark === undefined).then(
       (raw) => script.decode(raw, args),
       (error: unknown) => {
         if (mark === undefined || !isUnknownScript(error)) throw this.explain(error);
@@ -150,15 +153,14 @@ export class CommandConnections implements Connectable {
   /** Returns the error to reject with, where the driver rejected with `error`. */
   explain(error: unknown): unknown {
     // So answers a primary that was cut off from the others, which may have chosen another one.
-    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.#refreshSometimes();
+    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshSometimes();
     // On a connection that worked, anything but an error reply is damage on the way.
     return this.#client.isCluster || !isErrorReply(error) ? error : (wrongServerError(error) ?? error);
   }
 
-  /** The client, for commands about locks. Throws `LockBackendError` while its connection may be in another database. */
-  get #verifiedClient(): DriverClient {
+  /** Call it before a command about locks. Throws `LockBackendError` while the connection may be in another database. */
+  checkUsable(): void {
     if (!this.#usable) throw notConnectedError();
-    return this.#client;
   }
 
   get #usable(): boolean {
@@ -184,24 +186,9 @@ export class CommandConnections implements Connectable {
     return this.#client.primaries();
   }
 
-  /** Returns the connection to one primary, for commands about locks. Throws `LockBackendError` while there is none. */
-  primary(server: ServerName): ServerConnection {
-    const primaries = this.#verifiedClient.primaries();
-    const primary = this.#client.isCluster ? primaries.find(({ address }) => address === server) : primaries[0];
-    if (primary === undefined) throw notConnectedError();
-    return primary;
-  }
-
-  /** Resolves when the primary of the slot is connected, and after a while in any case: a driver has to find the node again whose connection broke. */
-  async foundPrimary(slot: number, deadline: number): Promise<void> {
-    const end = Math.min(deadline, monotonicNow() + searchTimeout);
-    const isFound = () =>
-      !this.#client.isCluster ||
-      this.primaries().some(({ address, connected }) => connected && address === this.serverOf(slot));
-    while (!isFound() && monotonicNow() < end) {
-      this.#refreshSometimes();
-      await delay(searchPause, { background: true });
-    }
+  /** Returns the connection to one primary; `undefined` if the cluster has no such node. */
+  primaryAt(server: ServerName): ServerConnection | undefined {
+    return this.primaries().find(({ address }) => !this.isSharded || address === server);
   }
 
   /** Makes the driver ask a cluster which node has which slots. */
@@ -216,7 +203,7 @@ export class CommandConnections implements Connectable {
   }
 
   /** The driver makes a connection for each refresh, and each claim that waits for a node may ask for one. */
-  #refreshSometimes(): void {
+  refreshSometimes(): void {
     const now = monotonicNow();
     if (now < this.#refreshedAt + refreshPause) return;
     this.#refreshedAt = now;
@@ -254,8 +241,9 @@ export class CommandConnections implements Connectable {
       if (refused && !this.#hasNamed) this.#listener?.refused(refused.message, "");
       throw reason;
     }
+    const isFirst = !this.#history.connected;
     this.#history.connected = true;
-    this.#listener?.connected();
+    this.#listener?.connected(isFirst);
     this.#listener?.serversChanged();
   }
 }

@@ -1,8 +1,14 @@
+import { delay, monotonicNow } from "@dlock/core/adapter";
 import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isTransient, isUnknownScript } from "./errors/error-reply.js";
+import { notConnectedError } from "./errors/lock-error.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script, ScriptCall, ScriptSource } from "./driver/script.js";
 import type { CommandConnections } from "./command-connections.js";
+
+/** ms for which a node of a cluster is looked for whose connection broke. */
+const searchTimeout = 1_000;
+const searchPause = 10;
 
 /** The replicas that have to acknowledge a write. */
 export interface Replication {
@@ -33,8 +39,8 @@ interface Request {
 export class ReplicatedCommands {
   readonly #connections: CommandConnections;
   readonly #replication: Replication;
+  /** The requests that wait, for each server that is being served. */
   readonly #pending = new Map<ServerName, Request[]>();
-  readonly #busy = new Set<ServerName>();
 
   /** `connections` may be used for nothing else. */
   constructor(connections: CommandConnections, replication: Replication) {
@@ -50,13 +56,13 @@ export class ReplicatedCommands {
     deadline: number,
   ): Promise<ReplicatedReply<Reply>> {
     await this.#connections.ready(deadline);
-    await this.#connections.foundPrimary(keys.slot, deadline);
+    await this.#foundPrimary(keys.slot, deadline);
     const server = this.#connections.serverOf(keys.slot);
     const { reply, ...replication } = await new Promise<ReplicatedReply<unknown>>((resolve, reject) => {
-      const requests = this.#pending.get(server) ?? [];
-      requests.push({ call: script.call(keys, args), resolve, reject });
-      this.#pending.set(server, requests);
-      if (!this.#busy.has(server)) void this.#serve(server);
+      const request = { call: script.call(keys, args), resolve, reject };
+      const pending = this.#pending.get(server);
+      if (pending === undefined) void this.#serve(server, [request]);
+      else pending.push(request);
     });
     return { reply: script.decode(reply, args), ...replication };
   }
@@ -65,18 +71,23 @@ export class ReplicatedCommands {
     this.#connections.close();
   }
 
-  async #serve(server: ServerName): Promise<void> {
-    this.#busy.add(server);
-    // Requests of the same step go together.
-    await Promise.resolve();
-    for (let batch = this.#take(server); batch.length > 0; batch = this.#take(server)) await this.#send(batch, server);
-    this.#busy.delete(server);
+  /** Resolves when the primary of the slot is connected, and after a while in any case: a driver has to find the node again whose connection broke. */
+  async #foundPrimary(slot: number, deadline: number): Promise<void> {
+    const connections = this.#connections;
+    const end = Math.min(deadline, monotonicNow() + searchTimeout);
+    const isFound = () => !connections.isSharded || connections.primaryAt(connections.serverOf(slot))?.connected;
+    while (!isFound() && monotonicNow() < end) {
+      connections.refreshSometimes();
+      await delay(searchPause, { background: true });
+    }
   }
 
-  #take(server: ServerName): Request[] {
-    const batch = this.#pending.get(server) ?? [];
+  async #serve(server: ServerName, pending: Request[]): Promise<void> {
+    this.#pending.set(server, pending);
+    // Requests of the same step go together.
+    await Promise.resolve();
+    while (pending.length > 0) await this.#send(pending.splice(0), server);
     this.#pending.delete(server);
-    return batch;
   }
 
   async #send(batch: readonly Request[], server: ServerName, inFull = false): Promise<void> {
@@ -84,7 +95,9 @@ export class ReplicatedCommands {
     let results: readonly PromiseSettledResult<unknown>[];
     let count: unknown;
     try {
-      const primary = this.#connections.primary(server);
+      this.#connections.checkUsable();
+      const primary = this.#connections.primaryAt(server);
+      if (primary === undefined) throw notConnectedError();
       const sent = new Set<ScriptSource>();
       const replies = batch.map(({ call }) => {
         const isFirst = !sent.has(call.script);

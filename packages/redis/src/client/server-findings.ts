@@ -1,21 +1,24 @@
 import type { Finding } from "@dlock/core";
-import { defaultBackendTimeout, keepProcessAlive, monotonicNow } from "@dlock/core/adapter";
-import type { CommandConnections } from "./command-connections.js";
 import type { ServerConnection } from "./driver/driver.js";
 import { isErrorReply } from "./errors/error-reply.js";
 import { announcedAddressError, toLockError } from "./errors/lock-error.js";
-import { evictionRisk } from "./eviction-warning.js";
 
 /** Resolves with what each primary says about itself in `INFO`. Rejects with an error of dlock. */
-export async function diagnoseServers(connections: CommandConnections): Promise<readonly Finding[]> {
+export async function diagnoseServers(servers: readonly ServerConnection[]): Promise<readonly Finding[]> {
   try {
-    await keepProcessAlive(connections.ready(monotonicNow() + defaultBackendTimeout));
-    const servers = connections.primaries();
-    const findings = servers.map((server) => (servers.length === 1 ? ask(server) : askNode(server)));
-    return (await keepProcessAlive(Promise.all(findings))).flat();
+    return (await Promise.all(servers.map(servers.length === 1 ? ask : askNode))).flat();
   } catch (error) {
     throw toLockError(error);
   }
+}
+
+/** Calls `warn` for each server that may evict locks when its memory is full. A user without the right to INFO gets no warning. */
+export function warnOfEviction(servers: readonly ServerConnection[], warn: (message: string) => void): void {
+  const check = async (server: ServerConnection) => {
+    const message = evictionRisk(String(await server.send("info", "memory")));
+    if (message !== undefined) warn(message);
+  };
+  for (const server of servers) check(server).catch(() => {});
 }
 
 /** Returns the findings of one of several servers. */
@@ -69,4 +72,12 @@ function replicaFinding(role: string | undefined, replicas: number): Finding {
   if (replicas === 0) return { check, level: "ok", message: "a primary without replicas" };
   const message = "a failover to a replica may forget a lock: check fencing tokens; the option replicas makes it rare";
   return { check, level: "warn", message };
+}
+
+/** Returns what is wrong if the answer to `INFO` is that of a server that may evict locks. */
+function evictionRisk(info: string): string | undefined {
+  const limit = Number(/^maxmemory:(\d+)/m.exec(info)?.[1] ?? 0);
+  const policy = /^maxmemory_policy:(\S+)/m.exec(info)?.[1] ?? "noeviction";
+  if (limit === 0 || policy === "noeviction") return undefined;
+  return `redis may forget locks when its memory is full: maxmemory-policy is ${policy}, locks need noeviction`;
 }

@@ -1,15 +1,14 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import { CommandConnections } from "../client/command-connections.js";
-import { EvictionWarning } from "../client/eviction-warning.js";
 import { ReplicatedCommands } from "../client/replicated-commands.js";
+import { warnOfEviction } from "../client/server-findings.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import type { ServerName } from "../client/driver/server-name.js";
 import { isNotPermitted, wasStoppedMidway } from "../client/errors/error-reply.js";
 import { type LockKeys, lockKeysOf } from "../client/keys/lock-keys.js";
-import { newProcessName } from "./names/claim-name.js";
+import { markOf, newProcessName } from "./names/claim-name.js";
 import { firstLayout, firstLayoutAlone, type Layout, presentLayout } from "../client/keys/layout.js";
 import { Channel } from "./notifications/channel.js";
-import { Publishing } from "./notifications/publishing.js";
 import { inspectScript } from "./scripts/inspect.js";
 import type { ClaimScripts } from "./scripts/claim-scripts.js";
 import type { TryReply } from "./scripts/try-reply.js";
@@ -22,6 +21,9 @@ const refusalPause = 3_600_000;
 
 /** ms for which a process of the first release is expected to come again. */
 const memoryOfFirst = 60_000;
+
+/** ms for which claims that wait keep in mind that nobody notifies them, at least. */
+const shortestSilence = 60_000;
 
 const formerRights =
   "the redis user has only the rights that the first release of dlock needs, so this process keeps its locks as that release does; " +
@@ -40,7 +42,6 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly scripts: Scripts;
   readonly connections: CommandConnections;
   readonly renewals: Renewals;
-  readonly publishing: Publishing;
   readonly settings: Settings;
   /** Behind the mark of a layout, it starts every claim name of this process, and is the name of its channel. */
   readonly process: string = newProcessName();
@@ -49,6 +50,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   #besideFirstUntil = 0;
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
+  /** The marks of the layouts in which scripts of this process may publish: each has channels of its own. */
+  readonly #mayPublish = new Set<string>();
   /** Codes of the notices that were emitted. */
   readonly #noticed = new Set<string>();
   /** Monotonic ms at which a refusal was told last, by the node of a cluster; others have no name. */
@@ -59,19 +62,19 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     this.#layout = layout;
     this.settings = { ...settings, namespace: checkNamespace(source.keyPrefix + settings.namespace, "keyPrefix") };
     const history = { connected: false };
-    const eviction = new EvictionWarning(settings.emit);
     this.connections = new CommandConnections(source, history, {
-      connected: () => {
+      connected: (isFirst) => {
         this.#refusals.delete("");
-        this.publishing.forget();
-        eviction.check(this.connections.primaries());
+        // The user of a new connection may have other rights.
+        this.#mayPublish.clear();
+        if (isFirst)
+          warnOfEviction(this.connections.primaries(), (message) => settings.emit({ code: "EVICTION", message }));
       },
       serversChanged: () => this.#channels.forEach((channel) => channel.serversChanged()),
       refused: (message, server) => this.#refused(message, server),
     });
     this.scripts = scriptsFor(this.connections.isSharded);
     this.renewals = new Renewals(this.connections, this.scripts);
-    this.publishing = new Publishing(this.connections, this.scripts, (reason) => this.silent(reason));
     if (settings.replicas > 0)
       this.#replicated = new ReplicatedCommands(new CommandConnections(source, history), settings);
   }
@@ -98,9 +101,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   channelIn(layout: Layout): Channel {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
-    const release = (claimName: string, keys: LockKeys) => this.#releaseAbandoned(claimName, keys);
-    const emit: Settings["emit"] = ({ code, message }) => this.notice(code, message);
-    const channel = new Channel(layout.mark + this.process, this.connections, emit, release);
+    const warn = (message: string) => this.notice("NO_CHANNEL", message);
+    const channel = new Channel(layout.mark + this.process, this.connections, warn);
     this.#channels.set(layout, channel);
     return channel;
   }
@@ -127,20 +129,28 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * connection. Rejects with the driver's error.
    */
   tryAcquire(keys: LockKeys, args: TryArgs, deadline: number): Promise<TryReply | Unacknowledged> {
-    this.publishing.test(keys, args.claimName, args.ttl);
+    this.testPublishing(keys, args.claimName, args.ttl);
+    if (this.#replicated === undefined) return this.connections.run(this.scripts.try, keys, args, deadline);
     return this.#replicated
-      ? this.#tryReplicated(this.#replicated, keys, args, deadline)
-      : this.connections.run(this.scripts.try, keys, args, deadline);
+      .run(this.scripts.try, keys, args, deadline)
+      .then(({ reply, acknowledged, refusal }) =>
+        acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", refusal },
+      );
   }
 
-  async #tryReplicated(
-    replicated: ReplicatedCommands,
-    keys: LockKeys,
-    args: TryArgs,
-    deadline: number,
-  ): Promise<TryReply | Unacknowledged> {
-    const { reply, acknowledged, refusal } = await replicated.run(this.scripts.try, keys, args, deadline);
-    return acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", refusal };
+  /**
+   * A claim is about to hold a lock for `ttl` ms. While it is not certain that its scripts may publish, a test goes ahead of the request: it tells
+   * those who wait that they have to ask by themselves. So they also learn when the right was granted.
+   */
+  testPublishing(keys: LockKeys, claimName: string, ttl: number): void {
+    const [mark, script] = [markOf(claimName), this.scripts.testPublishing];
+    if (script === undefined || this.#mayPublish.has(mark)) return;
+    const args = { claimName, period: Math.max(ttl, shortestSilence) };
+    this.connections.run(script, keys, args, monotonicNow() + 1_000).then(
+      (reason) => (reason === "" ? this.#mayPublish.add(mark) : this.silent(reason)),
+      // The request behind it fails too, and says why.
+      () => {},
+    );
   }
 
   /** Emits a notice, once for each code. */
@@ -170,10 +180,5 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     for (const channel of this.#channels.values()) channel.close();
     this.connections.close();
     this.#replicated?.close();
-  }
-
-  /** A grant to a claim that gave up would block everybody until its claim window is over. */
-  #releaseAbandoned(claimName: string, keys: LockKeys): void {
-    this.connections.run(this.scripts.release, keys, { claimName }, monotonicNow() + 1_000).catch(() => {});
   }
 }

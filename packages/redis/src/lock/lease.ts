@@ -26,11 +26,11 @@ export class Lease {
 
   /** Restarts the lease at `ttl` ms. `alone`: no other claim can hold beside this one. Rejects with the driver's error. */
   async renew({ keys, claimName }: Standing, ttl: number, alone: boolean): Promise<RenewReply> {
-    const { connections, publishing, renewals } = this.#deployment;
+    const { connections, renewals } = this.#deployment;
     const now = monotonicNow();
     const deadline = now + Math.min(Math.max(ttl / 3, 5), renewalTimeout);
     await connections.ready(deadline);
-    publishing.test(keys, claimName, ttl);
+    this.#deployment.testPublishing(keys, claimName, ttl);
     // Not too soon for a slow link. But a longer renewal may have to wait until then, and must still find the lease.
     const shortenBy = now + Math.min(ttl / 2, renewalTimeout);
     const shortens = this.#shortens(ttl, shortenBy);

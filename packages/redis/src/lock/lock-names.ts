@@ -13,7 +13,7 @@ export async function* lockNames(
   connections: CommandConnections,
   namespace: string,
   pattern: string,
-  isLock: (server: ServerConnection, name: string) => Promise<boolean> = isLockString,
+  isLock: (server: ServerConnection, name: string) => Promise<boolean>,
 ): AsyncGenerator<readonly string[], void> {
   // The pattern of Redis has more special characters than ours.
   const match = escaped(namespace) + pattern.split("*").map(escaped).join("*");
@@ -30,7 +30,7 @@ export async function* lockNames(
 }
 
 /** Other keys may fit the pattern too: the application's own, and those in which dlock keeps its queues. */
-async function isLockString(server: ServerConnection, name: string): Promise<boolean> {
+export async function isLockString(server: ServerConnection, name: string): Promise<boolean> {
   try {
     return mark.test(String(await server.send("GETRANGE", name, 0, markLength - 1)));
   } catch (error) {

@@ -6,7 +6,7 @@ import { lentSource } from "../client/ioredis/lent-client.js";
 import { nodeRedisSource } from "../client/node-redis/lent-client.js";
 import { type RedisServer, serverFields } from "../config/redis-server.js";
 import { parseUrl } from "../config/server-url.js";
-import { openProvider } from "./lease-provider.js";
+import { openProvider } from "./open-provider.js";
 import { withPresentNames } from "../config/former-names.js";
 import type { RedisOptions } from "../config/redis-options.js";
 

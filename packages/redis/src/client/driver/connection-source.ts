@@ -14,10 +14,15 @@ export type Opener = (address: Address, watch: SocketWatch) => OpenConnection;
 
 type Place = Pick<ConnectionSource, "driver" | "keyPrefix" | "database" | "address">;
 
-/** Returns the address at which the application reaches a server that the others know by another one. */
-export type Reach = (announced: Address) => Address;
+/** The addresses at which the application reaches servers that the others know by other ones. Both drivers have such an option. */
+export type AddressMap =
+  | Readonly<Record<ServerName, Address>>
+  | ((announced: ServerName) => Address | null | undefined);
 
-const same: Reach = (address) => address;
+function reachedAt(announced: Address, map: AddressMap | undefined): Address {
+  const name = nameOf(announced);
+  return (typeof map === "function" ? map(name) : map?.[name]) ?? announced;
+}
 
 /** Returns the source for one server. */
 export function serverSource(place: Place, opener: (watch: SocketWatch) => OpenConnection): ConnectionSource {
@@ -29,14 +34,14 @@ export function clusterSource(
   place: Place,
   startNodes: () => Promise<readonly Address[]>,
   opener: Opener,
-  reachedAt: Reach = same,
+  map?: AddressMap,
 ): ConnectionSource {
   return {
     ...place,
     open(watch) {
       const connectionTo = (server: ServerName, announced: boolean) => {
         const address = addressOf(server);
-        return new Connection(server, opener(announced ? reachedAt(address) : address, watch), {}, place.database);
+        return new Connection(server, opener(announced ? reachedAt(address, map) : address, watch), {}, place.database);
       };
       return new ClusterClient(async () => (await startNodes()).map(nameOf), connectionTo, watch);
     },
@@ -55,16 +60,16 @@ export function sentinelSource(
   place: Place,
   { name, sentinels, toSentinel }: SentinelGroup,
   opener: Opener,
-  reachedAt: Reach = same,
+  map?: AddressMap,
 ): ConnectionSource {
   return {
     ...place,
     open(watch) {
       const group = new Sentinels(name, sentinels, (sentinel) => {
-        return new Connection(nameOf(sentinel), toSentinel(reachedAt(sentinel), watch));
+        return new Connection(nameOf(sentinel), toSentinel(reachedAt(sentinel, map), watch));
       });
       const openPrimary: OpenConnection = async (events) => {
-        const primary = reachedAt(await group.findPrimary());
+        const primary = reachedAt(await group.findPrimary(), map);
         const found = await opener(primary, watch)(events);
         const connecting = found.connect.bind(found);
         found.connect = () =>

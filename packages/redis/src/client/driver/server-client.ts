@@ -1,30 +1,24 @@
 import { Connection } from "./connection.js";
 import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
 import type { ServerName } from "./server-name.js";
-import type { ScriptCall } from "./script.js";
 import type { OpenConnection } from "./single-connection.js";
 
 /** One server, or the primary that Sentinel names. */
-export class ServerClient implements DriverClient {
+export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
-  readonly #connection: Connection;
   readonly #watch: DriverWatch;
   readonly #distrust: () => void;
 
   /** `distrust` is called when the server may be no primary: the next `open` should ask somebody else for it. */
   constructor(address: string, open: OpenConnection, watch: DriverWatch, distrust: () => void = () => {}) {
-    this.#connection = new Connection(address, open, { failed: (error) => watch.failed(error), demoted: distrust });
+    super(address, open, { failed: (error) => watch.failed(error), demoted: distrust });
     this.#watch = watch;
     this.#distrust = distrust;
   }
 
-  get connected(): boolean {
-    return this.#connection.connected;
-  }
-
-  async connect(): Promise<void> {
+  override async connect(): Promise<void> {
     try {
-      await this.#connection.connect();
+      await super.connect();
     } catch (error) {
       // Not every reason is one of the connection: the sentinels or a password may be out of reach.
       this.#watch.failed(error);
@@ -32,17 +26,13 @@ export class ServerClient implements DriverClient {
     }
   }
 
-  run(call: ScriptCall, inFull: boolean): Promise<unknown> {
-    return this.#connection.run(call, inFull);
-  }
-
   async disconnect(): Promise<void> {
     this.#distrust();
-    this.#connection.end();
+    this.end();
   }
 
   close(): void {
-    this.#connection.end();
+    this.end();
   }
 
   serverOf(): ServerName {
@@ -50,7 +40,7 @@ export class ServerClient implements DriverClient {
   }
 
   primaries(): readonly ServerConnection[] {
-    return [this.#connection];
+    return [this];
   }
 
   refresh(): void {}

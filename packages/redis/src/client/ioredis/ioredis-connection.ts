@@ -18,53 +18,44 @@ export function ioredisOpener(
   { hungUp }: Pick<SocketWatch, "hungUp">,
 ): OpenConnection {
   return async (events) => {
-    const { tls, Connector: own, ...current } = await options();
-    const failures = new Failures(events);
-    const Connector = guardedConnector({ hungUp, failed: (error) => failures.add(error) }, own);
-    const client = newClient({
-      ...current,
-      // Left out, it would be that of the client which is the model.
-      tls: typeof tls === "object" ? await currentTls(tls) : tls,
+    const { tls, ...current } = await options();
+    // Left out, `tls` would be that of the client which is the model.
+    const like = { ...current, tls: typeof tls === "object" ? await currentTls(tls) : tls };
+    return new IoredisConnection(newClient, like, events, hungUp);
+  };
+}
+
+/** One connection to one server by ioredis. */
+class IoredisConnection implements SingleConnection {
+  readonly #client: Redis;
+  /** Why the connection failed: the driver itself only says that it is closed. */
+  #reason: unknown;
+
+  constructor(
+    newClient: (options: object) => Redis,
+    options: ClientOptions,
+    events: ConnectionEvents,
+    hungUp: SocketWatch["hungUp"],
+  ) {
+    const failed = (error: unknown): void => {
+      // A server that refuses a connection may also reset it.
+      if (this.#reason === undefined || /^(?:ECONNRESET|EPIPE)$/.test(codeOf(this.#reason))) this.#reason = error;
+      events.failed(error);
+    };
+    this.#client = newClient({
+      ...options,
       ...safeOptions,
-      Connector,
+      Connector: guardedConnector({ hungUp, failed }, options.Connector),
       // Called with each error reply. What it returns is about a client that would connect again.
       reconnectOnError(error: Error) {
         if (isReadOnly(error)) events.demoted();
         return false;
       },
     });
-    return new IoredisConnection(client, events, failures);
-  };
-}
-
-/** Collects the errors of a connection: the driver itself only says that it is closed. */
-class Failures {
-  readonly #events: ConnectionEvents;
-  reason: unknown;
-
-  constructor(events: ConnectionEvents) {
-    this.#events = events;
-  }
-
-  add(error: unknown): void {
-    // A server that refuses a connection may also reset it.
-    if (this.reason === undefined || /^(?:ECONNRESET|EPIPE)$/.test(codeOf(this.reason))) this.reason = error;
-    this.#events.failed(error);
-  }
-}
-
-/** One connection to one server by ioredis. */
-class IoredisConnection implements SingleConnection {
-  readonly #client: Redis;
-  readonly #failures: Failures;
-
-  constructor(client: Redis, events: ConnectionEvents, failures: Failures) {
-    this.#client = client;
-    this.#failures = failures;
-    client.on("error", (error: unknown) => failures.add(error));
-    client.on("end", () => events.ended());
+    this.#client.on("error", failed);
+    this.#client.on("end", () => events.ended());
     for (const kind of ["message", "smessage"])
-      client.on(kind, (channel: string, text: string) => events.message(text, channel));
+      this.#client.on(kind, (channel: string, text: string) => events.message(text, channel));
   }
 
   /** The driver says "ready" until the socket has closed, and refuses commands before that, when the server has ended the connection. */
@@ -79,9 +70,9 @@ class IoredisConnection implements SingleConnection {
       // Early versions say so before the server has taken the password. Until they end the connection, it answers as to a user without one.
       if (username || password) await this.#ping();
     } catch (error) {
-      throw this.#failures.reason ?? error;
+      throw this.#reason ?? error;
     }
-    if (isNotLetIn(this.#failures.reason)) throw this.#failures.reason;
+    if (isNotLetIn(this.#reason)) throw this.#reason;
   }
 
   /** For a connection that has ended already, the driver would keep the process alive for two seconds. */
@@ -120,7 +111,7 @@ class IoredisConnection implements SingleConnection {
     try {
       return await answer;
     } catch (error) {
-      throw isErrorReply(error) ? error : (this.#failures.reason ?? error);
+      throw isErrorReply(error) ? error : (this.#reason ?? error);
     }
   }
 }

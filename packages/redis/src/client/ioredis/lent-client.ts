@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { Address } from "@dlock/core/adapter";
 import type { Cluster, ClusterOptions, Redis, RedisOptions as DriverOptions } from "ioredis";
-import { clusterSource, type Opener, type Reach, sentinelSource, serverSource } from "../driver/connection-source.js";
+import { clusterSource, type Opener, sentinelSource, serverSource } from "../driver/connection-source.js";
 import type { ConnectionSource } from "../driver/driver.js";
 import type { IoredisClient } from "../driver/redis-client.js";
 import { nameOf } from "../driver/server-name.js";
@@ -72,7 +72,7 @@ function lentServer(client: Redis): ConnectionSource {
     { ...place, address },
     { name, sentinels: hosts, toSentinel },
     toPrimary,
-    reachBy(client.options.natMap),
+    client.options.natMap,
   );
 }
 
@@ -104,7 +104,7 @@ function lentCluster(client: Cluster): ConnectionSource {
       watch,
     )(events);
   };
-  return clusterSource(place, async () => (await startNodes()).map(addressOf), opener, reachBy(natMap));
+  return clusterSource(place, async () => (await startNodes()).map(addressOf), opener, natMap);
 }
 
 /** Returns the options that one node has of its own. They go before those of all nodes. */
@@ -116,14 +116,6 @@ function ownOptions(node: Redis | undefined): ClientOptions {
 
 function addressOf({ options: { host = "localhost", port = 6_379 } }: Redis): Address {
   return { host, port: Number(port) };
-}
-
-/** Returns the way to servers that others know by other addresses, as the option `natMap` of the driver says it. */
-function reachBy(natMap: DriverOptions["natMap"]): Reach {
-  return (announced) => {
-    const name = nameOf(announced);
-    return (typeof natMap === "function" ? natMap(name) : natMap?.[name]) ?? announced;
-  };
 }
 
 /** The driver also takes a prefix as bytes. Bytes that are text are accepted. */

@@ -1,6 +1,12 @@
 import { LockConfigError } from "@dlock/core";
 import type { Address } from "@dlock/core/adapter";
-import { clusterSource, type Opener, sentinelSource, serverSource } from "../driver/connection-source.js";
+import {
+  type AddressMap,
+  clusterSource,
+  type Opener,
+  sentinelSource,
+  serverSource,
+} from "../driver/connection-source.js";
 import type { ConnectionSource } from "../driver/driver.js";
 import { nameOf } from "../driver/server-name.js";
 import { loadNodeRedis, newClient } from "./new-client.js";
@@ -10,7 +16,7 @@ import { nodeRedisOpener } from "./node-redis-connection.js";
 /** The options of a client for a cluster or behind Sentinel that are used here. */
 interface GroupOptions {
   readonly keyPrefix?: string;
-  readonly nodeAddressMap?: Readonly<Record<string, Address>> | ((address: string) => Address | undefined);
+  readonly nodeAddressMap?: AddressMap;
   /** Only a cluster has them. */
   readonly rootNodes?: readonly (ClientOptions & { readonly url?: string })[];
   readonly defaults?: ClientOptions;
@@ -30,9 +36,8 @@ export function nodeRedisSource(client: object): ConnectionSource {
   if ("totalClients" in client) throw refused("made by createClient, not a pool: dlock opens its own connections");
   if ("options" in client) return lentServer(client as NodeRedisClient);
   const { rootNodes, defaults = {}, sentinelRootNodes, nodeClientOptions = {}, ...options } = optionsOf(client);
-  const { keyPrefix = "", name = "", sentinelClientOptions = {} } = options;
+  const { keyPrefix = "", name = "", sentinelClientOptions = {}, nodeAddressMap } = options;
   loadNodeRedis();
-  const reachedAt = (announced: Address) => mapped(announced, options);
   const openerWith =
     (given: ClientOptions): Opener =>
     ({ host, port }, watch) =>
@@ -46,14 +51,14 @@ export function nodeRedisSource(client: object): ConnectionSource {
       { ...place, database: 0, address },
       async () => hosts,
       openerWith(defaults),
-      reachedAt,
+      nodeAddressMap,
     );
   }
   if (!sentinelRootNodes) throw refused("for a server, a cluster or Sentinel");
   const { database = 0, username = "" } = nodeClientOptions;
   const address = `${username}@${name} of ${sentinelRootNodes.map(nameOf).join()}`;
   const group = { name, sentinels: sentinelRootNodes, toSentinel: openerWith(sentinelClientOptions) };
-  return sentinelSource({ ...place, database, address }, group, openerWith(nodeClientOptions), reachedAt);
+  return sentinelSource({ ...place, database, address }, group, openerWith(nodeClientOptions), nodeAddressMap);
 }
 
 function lentServer(client: NodeRedisClient): ConnectionSource {
@@ -79,12 +84,6 @@ function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number])
   if (url === undefined) return { host: socket?.host ?? "localhost", port: socket?.port ?? 6_379 };
   const { hostname, port } = new URL(url);
   return { host: hostname.replaceAll(/[[\]]/g, ""), port: Number(port || 6_379) };
-}
-
-/** Returns the address at which the application reaches a node that the servers know by another one. */
-function mapped(announced: Address, { nodeAddressMap: map }: GroupOptions): Address {
-  const name = `${announced.host}:${announced.port}`;
-  return (typeof map === "function" ? map(name) : map?.[name]) ?? announced;
 }
 
 /**

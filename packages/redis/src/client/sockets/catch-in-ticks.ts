@@ -1,10 +1,13 @@
 /**
  * Calls `read`, and passes to `failed` what it throws: at once, or in a tick that it begins.
  *
- * ioredis 5 and iovalkey throw at once when they cannot handle an answer, for example a null that nobody asked for. ioredis 6 catches that error
- * and throws it again with `process.nextTick`, which ends the process. It has no option for this, and in 6.0 the object that does it cannot
- * be reached. So `process.nextTick` is replaced for the time of this one synchronous call. The connection is our own: no code of the
- * application runs in that time. Undocumented. Seen in ioredis 6.0.0 to 6.2.0.
+ * Why: ioredis throws at an answer that it does not expect, for example a null that nobody asked for. Version 6 catches that error and
+ * throws it again in `process.nextTick`, where it ends the application. No option turns that off. Undocumented. Seen in 6.0.0 to 6.2.0.
+ *
+ * Why this way: in 6.0 the object that does it cannot be reached, and its class also serves the clients of the application. To refuse such
+ * answers before would need a list of all that each version stumbles over. A listener of `uncaughtException` would stay for good.
+ *
+ * Why nobody else notices: `process.nextTick` is replaced only during this one synchronous call, on a connection that is our own.
  */
 export function catchNowAndInTicks(read: () => void, failed: (error: unknown) => void): void {
   // `nextTick` needs no `this`, and is put back below.

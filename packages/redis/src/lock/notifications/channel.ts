@@ -1,12 +1,12 @@
-import { delay, monotonicNow, type ProviderContext, withDeadline } from "@dlock/core/adapter";
+import { delay, monotonicNow, type WakeUp, withDeadline } from "@dlock/core/adapter";
 import type { CommandConnections } from "../../client/command-connections.js";
 import type { ServerConnection } from "../../client/driver/driver.js";
 import type { ServerName } from "../../client/driver/server-name.js";
 import { isNotPermitted } from "../../client/errors/error-reply.js";
 import { toLockError } from "../../client/errors/lock-error.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
+import { releaseScript } from "../scripts/release.js";
 import { Subscription } from "./subscription.js";
-import type { WakeUp } from "@dlock/core/adapter";
 
 /** ms */
 const watchPause = 2_000;
@@ -27,8 +27,7 @@ const framing = "2147483647".length + 3;
 export class Channel {
   readonly name: string;
   readonly #connections: CommandConnections;
-  readonly #emit: ProviderContext["emit"];
-  readonly #releaseAbandoned: (claimName: string, keys: LockKeys) => void;
+  readonly #warn: (message: string) => void;
   /** Claims that wait, by name. */
   readonly #waiting = new Map<string, WakeUp>();
   readonly #subscriptions = new Map<string, Subscription>();
@@ -38,20 +37,13 @@ export class Channel {
   #longest = 0;
   #opening: Promise<void> | undefined;
   #attempted = false;
-  #warned = false;
   #watching = false;
 
-  /** `releaseAbandoned` is called when a claim that gave up may have been granted its lock. */
-  constructor(
-    name: string,
-    connections: CommandConnections,
-    emit: ProviderContext["emit"],
-    releaseAbandoned: (claimName: string, keys: LockKeys) => void,
-  ) {
+  /** `warn` is called whenever messages cannot arrive for a lasting reason. */
+  constructor(name: string, connections: CommandConnections, warn: (message: string) => void) {
     this.name = name;
     this.#connections = connections;
-    this.#emit = emit;
-    this.#releaseAbandoned = releaseAbandoned;
+    this.#warn = warn;
   }
 
   /** True once the channel was opened, or could not be. */
@@ -132,16 +124,13 @@ export class Channel {
     this.#watching = false;
   }
 
-  /** Emits a notice, once. */
-  #warn(reason: unknown): void {
-    if (this.#warned) return;
-    this.#warned = true;
+  #refused(reason: unknown): void {
     const channels = this.name.replace(/\..*/, ".*");
     const rights = isNotPermitted(reason)
       ? `; grant them: ACL SETUSER … +subscribe +publish, and &${channels} unless the user has all channels`
       : "";
     const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${rights}`;
-    this.#emit({ code: "NO_CHANNEL", message });
+    this.#warn(message);
   }
 
   /** Subscribes on every primary there is now, and nowhere else. */
@@ -173,10 +162,10 @@ export class Channel {
         this.#connections.ready(Number.POSITIVE_INFINITY, { toleratesFailure: () => true, background: true }),
       // The driver makes new clients for the nodes of a cluster as it likes.
       countSubscribers: async () => {
-        const present = this.#connections.primaries().find(({ address }) => address === name) ?? node;
+        const present = this.#connections.primaryAt(name) ?? node;
         return Number(await present.send("publish", this.name, ""));
       },
-      refused: (reason) => this.#warn(reason),
+      refused: (reason) => this.#refused(reason),
     });
   }
 
@@ -195,7 +184,8 @@ export class Channel {
     const keys = this.#abandoned.get(claimName);
     if (keys === undefined) return;
     this.#abandoned.delete(claimName);
-    this.#releaseAbandoned(claimName, keys);
+    // A grant to a claim that gave up would block everybody until its claim window is over.
+    this.#connections.run(releaseScript, keys, { claimName }, monotonicNow() + 1_000).catch(() => {});
   }
 
   /** Wakes the waiting claims in the order in which they came. */

@@ -2,7 +2,7 @@ import type { Finding } from "@dlock/core";
 import { checkFields, messageOf } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { namedFindings } from "../../client/server-findings.js";
-import { openProvider } from "../lease-provider.js";
+import { openProvider } from "../open-provider.js";
 import type { NamedSource } from "../../config/server-url.js";
 import { quorumFields, type RedisQuorumOptions, type RedisQuorumProvider } from "./quorum-options.js";
 

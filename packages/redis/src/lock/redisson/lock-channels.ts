@@ -60,7 +60,7 @@ export class LockChannels {
     if ([...this.#connections.values()].some(({ madeAt }) => madeAt < connections.triedAt)) this.close();
     const known = this.#connections.get(server);
     if (known !== undefined || connections.closed || monotonicNow() < this.#retryAt) return known;
-    const primary = connections.primaries().find(({ address }) => !connections.isSharded || address === server);
+    const primary = connections.primaryAt(server);
     if (!primary?.connected) return undefined;
     const connection = new ChannelConnection(primary, connections.isSharded, {
       subscribed: (channel) => {

@@ -5,7 +5,6 @@ import { fencingTokenLua, freshFenceLua } from "../scripts/lib/fencing-token.js"
 import { longestHold } from "../scripts/lib/group-holds.js";
 import { otherTypeError, revokedMark } from "../scripts/lib/lock-string.js";
 import { decodeRenew } from "../scripts/renew.js";
-import type { revokeScript } from "../scripts/revoke.js";
 import { decodeTry } from "../scripts/try-reply.js";
 import { channelOf } from "./redisson-names.js";
 
@@ -21,7 +20,6 @@ export interface Holder {
 
 export interface RedissonScripts extends ClaimScripts {
   readonly inspect: Script<undefined, Holder | undefined>;
-  readonly revoke: typeof revokeScript;
 }
 
 interface RedissonTerms {
@@ -95,6 +93,8 @@ end
 export function redissonScripts(terms: RedissonTerms): RedissonScripts {
   const hash = hashLua(terms);
   const tokens = `${hash}${freshFenceLua}${fencingTokenLua}${terms.fenced ? countLua : ""}`;
+  const endHold = `${hash}
+return fenceOf(KEYS[1], ARGV[1]) == ARGV[2] and free(ARGV[1]) or 0`;
   return {
     try: new Script({
       lua: `${tokens}
@@ -175,11 +175,16 @@ return fenceOf(KEYS[1], ARGV[1]) and free(ARGV[1]) or 0`,
       reply: () => false,
     }),
     undo: new Script({
-      lua: `${hash}
-return fenceOf(KEYS[1], ARGV[1]) == ARGV[2] and free(ARGV[1]) or 0`,
+      lua: endHold,
       keys: lockAndChannel,
       argv: ({ claimName, fence }) => [claimName, fence],
       reply: isOne,
+    }),
+    forceRelease: new Script({
+      lua: endHold,
+      keys: lockAndChannel,
+      argv: ({ holds }) => holds.flatMap(({ claimName, fence }) => [claimName, fence]),
+      reply: Number,
     }),
     inspect: new Script({
       lua: `${hash}

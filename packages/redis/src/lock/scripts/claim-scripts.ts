@@ -1,12 +1,14 @@
+import { forceReleaseScript } from "./force-release.js";
 import { raiseScript } from "./raise.js";
 import { releaseScript } from "./release.js";
 import { renewAllScript } from "./renew-all.js";
 import { renewScript } from "./renew.js";
+import { revokeScript } from "./revoke.js";
 import { testPublishingScript } from "./test-publishing.js";
 import { tryScript } from "./try.js";
 import { undoScript } from "./undo.js";
 
-/** The requests of a claim. The layout of another library has other scripts, which take the same arguments and give the same replies. */
+/** The requests of a claim, and those that end its hold by force. The layout of another library has other scripts, which take the same arguments and give the same replies. */
 export interface ClaimScripts {
   readonly try: typeof tryScript;
   readonly renew: typeof renewScript;
@@ -14,6 +16,8 @@ export interface ClaimScripts {
   readonly raise: typeof raiseScript;
   readonly release: typeof releaseScript;
   readonly undo: typeof undoScript;
+  readonly forceRelease: typeof forceReleaseScript;
+  readonly revoke: typeof revokeScript;
   /** Only where a release has to notify the next claim in a queue. */
   readonly testPublishing?: typeof testPublishingScript;
 }
@@ -26,5 +30,7 @@ export const ownScripts: ClaimScripts = {
   raise: raiseScript,
   release: releaseScript,
   undo: undoScript,
+  forceRelease: forceReleaseScript,
+  revoke: revokeScript,
   testPublishing: testPublishingScript,
 };

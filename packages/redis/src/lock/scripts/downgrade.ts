@@ -1,6 +1,4 @@
-import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { groupHoldsLua } from "./lib/group-holds.js";
-import { handOverLua } from "./lib/hand-over.js";
+import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -19,7 +17,7 @@ export interface DowngradeArgs {
  * Decoded: true if the hold is shared now.
  */
 export const downgradeScript: Script<DowngradeArgs, boolean> = new Script({
-  lua: `${lockStringLua}${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}
+  lua: `${lockStringLua}${queueLua}
 local claim = ARGV[1]
 local now = serverMicros()
 local value, other = lockString()

@@ -1,6 +1,4 @@
-import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { groupHoldsLua } from "./lib/group-holds.js";
-import { handOverLua } from "./lib/hand-over.js";
+import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -25,7 +23,7 @@ export interface HoldName {
  * Reply number of holds that it ended
  */
 export const forceReleaseScript: Script<ForceReleaseArgs, number> = new Script({
-  lua: `${lockStringLua}${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}
+  lua: `${lockStringLua}${queueLua}
 local value, other = lockString()
 if other then return other end
 local now = serverMicros()

@@ -1,6 +1,4 @@
-import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { groupHoldsLua } from "./lib/group-holds.js";
-import { handOverLua, longestWait } from "./lib/hand-over.js";
+import { longestWait, queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -51,7 +49,7 @@ if other then
   return other
 end
 local held = fenceOf(value, claim)
-${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}
+${queueLua}
 local now = serverMicros()
 if held and successor and now <= tonumber(ARGV[4]) then
   local head = waiterAt(0)

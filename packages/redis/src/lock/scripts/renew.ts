@@ -1,7 +1,6 @@
 import { allKeys } from "../../client/keys/lock-keys.js";
-import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { groupHoldsLua, longestHold } from "./lib/group-holds.js";
-import { handOverLua, longestWait } from "./lib/hand-over.js";
+import { longestHold } from "./lib/group-holds.js";
+import { longestWait, queueLua } from "./lib/hand-over.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -54,7 +53,7 @@ if alone then
   if not shortens then return left > ttl and left <= ${longestHold} and -left or 1 end
 end
 if #KEYS == 1 then return 0 end
-${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}
+${queueLua}
 if not alone then
   local ends, valid = 0, false
   if groupOf(value) then ends, valid = holdEndOf(claim, now) end

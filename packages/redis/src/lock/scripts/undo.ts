@@ -1,6 +1,4 @@
-import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { groupHoldsLua } from "./lib/group-holds.js";
-import { handOverLua } from "./lib/hand-over.js";
+import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -29,7 +27,7 @@ export interface UndoArgs {
  * Decoded: true if it was held.
  */
 export const undoScript: Script<UndoArgs, boolean> = new Script({
-  lua: `${lockStringLua}${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}
+  lua: `${lockStringLua}${queueLua}
 local claim, ticket, fence = ARGV[1], ARGV[2], ARGV[4]
 local now = serverMicros()
 local value, other = lockString()

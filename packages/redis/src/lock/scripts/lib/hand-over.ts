@@ -1,3 +1,6 @@
+import { fencingTokenLua, freshFenceLua } from "./fencing-token.js";
+import { groupHoldsLua } from "./group-holds.js";
+
 /** ms after which a waiting claim asks again without a message, at most. */
 export const longestWait = 5_000;
 
@@ -174,3 +177,6 @@ local function removeHold(claim, value, now)
   return value, function() end
 end
 `;
+
+/** `handOverLua` with all that it needs but `lockStringLua`. */
+export const queueLua: string = `${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}`;

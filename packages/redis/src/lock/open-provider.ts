@@ -1,0 +1,25 @@
+import type { Guarantees } from "@dlock/core";
+import type { ConnectionSource } from "../client/driver/driver.js";
+import { presentLayout } from "../client/keys/layout.js";
+import { type RedisOptions, settingsOf } from "../config/redis-options.js";
+import { Deployment } from "./deployment.js";
+import { LeaseProvider } from "./lease-provider.js";
+import { RedissonProvider } from "./redisson/redisson-provider.js";
+import { ownScripts } from "./scripts/claim-scripts.js";
+
+/** Returns a provider for the locks at the servers of `source`. Throws `LockConfigError` for options that are not accepted. */
+export function openProvider(source: ConnectionSource, options: RedisOptions): LeaseProvider {
+  const settings = settingsOf(options);
+  const guarantees: Guarantees = {
+    exclusion: "server",
+    failover: "may-forget",
+    fencing: "unless-data-and-clock-lost",
+    alive: "lease",
+    order: settings.order,
+    waiting: settings.order === "fifo" ? "push" : "poll",
+    modes: ["exclusive", "shared", "semaphore"],
+  };
+  if (settings.layout !== "dlock") return new RedissonProvider(source, settings, guarantees);
+  const deployment = new Deployment(source, settings, presentLayout, () => ownScripts);
+  return new LeaseProvider(deployment, guarantees, source.driver);
+}
