@@ -1,8 +1,18 @@
-import type { Acl } from "./protocol/acl.js";
-import * as operations from "./protocol/operation.js";
-import type { CreatedNode, NodeKind, Operation } from "./protocol/operation.js";
-import type { Stat } from "./protocol/stat.js";
-import { failedWith, refusal } from "./protocol/zookeeper-error.js";
+import { type Acl, openAcl, readAcl } from "./protocol/acl.js";
+import { codes, createContainer } from "./protocol/operation-codes.js";
+import {
+  type CreatedNode,
+  exists,
+  type NodeKind,
+  type Operation,
+  query,
+  replace,
+  write,
+  writeNode,
+} from "./protocol/operation.js";
+import { RequestWriter } from "./protocol/request-writer.js";
+import { readStat, type Stat } from "./protocol/stat.js";
+import { ignoring, refusal } from "./protocol/zookeeper-error.js";
 import { type Watch, Watches } from "./watches.js";
 
 /**
@@ -19,62 +29,71 @@ export abstract class NodeClient {
   create(
     path: string,
     data: Uint8Array,
-    { kind, acl }: { readonly kind: NodeKind; readonly acl?: readonly Acl[] | undefined },
+    { kind, acl = openAcl }: { readonly kind: NodeKind; readonly acl?: readonly Acl[] | undefined },
   ): Promise<CreatedNode> {
-    return this.call(operations.create(path, data, kind, acl));
+    const request = writeNode(
+      new RequestWriter(kind === "container" ? createContainer : codes.create),
+      path,
+      data,
+      kind,
+      acl,
+    );
+    return this.call(write(`create ${path}`, request, (answer, czxid) => ({ path: answer.text(), czxid })));
   }
 
   /** Sets the watch only if the call resolves. */
   getChildren(path: string, watch?: Watch): Promise<{ readonly children: readonly string[]; readonly stat: Stat }> {
-    return this.call(operations.getChildren(path, watch !== undefined), this.#adding(path, watch));
+    return this.#read("getChildren", path, watch, (answer) => ({
+      children: answer.list(() => answer.text()),
+      stat: readStat(answer),
+    }));
   }
 
   /** Sets the watch only if the call resolves. */
   getData(path: string, watch?: Watch): Promise<{ readonly data: Uint8Array; readonly stat: Stat }> {
-    return this.call(operations.getData(path, watch !== undefined), this.#adding(path, watch));
+    return this.#read("getData", path, watch, (answer) => ({ data: answer.data(), stat: readStat(answer) }));
   }
 
   /** Where we have no right to see them, the server leaves out the hashes of the users' passwords. */
   getAcl(path: string): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat }> {
-    return this.call(operations.getAcl(path));
+    const request = new RequestWriter(codes.getAcl).text(path);
+    return this.call(query(`getAcl ${path}`, request, (answer) => ({ acl: readAcl(answer), stat: readStat(answer) })));
   }
 
   /** Resolves with `undefined` if the node does not exist. */
-  async exists(path: string): Promise<Stat | undefined> {
-    try {
-      return await this.call(operations.exists(path));
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+  exists(path: string): Promise<Stat | undefined> {
+    return this.call(exists(path)).catch(ignoring("NO_NODE"));
   }
 
   /** Rejects with `BAD_VERSION` if the node has another version. `version` -1 replaces any version. */
   setData(path: string, data: Uint8Array, version: number): Promise<Stat> {
-    return this.call(operations.setData(path, data, version));
+    return this.call(
+      write(`setData ${path}`, new RequestWriter(codes.setData).text(path).data(data).int(version), readStat),
+    );
   }
 
   /** Rejects with `BAD_VERSION` if the node has another version. `version` -1 removes any version. */
   delete(path: string, version: number): Promise<void> {
-    return this.call(operations.remove(path, version));
+    return this.call(write(`delete ${path}`, new RequestWriter(codes.delete).text(path).int(version), () => {}));
   }
 
   /** Deletes the node and makes an ephemeral one at `by`, in one transaction. */
   async replace(path: string, by: string, data: Uint8Array, acl: readonly Acl[]): Promise<void> {
-    const codes = await this.call(operations.replace(path, by, data, acl));
+    const results = await this.call(replace(path, by, data, acl));
     // The steps before the failed one have the code 0.
-    const failed = codes.find((code) => code !== 0);
+    const failed = results.find((code) => code !== 0);
     if (failed !== undefined) throw refusal(failed, `replace ${path}`);
   }
 
   /** Makes every later read see at least what the leader had committed by now. */
   sync(path: string): Promise<void> {
-    return this.call(operations.sync(path));
+    return this.call(query(`sync ${path}`, new RequestWriter(codes.sync).text(path), () => {}));
   }
 
   /** Resolves with the paths of all nodes that end with this session. Rejects with `UNIMPLEMENTED` if the servers are older than 3.6. */
   getEphemerals(): Promise<readonly string[]> {
-    return this.call(operations.getEphemerals());
+    const request = new RequestWriter(codes.getEphemerals).text("/");
+    return this.call(query("getEphemerals", request, (answer) => answer.list(() => answer.text())));
   }
 
   /** Removes the watch from every path. */
@@ -82,7 +101,14 @@ export abstract class NodeClient {
     this.watches.remove(watch);
   }
 
-  #adding(path: string, watch: Watch | undefined): (() => void) | undefined {
-    return watch && (() => this.watches.add(path, watch));
+  /** With a `watch`, the server is to send one event at the next change of what was read. */
+  #read<Result>(
+    name: "getChildren" | "getData",
+    path: string,
+    watch: Watch | undefined,
+    read: Operation<Result>["read"],
+  ): Promise<Result> {
+    const request = new RequestWriter(codes[name]).text(path).flag(watch !== undefined);
+    return this.call(query(`${name} ${path}`, request, read), watch && (() => this.watches.add(path, watch)));
   }
 }

@@ -2,9 +2,6 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { failedWith } from "./protocol/zookeeper-error.js";
 import type { Session } from "./session.js";
 
-/** ms of one wait for a connection. It is repeated for as long as the session lasts. */
-const readyTimeout = 60_000;
-
 /**
  * Does the work again on the next connection whenever a connection breaks. The work must be safe to repeat. Rejects with
  * `CONNECTION_LOSS` at `until` (monotonic ms; default: never), and with any other error of the work.
@@ -16,7 +13,7 @@ export async function retryOnConnectionLoss<Value>(
 ): Promise<Value> {
   for (;;) {
     try {
-      if (!session.isReady) await session.ready(Math.min(until, monotonicNow() + readyTimeout));
+      if (!session.isReady) await session.ready(until);
       return await work();
     } catch (error) {
       if (!failedWith(error, "CONNECTION_LOSS") || monotonicNow() >= until) throw error;

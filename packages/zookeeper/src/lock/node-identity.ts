@@ -1,7 +1,7 @@
 import type { Markers } from "./queue/markers.js";
 import { type LockKind, parseQueueNode, soleNodeName, unnumberedName } from "./queue/queue-node.js";
 import type { Acl } from "../client/protocol/acl.js";
-import { failedWith } from "../client/protocol/zookeeper-error.js";
+import { ignoring } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 import type { Watch } from "../client/watches.js";
 
@@ -51,35 +51,24 @@ export class NodeIdentity {
     known: NodeLocation | undefined,
     changed?: Watch,
   ): Promise<NodeLocation | undefined> {
-    try {
-      const { data, stat } = await session.getData(`${this.#lockPath}/${soleNodeName}`, changed);
-      // Others may have changed the data. So the czxid counts as soon as it is known.
-      const isOurs = known ? stat.czxid === known.czxid : Buffer.from(data).equals(this.data);
-      return isOurs && stat.ephemeralOwner === session.id ? { name: soleNodeName, czxid: stat.czxid } : undefined;
-    } catch (error) {
-      return undefinedIfMissing(error);
-    }
+    const node = await session.getData(`${this.#lockPath}/${soleNodeName}`, changed).catch(ignoring("NO_NODE"));
+    if (node?.stat.ephemeralOwner !== session.id) return undefined;
+    const { czxid } = node.stat;
+    // Others may have changed the data. So the czxid counts as soon as it is known.
+    const isOurs = known ? czxid === known.czxid : Buffer.from(node.data).equals(this.data);
+    return isOurs ? { name: soleNodeName, czxid } : undefined;
   }
 
   async #findSequential(session: Session): Promise<NodeLocation | undefined> {
-    try {
-      const { children } = await session.getChildren(this.#lockPath);
-      const names = children.filter((child) => child.startsWith(`_c_${this.guid}-`));
-      // Everybody can see our guid once the node exists, and make nodes with it. So the session counts too.
-      const stats = await Promise.all(names.map((name) => session.exists(`${this.#lockPath}/${name}`)));
-      for (const [index, name] of names.entries()) {
-        const stat = stats[index];
-        if (stat?.ephemeralOwner === session.id) {
-          return { name, czxid: parseQueueNode(name)?.replacedCzxid ?? stat.czxid };
-        }
-      }
-      return undefined;
-    } catch (error) {
-      return undefinedIfMissing(error);
+    const listed = await session.getChildren(this.#lockPath).catch(ignoring("NO_NODE"));
+    const names = listed?.children.filter((child) => child.startsWith(`_c_${this.guid}-`)) ?? [];
+    // Everybody can see our guid once the node exists, and make nodes with it. So the session counts too.
+    const stats = await Promise.all(names.map((name) => session.exists(`${this.#lockPath}/${name}`)));
+    for (const [index, name] of names.entries()) {
+      const stat = stats[index];
+      if (stat?.ephemeralOwner === session.id)
+        return { name, czxid: parseQueueNode(name)?.replacedCzxid ?? stat.czxid };
     }
+    return undefined;
   }
-}
-
-function undefinedIfMissing(error: unknown): undefined {
-  if (!failedWith(error, "NO_NODE")) throw error;
 }

@@ -57,7 +57,7 @@ class SessionProvider implements LockProvider {
   }
 
   inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
-    return this.#withSession(key, (session, lockPath) => {
+    return this.#withLock(key, (session, lockPath) => {
       const look = async () => ({ key, ...(await this.#inspector.inspect(session, lockPath, options)) });
       return retryOnConnectionLoss(session, look, monotonicNow() + defaultBackendTimeout);
     });
@@ -68,15 +68,15 @@ class SessionProvider implements LockProvider {
   }
 
   forceRelease(key: string): Promise<boolean> {
-    return this.#withSession(key, (session, lockPath) => this.#inspector.removeHolders(session, lockPath));
+    return this.#withLock(key, (session, lockPath) => this.#inspector.removeHolders(session, lockPath));
   }
 
   revoke(key: string, fencingToken: FencingToken): Promise<void> {
-    return this.#withSession(key, (session, lockPath) => this.#inspector.revoke(session, lockPath, fencingToken));
+    return this.#withLock(key, (session, lockPath) => this.#inspector.revoke(session, lockPath, fencingToken));
   }
 
   evict(key: string, fencingToken: FencingToken): Promise<void> {
-    return this.#withSession(key, (session, lockPath) => this.#inspector.evict(session, lockPath, fencingToken));
+    return this.#withLock(key, (session, lockPath) => this.#inspector.evict(session, lockPath, fencingToken));
   }
 
   diagnose(): Promise<readonly Finding[]> {
@@ -84,11 +84,7 @@ class SessionProvider implements LockProvider {
   }
 
   async connect(): Promise<void> {
-    try {
-      await keepProcessAlive(this.#deployment.session.ready(monotonicNow() + defaultBackendTimeout));
-    } catch (error) {
-      throw toLockError(error);
-    }
+    await this.#withSession(async () => {});
   }
 
   close(): Promise<void> {
@@ -97,20 +93,17 @@ class SessionProvider implements LockProvider {
 
   /** ZooKeeper tells the names of all nodes at once. */
   async *#keys(): AsyncGenerator<readonly string[], void> {
-    const { namespace, session } = this.#deployment;
-    try {
-      const opened = await keepProcessAlive(session.ready(monotonicNow() + defaultBackendTimeout));
-      yield await namespace.keys(opened);
-    } catch (error) {
-      throw toLockError(error);
-    }
+    yield await this.#withSession((session) => this.#deployment.namespace.keys(session));
   }
 
-  async #withSession<Value>(key: string, work: (session: Session, lockPath: string) => Promise<Value>): Promise<Value> {
+  async #withLock<Value>(key: string, work: (session: Session, lockPath: string) => Promise<Value>): Promise<Value> {
+    const lockPath = this.#deployment.namespace.lockPath(checkKey(key));
+    return this.#withSession((session) => work(session, lockPath), key);
+  }
+
+  async #withSession<Value>(work: (session: Session) => Promise<Value>, key?: string): Promise<Value> {
     try {
-      const lockPath = this.#deployment.namespace.lockPath(checkKey(key));
-      const session = await keepProcessAlive(this.#deployment.session.ready(monotonicNow() + defaultBackendTimeout));
-      return await keepProcessAlive(work(session, lockPath));
+      return await keepProcessAlive(this.#deployment.session.ready(monotonicNow() + defaultBackendTimeout).then(work));
     } catch (error) {
       throw toLockError(error, key);
     }

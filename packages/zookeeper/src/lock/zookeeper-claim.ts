@@ -84,12 +84,12 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   async renew(ttl: number): Promise<boolean> {
-    return (await this.#whileHeld(ttl, (session) => this.#node.verify(session))) && !this.revoked;
+    return (await this.#verified(ttl, (session) => this.#node.verify(session))) && !this.revoked;
   }
 
   async raise(floor: FencingToken): Promise<boolean> {
     checkFloor(floor, this.#request.key);
-    return this.#whileHeld(this.#request.ttl, async (session) => {
+    return this.#verified(this.#request.ttl, async (session) => {
       await this.#node.verify(session);
       // Every later node has a larger czxid, and so a larger token.
       await this.#namespace.tokenOffset.raise(session, floor - (await this.#position.oldestCzxid(session)));
@@ -104,35 +104,30 @@ export class ZooKeeperClaim implements SessionClaim {
     return this.#life.session === undefined ? Promise.resolve() : left;
   }
 
-  /** Resolves with true if the claim still holds after the work. The work has to begin with `ClaimNode.verify`. */
-  async #whileHeld(ttl: number, work: (session: Session) => Promise<void>): Promise<boolean> {
-    const life = this.#life;
-    const { session } = life;
-    if (session === undefined || !life.holds) return false;
-    try {
-      await retryOnConnectionLoss(session, () => work(session), callDeadline(ttl));
-    } catch (error) {
-      if (failedWith(error, "NO_NODE", "SESSION_LOST")) life.lose(error);
-      else if (life.holds) throw toLockError(error, this.#request.key);
-    }
-    return life.holds;
+  /** Does the work over as many connections as its time allows. The work has to begin with `ClaimNode.verify`. */
+  #verified(ttl: number, work: (session: Session) => Promise<void>): Promise<boolean> {
+    return this.#whileHeld((session) => retryOnConnectionLoss(session, () => work(session), callDeadline(ttl)));
   }
 
   /** The downgrade itself goes on until its outcome is certain, also after the caller has given up. */
-  async #downgrade(): Promise<boolean> {
+  #downgrade(): Promise<boolean> {
+    const { key, ttl } = this.#request;
+    const late = () => claimError(key, "did not answer in time");
+    return this.#whileHeld((session) =>
+      withDeadline(() => this.#node.downgrade(session), callDeadline(ttl), late, { background: false }),
+    );
+  }
+
+  /** Resolves with true if the claim still holds after the work. */
+  async #whileHeld(work: (session: Session) => Promise<void>): Promise<boolean> {
     const life = this.#life;
     const { session } = life;
-    const { key, ttl } = this.#request;
     if (session === undefined || !life.holds) return false;
     try {
-      await withDeadline(
-        () => this.#node.downgrade(session),
-        callDeadline(ttl),
-        () => claimError(key, "did not answer in time"),
-        { background: false },
-      );
+      await work(session);
     } catch (error) {
-      if (life.holds) throw toLockError(error, key);
+      if (failedWith(error, "NO_NODE", "SESSION_LOST")) life.lose(error);
+      else if (life.holds) throw toLockError(error, this.#request.key);
     }
     return life.holds;
   }

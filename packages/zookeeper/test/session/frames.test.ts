@@ -1,8 +1,9 @@
 import jute from "node-zookeeper-client/lib/jute/index.js";
 import { describe, expect, test } from "vitest";
+import { NodeClient } from "../../src/client/node-client.js";
 import { openAcl } from "../../src/client/protocol/acl.js";
 import { authRequest, loginRequest, newSession, readGreeting } from "../../src/client/protocol/login.js";
-import * as operations from "../../src/client/protocol/operation.js";
+import { closeSession, type Operation } from "../../src/client/protocol/operation.js";
 
 const bytes = Buffer.from("some data");
 const long = (value: bigint): Buffer => {
@@ -22,6 +23,22 @@ function record(name: string, ...values: readonly unknown[]) {
 function frame(code: string, name?: string, ...values: readonly unknown[]): Buffer {
   const header = record("RequestHeader", 0, jute.OP_CODES[code]);
   return new jute.Request(header, name === undefined ? null : record(name, ...values)).toBuffer();
+}
+
+const watch = () => {};
+
+/** The operation that a call sends. It gets no answer. */
+function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
+  const sent: Operation<unknown>[] = [];
+  class Recorder extends NodeClient {
+    protected call<Result>(operation: Operation<Result>): Promise<Result> {
+      sent.push(operation);
+      return new Promise(() => {});
+    }
+  }
+  ask(new Recorder());
+  if (sent[0] === undefined) throw new Error("nothing was sent");
+  return sent[0];
 }
 
 describe("dlock speaks as node-zookeeper-client does", () => {
@@ -56,19 +73,19 @@ describe("dlock speaks as node-zookeeper-client does", () => {
   });
 
   test.each([
-    [operations.closeSession(), frame("CLOSE_SESSION")],
-    [operations.remove("/ä", 3), frame("DELETE", "DeleteRequest", "/ä", 3)],
-    [operations.exists("/a"), frame("EXISTS", "ExistsRequest", "/a", false)],
-    [operations.getData("/a", true), frame("GET_DATA", "GetDataRequest", "/a", true)],
-    [operations.getAcl("/a"), frame("GET_ACL", "GetACLRequest", "/a")],
-    [operations.getChildren("/a", true), frame("GET_CHILDREN2", "GetChildren2Request", "/a", true)],
-    [operations.setData("/a", bytes, 1), frame("SET_DATA", "SetDataRequest", "/a", bytes, 1)],
+    [closeSession(), frame("CLOSE_SESSION")],
+    [sentBy((client) => client.delete("/ä", 3)), frame("DELETE", "DeleteRequest", "/ä", 3)],
+    [sentBy((client) => client.exists("/a")), frame("EXISTS", "ExistsRequest", "/a", false)],
+    [sentBy((client) => client.getData("/a", watch)), frame("GET_DATA", "GetDataRequest", "/a", true)],
+    [sentBy((client) => client.getAcl("/a")), frame("GET_ACL", "GetACLRequest", "/a")],
+    [sentBy((client) => client.getChildren("/a", watch)), frame("GET_CHILDREN2", "GetChildren2Request", "/a", true)],
+    [sentBy((client) => client.setData("/a", bytes, 1)), frame("SET_DATA", "SetDataRequest", "/a", bytes, 1)],
   ])("it sends the same frame for $name", ({ request }, theirs) => {
     expect(request).toEqual(theirs);
   });
 
   test("it sends the same frame to create a node", () => {
-    const ours = operations.create("/a", bytes, "ephemeral-sequential").request;
+    const ours = sentBy((client) => client.create("/a", bytes, { kind: "ephemeral-sequential" })).request;
     const [{ perms, scheme, id } = { perms: 0, scheme: "", id: "" }] = openAcl;
     const [Acl, Id] = [jute.data["ACL"], jute.data["Id"]];
     const acl = Acl && Id && new Acl(perms, new Id(scheme, id));

@@ -89,6 +89,13 @@ export function failedWith(error: unknown, ...reasons: readonly Failure[]): bool
   return error instanceof ZooKeeperError && reasons.includes(error.reason);
 }
 
+/** Returns a function for `catch`. It returns `undefined` for an error with one of the reasons, and throws any other one. */
+export function ignoring(...reasons: readonly Failure[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!failedWith(error, ...reasons)) throw error;
+  };
+}
+
 /** The error for an answer with an error code. `what`: the operation and its path. */
 export function refusal(code: number, what: string): ZooKeeperError {
   const reason = Object.hasOwn(failures, code) ? failures[code as keyof typeof failures] : "OTHER";

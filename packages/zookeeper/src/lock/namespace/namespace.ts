@@ -1,7 +1,7 @@
 import type { Settings } from "../../config/options.js";
 import { type Acl, openAcl } from "../../client/protocol/acl.js";
 import type { NodeKind } from "../../client/protocol/operation.js";
-import { failedWith } from "../../client/protocol/zookeeper-error.js";
+import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import { keyOf, nodeName, offsetName } from "./node-name.js";
 import { Ownership } from "./ownership.js";
@@ -42,13 +42,8 @@ export class Namespace {
 
   /** Resolves with the keys that have a node. Others than dlock may have made some of them. */
   async keys(session: Session): Promise<readonly string[]> {
-    try {
-      const { children } = await session.getChildren(this.#chroot === "" ? "/" : this.#chroot);
-      return children.map(keyOf).filter((key) => key !== undefined);
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return [];
-      throw error;
-    }
+    const listed = await session.getChildren(this.#chroot === "" ? "/" : this.#chroot).catch(ignoring("NO_NODE"));
+    return listed?.children.map(keyOf).filter((key) => key !== undefined) ?? [];
   }
 
   /** Makes a lock node, and the nodes above it that are missing. Sends all requests before it returns, so that later ones find the nodes. */
@@ -69,10 +64,6 @@ export class Namespace {
   }
 
   async #create(session: Session, path: string, kind: NodeKind): Promise<void> {
-    try {
-      await session.create(path, noData, { kind, acl: this.acl });
-    } catch (error) {
-      if (!failedWith(error, "NODE_EXISTS")) throw error;
-    }
+    await session.create(path, noData, { kind, acl: this.acl }).catch(ignoring("NODE_EXISTS"));
   }
 }

@@ -1,7 +1,8 @@
+import { LockBackendError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { Acl } from "../../client/protocol/acl.js";
 import type { Stat } from "../../client/protocol/stat.js";
-import { failedWith } from "../../client/protocol/zookeeper-error.js";
+import { ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { Ownership } from "./ownership.js";
 
@@ -18,22 +19,16 @@ export class OffsetNode {
   readonly path: string;
   readonly #acl: readonly Acl[];
   readonly #ownership: Ownership | undefined;
-  readonly #invalid: (what: string) => Error;
   /** The offset as a session has read it, until its server tells of a change. */
   #watched: { readonly session: Session; readonly offset: StoredOffset; readonly until: number } | undefined;
   /** The number of changes that servers have told of. */
   #changes = 0;
 
-  /** With an `ownership`, an offset that others may change is refused. `invalid` returns the error for a text that is no number. */
-  constructor(
-    path: string,
-    acl: readonly Acl[],
-    { ownership, invalid }: { ownership: Ownership | undefined; invalid: (what: string) => Error },
-  ) {
+  /** With an `ownership`, an offset that others may change is refused. */
+  constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
     this.path = path;
     this.#acl = acl;
     this.#ownership = ownership;
-    this.#invalid = invalid;
   }
 
   /** Returns the offset if the session has read it, and its server has told of no change since. */
@@ -45,41 +40,29 @@ export class OffsetNode {
   /** Reads the offset, whoever made it. Resolves with `undefined` if there is none yet. */
   async read(session: Session): Promise<StoredOffset | undefined> {
     const changes = this.#changes;
-    try {
-      const { data, stat } = await session.getData(this.path, this.#changed);
-      const text = Buffer.from(data).toString();
-      if (!/^(?:0|-?[1-9]\d{0,29})$/.test(text)) throw this.#invalid("not a whole number");
-      const offset = { ...stat, value: BigInt(text) };
-      if (changes === this.#changes) this.#watched = { session, offset, until: monotonicNow() + longestUnread };
-      return offset;
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    const node = await session.getData(this.path, this.#changed).catch(ignoring("NO_NODE"));
+    if (node === undefined) return undefined;
+    const text = Buffer.from(node.data).toString();
+    if (!/^(?:0|-?[1-9]\d{0,29})$/.test(text)) throw this.invalid("not a whole number");
+    const offset = { ...node.stat, value: BigInt(text) };
+    if (changes === this.#changes) this.#watched = { session, offset, until: monotonicNow() + longestUnread };
+    return offset;
   }
 
   /** Resolves with `undefined` if somebody else was faster. */
   async create(session: Session, value: bigint): Promise<StoredOffset | undefined> {
-    try {
-      const { czxid } = await session.create(this.path, Buffer.from(String(value)), {
-        kind: "persistent",
-        acl: this.#acl,
-      });
-      return { value, version: 0, czxid, aversion: 0, mtime: Date.now() };
-    } catch (error) {
-      if (!failedWith(error, "NODE_EXISTS")) throw error;
-      return undefined;
-    }
+    const made = await session
+      .create(this.path, Buffer.from(String(value)), { kind: "persistent", acl: this.#acl })
+      .catch(ignoring("NODE_EXISTS"));
+    return made && { value, version: 0, czxid: made.czxid, aversion: 0, mtime: Date.now() };
   }
 
   /** Replaces the offset that was read. Resolves with `undefined` if somebody else has changed or removed it since. */
   async replace(session: Session, { version }: StoredOffset, value: bigint): Promise<StoredOffset | undefined> {
-    try {
-      return { ...(await session.setData(this.path, Buffer.from(String(value)), version)), value };
-    } catch (error) {
-      if (!failedWith(error, "BAD_VERSION", "NO_NODE")) throw error;
-      return undefined;
-    }
+    const stat = await session
+      .setData(this.path, Buffer.from(String(value)), version)
+      .catch(ignoring("BAD_VERSION", "NO_NODE"));
+    return stat && { ...stat, value };
   }
 
   /**
@@ -89,15 +72,20 @@ export class OffsetNode {
   async isOurs(session: Session, { czxid, aversion }: StoredOffset, checked?: StoredOffset): Promise<boolean> {
     const isKnown = checked?.czxid === czxid && checked.aversion === aversion;
     if (this.#ownership === undefined || isKnown) return true;
-    try {
-      const { acl, stat } = await session.getAcl(this.path);
-      if (stat.czxid !== czxid || stat.aversion !== aversion) return false;
-      this.#ownership.check(this.path, acl);
-      return true;
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return false;
-      throw error;
-    }
+    const node = await session.getAcl(this.path).catch(ignoring("NO_NODE"));
+    if (node?.stat.czxid !== czxid || node.stat.aversion !== aversion) return false;
+    this.#ownership.check(this.path, node.acl);
+    return true;
+  }
+
+  /** Returns the error for an offset that gives no tokens. We do not repair it: only somebody who knows how large the tokens were can set it. */
+  invalid(what: string): LockBackendError {
+    return new LockBackendError(
+      `the offset of the fencing tokens in ${this.path} is ${what}; nobody is granted a lock below it, and it stays as it is. ` +
+        `To repair it, set it to the largest token that any resource has seen; ` +
+        `where none has seen a larger one than the clock in microseconds, delete it`,
+      { retryable: false, noEffect: true },
+    );
   }
 
   readonly #changed = (): void => {

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import type { Acl } from "../../client/protocol/acl.js";
-import { failedWith, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
+import { ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 
 /** The rights that change something, by their bits in `perms`. To read changes nothing. */
@@ -53,12 +53,12 @@ export class Ownership {
     if (this.#own !== undefined && this.#foreignRights(acl).others.length === 0) return;
     const [made, above] = await Promise.all([
       session.getAcl(path),
-      Promise.all(this.#above.map((each) => this.#read(session, each))),
+      Promise.all(this.#above.map((each) => session.getAcl(each).catch(ignoring("NO_AUTH", "NO_NODE")))),
     ]);
     if (made.stat.czxid !== czxid) throw new ZooKeeperError("NO_NODE", `${path} is gone`, { noEffect: true });
     // What we made before a change of our password stays ours.
     this.#own = [...new Set([...(this.#own ?? []), ...made.acl.map(nameOf)])];
-    this.#warn(above.map((each) => each && this.#foreignRights(each)));
+    this.#warn(above.map((each) => each && this.#foreignRights(each.acl)));
   }
 
   /** Throws a `LockConfigError` if others than us may change a node with this ACL. */
@@ -83,15 +83,6 @@ export class Ownership {
     }
     if (unread.length > 0) {
       this.#notice("ACL_UNREADABLE", `we may not read who else may change ${unread.join(", ")}`);
-    }
-  }
-
-  async #read(session: Session, path: string): Promise<readonly Acl[] | undefined> {
-    try {
-      return (await session.getAcl(path)).acl;
-    } catch (error) {
-      if (!failedWith(error, "NO_AUTH", "NO_NODE")) throw error;
-      return undefined;
     }
   }
 

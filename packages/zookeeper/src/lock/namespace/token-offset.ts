@@ -38,14 +38,14 @@ export class TokenOffset {
 
   /** With an `ownership`, an offset that others may change is refused. */
   constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
-    this.node = new OffsetNode(path, acl, { ownership, invalid: (what) => this.#invalid(what) });
+    this.node = new OffsetNode(path, acl, ownership);
   }
 
   /** Throws a `LockBackendError` if the sum is not a valid token: then somebody else wrote the offset. It stays as it is. */
   tokenOf(czxid: bigint, offset: bigint): FencingToken {
     const token = czxid + offset;
     if (token >= leastToken && token <= largestToken) return token;
-    throw this.#invalid(`${offset}, which makes ${token} of the next token, outside of 10^15 to 2^63 - 1`);
+    throw this.node.invalid(`${offset}, which makes ${token} of the next token, outside of 10^15 to 2^63 - 1`);
   }
 
   /**
@@ -89,16 +89,6 @@ export class TokenOffset {
       const value = start === undefined ? least : markedOffset(least, start);
       if (found.value >= least || (await this.node.replace(session, found, value))) return;
     }
-  }
-
-  /** We do not repair it: only somebody who knows how large the tokens were can set it. */
-  #invalid(what: string): LockBackendError {
-    return new LockBackendError(
-      `the offset of the fencing tokens in ${this.node.path} is ${what}; nobody is granted a lock below it, and it stays as it is. ` +
-        `To repair it, set it to the largest token that any resource has seen; ` +
-        `where none has seen a larger one than the clock in microseconds, delete it`,
-      { retryable: false, noEffect: true },
-    );
   }
 
   /** True if the offset was looked after since the servers started. */

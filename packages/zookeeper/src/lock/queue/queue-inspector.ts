@@ -3,7 +3,7 @@ import type { InspectOptions } from "@dlock/core/adapter";
 import type { StoredOffset } from "../namespace/offset-node.js";
 import type { TokenOffset } from "../namespace/token-offset.js";
 import type { Stat } from "../../client/protocol/stat.js";
-import { failedWith } from "../../client/protocol/zookeeper-error.js";
+import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import { holdersIn } from "./blocker.js";
 import { KeptTokens } from "./kept-tokens.js";
@@ -56,9 +56,9 @@ export class QueueInspector {
     const held = await this.#holderWith(session, lockPath, token);
     if (held === undefined || Buffer.from(held.data).includes(revokedMark)) return;
     const marked = Buffer.concat([held.data, Buffer.from(revokedMark)]);
-    await session.setData(`${lockPath}/${held.node.name}`, marked, held.stat.version).catch((error: unknown) => {
-      if (!failedWith(error, "NO_NODE", "BAD_VERSION")) throw error;
-    });
+    await session
+      .setData(`${lockPath}/${held.node.name}`, marked, held.stat.version)
+      .catch(ignoring("NO_NODE", "BAD_VERSION"));
   }
 
   /** Removes the node that holds with this token. */
@@ -76,7 +76,9 @@ export class QueueInspector {
   async removeHolders(session: Session, lockPath: string): Promise<boolean> {
     const { queue } = await this.#read(session, lockPath);
     // Only the nodes that were seen to hold: the next ones may hold by now.
-    const removed = holdersIn(queue).map(({ name }) => this.#remove(session, `${lockPath}/${name}`));
+    const removed = holdersIn(queue).map(({ name }) =>
+      session.delete(`${lockPath}/${name}`, -1).then(() => true, ignoring("NO_NODE")),
+    );
     return (await Promise.all(removed)).includes(true);
   }
 
@@ -84,26 +86,11 @@ export class QueueInspector {
     session: Session,
     lockPath: string,
   ): Promise<{ readonly queue: readonly QueueNode[]; readonly offset: StoredOffset | undefined }> {
-    try {
-      // Our server may be behind the leader, and not know yet what has just happened elsewhere.
-      const synced = session.sync(lockPath);
-      const [{ nodes, offset }] = await Promise.all([readQueue(session, lockPath, this.#tokenOffset.node), synced]);
-      return { queue: await orderQueue(session, lockPath, nodes), offset };
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return { queue: [], offset: undefined };
-      throw error;
-    }
-  }
-
-  /** Resolves with false if the node was gone already. */
-  async #remove(session: Session, path: string): Promise<boolean> {
-    try {
-      await session.delete(path, -1);
-      return true;
-    } catch (error) {
-      if (!failedWith(error, "NO_NODE")) throw error;
-      return false;
-    }
+    // Our server may be behind the leader, and not know yet what has just happened elsewhere.
+    const synced = session.sync(lockPath);
+    const read = readQueue(session, lockPath, this.#tokenOffset.node);
+    const [snapshot] = (await Promise.all([read, synced]).catch(ignoring("NO_NODE"))) ?? [];
+    return { queue: await orderQueue(session, lockPath, snapshot?.nodes ?? []), offset: snapshot?.offset };
   }
 
   async #holderWith(session: Session, lockPath: string, token: FencingToken): Promise<NodeDescription | undefined> {
@@ -155,12 +142,8 @@ export class QueueInspector {
   /** Resolves with the reader that has taken the place of a node that is gone. */
   async #downgraded(session: Session, lockPath: string, gone: QueueNode): Promise<QueueNode | undefined> {
     if (gone.mode === "shared") return undefined;
-    try {
-      const nodes = queueNodesIn((await session.getChildren(lockPath)).children);
-      return nodes.find(({ sequence, replacedCzxid }) => sequence === gone.sequence && replacedCzxid !== undefined);
-    } catch (error) {
-      if (failedWith(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    const listed = await session.getChildren(lockPath).catch(ignoring("NO_NODE"));
+    const nodes = queueNodesIn(listed?.children ?? []);
+    return nodes.find(({ sequence, replacedCzxid }) => sequence === gone.sequence && replacedCzxid !== undefined);
   }
 }
