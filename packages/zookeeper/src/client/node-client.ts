@@ -15,6 +15,12 @@ import { readStat, type Stat } from "./protocol/stat.js";
 import { ignoring, refusal } from "./protocol/zookeeper-error.js";
 import { type Watch, Watches } from "./watches.js";
 
+/** The ACL of a node, as it was read. */
+export interface NodeAcl {
+  readonly acl: readonly Acl[];
+  readonly stat: Stat;
+}
+
 /**
  * Reads and changes nodes. Every method rejects with a `ZooKeeperError`: with the server's refusal, with `CONNECTION_LOSS`, or
  * with the reason why the session is over.
@@ -55,7 +61,7 @@ export abstract class NodeClient {
   }
 
   /** Where we have no right to see them, the server leaves out the hashes of the users' passwords. */
-  getAcl(path: string): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat }> {
+  getAcl(path: string): Promise<NodeAcl> {
     const request = new RequestWriter(codes.getAcl).text(path);
     return this.call(query(`getAcl ${path}`, request, (answer) => ({ acl: readAcl(answer), stat: readStat(answer) })));
   }

@@ -6,9 +6,9 @@ import { type QueueNode, soleNodeName } from "./queue/queue-node.js";
 import { type QueueSnapshot, readQueue } from "./queue/queue-snapshot.js";
 import { findStanding } from "./queue/standing.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
+import type { NodeAcl } from "../client/node-client.js";
 import type { Session } from "../client/session.js";
 import type { ClaimNode } from "./claim-node.js";
-import { LockNodeCheck } from "./lock-node-check.js";
 import { QueueWatch } from "./queue-watch.js";
 
 /** The queue changed while it was read: the claim has to look again. */
@@ -23,8 +23,9 @@ export class QueuePosition {
   readonly #lockPath: string;
   readonly #request: ClaimRequest;
   readonly #node: ClaimNode;
-  readonly #lockNodeCheck: LockNodeCheck;
   readonly #watch: QueueWatch;
+  /** The czxid of the claim's node whose lock node nobody else may change. */
+  #checkedFor: bigint | undefined;
 
   constructor(deployment: Deployment, lockPath: string, request: ClaimRequest, node: ClaimNode, wakeUp: WakeUp) {
     const { namespace } = deployment;
@@ -35,7 +36,6 @@ export class QueuePosition {
     this.#request = request;
     this.#node = node;
     this.#wakeUp = wakeUp;
-    this.#lockNodeCheck = new LockNodeCheck(namespace, lockPath, node, key);
     this.#watch = new QueueWatch(lockPath, this.#wakeUp, (path) => {
       const message = `"${key}" waits for ${path}, which belongs to no session, so it stays until somebody removes it: forceRelease does that where it holds the lock, or "delete ${path}" in ZooKeeper's shell`;
       deployment.notice("NODE_WITHOUT_SESSION", message, key, path);
@@ -110,7 +110,7 @@ export class QueuePosition {
   async #createNode(session: Session): Promise<QueueSnapshot | undefined | typeof lockNodeMissing> {
     const [creation, acl, snapshot] = await Promise.allSettled([
       this.#node.create(session),
-      this.#lockNodeCheck.read(session),
+      this.#readAcl(session),
       readQueue(session, this.#lockPath, this.#namespace.tokenOffset.node),
     ]);
     if (creation.status === "rejected") {
@@ -120,7 +120,7 @@ export class QueuePosition {
     }
     if (acl.status === "rejected") throw acl.reason;
     if (snapshot.status === "rejected") throw snapshot.reason;
-    await this.#lockNodeCheck.check(session, acl.value);
+    await this.#checkAcl(session, acl.value);
     return snapshot.value;
   }
 
@@ -130,12 +130,25 @@ export class QueuePosition {
    */
   async #read(session: Session): Promise<QueueSnapshot> {
     const [acl, snapshot] = await Promise.all([
-      this.#lockNodeCheck.read(session),
+      this.#readAcl(session),
       readQueue(session, this.#lockPath, this.#namespace.tokenOffset.node),
       this.#node.verify(session),
     ]);
-    await this.#lockNodeCheck.check(session, acl);
+    await this.#checkAcl(session, acl);
     return snapshot;
+  }
+
+  /** Reads the ACL of the lock node if `acl: "creator"` needs a check. Sends the request before it returns. */
+  async #readAcl(session: Session): Promise<NodeAcl | undefined> {
+    const isKnown = this.#checkedFor !== undefined && this.#checkedFor === this.#node.location?.czxid;
+    return this.#namespace.ownership === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
+  }
+
+  async #checkAcl(session: Session, acl: NodeAcl | undefined): Promise<void> {
+    const { path, location } = this.#node;
+    if (acl === undefined || location === undefined) return;
+    await this.#namespace.ownership?.checkLockNode(session, { path, czxid: location.czxid }, acl, this.#request.key);
+    this.#checkedFor = location.czxid;
   }
 
   /** This claim waits for every node. The library that made the other node may not wait for ours. */

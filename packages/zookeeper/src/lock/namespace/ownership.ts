@@ -1,5 +1,7 @@
 import { LockConfigError } from "@dlock/core";
+import type { NodeAcl } from "../../client/node-client.js";
 import type { Acl } from "../../client/protocol/acl.js";
+import type { CreatedNode } from "../../client/protocol/operation.js";
 import { ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 
@@ -41,15 +43,21 @@ export class Ownership {
   }
 
   /**
+   * Rejects with a `LockConfigError` if others may change the lock node that our node is in. Rejects with `NO_NODE` if the ACL is that of a later
+   * lock node, made after the one that ours was in. It cannot be that of an earlier one, as it has to be read after our node was made.
+   */
+  async checkLockNode(session: Session, own: CreatedNode, { acl, stat }: NodeAcl, key: string): Promise<void> {
+    await this.#learnIdentities(session, own, acl);
+    if (stat.czxid > own.czxid) throw new ZooKeeperError("NO_NODE", `${own.path} is gone`, { noEffect: true });
+    this.check(own.path.slice(0, own.path.lastIndexOf("/")), acl, key);
+  }
+
+  /**
    * Reads our identities from the ACL of a node that we made, before the first check, and again when `acl` has others in it: they
    * may be ours since our password was changed. In the same round trip it looks at the nodes above the locks, and warns if others
    * may change them. Rejects with `NO_NODE` if another node has that path now.
    */
-  async learnIdentities(
-    session: Session,
-    { path, czxid }: { readonly path: string; readonly czxid: bigint },
-    acl: readonly Acl[],
-  ): Promise<void> {
+  async #learnIdentities(session: Session, { path, czxid }: CreatedNode, acl: readonly Acl[]): Promise<void> {
     if (this.#own !== undefined && this.#foreignRights(acl).others.length === 0) return;
     const [made, above] = await Promise.all([
       session.getAcl(path),
