@@ -1,4 +1,3 @@
-import type { Guarantees } from "@dlock/core";
 import { keepProcessAlive } from "@dlock/core/adapter";
 import type { SqlOptions } from "../../config/options.js";
 import { withHolders } from "../../families/contract/statements/holders.js";
@@ -12,17 +11,8 @@ import { sqliteHolders } from "../../families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
 import { LeaseProvider } from "./lease-provider.js";
 
-const guarantees: Guarantees = {
-  exclusion: "host",
-  failover: "none",
-  fencing: "unless-data-and-clock-lost",
-  alive: "lease",
-  order: "none",
-  waiting: "poll",
-  modes: ["exclusive", "shared", "semaphore"],
-};
-/** Reading disturbs no writer. */
-const pollInterval = { shortest: 5, longest: 50 };
+/** Reading disturbs no writer, so waiters look often. */
+const settings = { exclusion: "host", failover: "none", pollInterval: { shortest: 5, longest: 50 } } as const;
 
 /** The strategy `version` on an SQLite file. */
 export function openFile(source: FileSource, options: SqlOptions): LeaseProvider {
@@ -31,6 +21,6 @@ export function openFile(source: FileSource, options: SqlOptions): LeaseProvider
   const statements = withHolders(sqliteLeases(table), holders);
   const database = new SqliteDatabase(source, emit);
   const leases = new LeaseTable(database, statements, table);
-  const provider = new LeaseProvider(leases, new HolderTable(leases, holders), guarantees, pollInterval);
+  const provider = new LeaseProvider(leases, new HolderTable(leases, holders), settings);
   return Object.assign(provider, { diagnose: () => keepProcessAlive(diagnoseSqlite(database, table)) });
 }

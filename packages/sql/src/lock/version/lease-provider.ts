@@ -23,8 +23,10 @@ import { VersionClaim } from "./version-claim.js";
 /** The pace of those who are told when to look. */
 const listeningInterval: PollInterval = { shortest: 2_000, longest: 2_000 };
 
-/** What only a server has, if the options ask for it. */
-interface ServerParts {
+/** What depends on the database. */
+interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
+  readonly pollInterval: PollInterval;
+  /** Only a server has these two, if the options ask for them. */
   readonly listener?: ReleaseListener | undefined;
   readonly queueRows?: QueueRows | undefined;
 }
@@ -36,14 +38,17 @@ export class LeaseProvider implements VersionProvider {
   readonly #listener: ReleaseListener | undefined;
   readonly #pollInterval: PollInterval;
 
-  constructor(
-    leases: LeaseTable,
-    holders: HolderTable,
-    guarantees: Guarantees,
-    pollInterval: PollInterval,
-    { listener, queueRows }: ServerParts = {},
-  ) {
-    this.guarantees = guarantees;
+  constructor(leases: LeaseTable, holders: HolderTable, settings: LeaseSettings) {
+    const { exclusion, failover, pollInterval, listener, queueRows } = settings;
+    this.guarantees = {
+      exclusion,
+      failover,
+      fencing: "unless-data-and-clock-lost",
+      alive: "lease",
+      order: "none",
+      waiting: listener ? "push" : "poll",
+      modes: ["exclusive", "shared", "semaphore"],
+    };
     this.#listener = listener;
     this.#pollInterval = pollInterval;
     this.#access = {

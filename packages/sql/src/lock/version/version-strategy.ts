@@ -1,4 +1,4 @@
-import { type Guarantees, LockConfigError } from "@dlock/core";
+import { LockConfigError } from "@dlock/core";
 import { putGroupColumn, withHolders } from "../../families/contract/statements/holders.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { StrategyParts } from "../strategy/strategy-parts.js";
@@ -8,18 +8,9 @@ import { QueueRows } from "../queue/queue-rows.js";
 import { LeaseProvider } from "./lease-provider.js";
 import { ReleaseListener } from "./release-listener.js";
 
-const guarantees: Guarantees = {
-  exclusion: "server",
-  failover: "may-forget",
-  fencing: "unless-data-and-clock-lost",
-  alive: "lease",
-  order: "none",
-  waiting: "poll",
-  modes: ["exclusive", "shared", "semaphore"],
-};
+const settings = { exclusion: "server", failover: "may-forget", pollInterval: { shortest: 10, longest: 100 } } as const;
 /** Statements are short: more connections than this only help who takes hundreds of locks at once. */
 const connectionsByDefault = 4;
-const pollInterval = { shortest: 10, longest: 100 };
 /** A renewal that changes nothing: the row without a key has no claim either. */
 const emptyRenewal = { key: "", claim: "nobody", claims: ["nobody"], ttl: 1 };
 
@@ -39,8 +30,7 @@ export function openVersion({
   const leases = new LeaseTable(new ServerDatabase(connector, location, connections, urgent), statements, table);
   const holders = new HolderTable(leases, holderStatements);
   const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holderStatements.sweep) : undefined;
-  if (!notify) return new LeaseProvider(leases, holders, guarantees, pollInterval, { queueRows });
-  if (!family.notifies) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
-  const listener = new ReleaseListener(connector, table);
-  return new LeaseProvider(leases, holders, { ...guarantees, waiting: "push" }, pollInterval, { listener, queueRows });
+  if (notify && !family.notifies) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
+  const listener = notify ? new ReleaseListener(connector, table) : undefined;
+  return new LeaseProvider(leases, holders, { ...settings, listener, queueRows });
 }
