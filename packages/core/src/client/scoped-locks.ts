@@ -22,6 +22,7 @@ import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
+import { isReceipt } from "../holds/receipt.js";
 import { askBackend } from "./ask-backend.js";
 import { forceRelease } from "./force-release.js";
 
@@ -131,7 +132,7 @@ export class ScopedLocks implements Locks {
         // A star in the prefix is no wildcard.
         const isOurs =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isOurs) yield statusWithJson(status);
+        if (isOurs && !isReceipt(status)) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);

@@ -1,13 +1,14 @@
 import { newClaimId } from "../contract/claim-id.js";
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
-import type { HolderStatus } from "../contract/lock-status.js";
+import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 
 /** ms that a receipt outlives an operator that died. */
 const ttl = 30_000;
+const operatorLabel = "forceRelease";
 
 /**
  * The proof that a holder has heard of a forced release. That its hold is gone proves nothing: a failover, a killed connection and another forced
@@ -26,7 +27,7 @@ export class Receipt {
   /** Takes the lock. `token`: that of the hold, as `inspect` shows it. */
   open(provider: LockProvider, key: string, token: FencingToken): Promise<void> {
     return this.#attempt(async () => {
-      const terms = { id: newClaimId(), owner: "forceRelease", ttl, mode: "exclusive", limit: 1, join: false } as const;
+      const terms = { id: newClaimId(), owner: operatorLabel, ttl, mode: "exclusive", limit: 1, join: false } as const;
       this.#claim = provider.claim({ key: receiptKey(key, token), ...terms });
       await this.#claim.tryAcquire(monotonicNow() + this.#backendTimeout);
     });
@@ -68,7 +69,12 @@ export async function signReceipt(
   if (shown?.tokenMayDiffer && others.length === 0) await sign(shown.fencingToken);
 }
 
-/** It begins with the key, so that prefixes, routes and rights treat both alike. */
+/** Returns true for the lock of a receipt. No list may show it: whoever released it by force would sign it. */
+export function isReceipt({ key, keyIsCut, holders }: LockStatus): boolean {
+  return holders.some(({ owner }) => owner === operatorLabel) && (keyIsCut === true || /#forced:\d+$/.test(key));
+}
+
+/** It begins with the key, so that prefixes, and patterns that end in a star, treat both alike. */
 function receiptKey(key: string, token: FencingToken): string {
   return `${key}#forced:${token}`;
 }

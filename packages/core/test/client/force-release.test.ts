@@ -41,6 +41,22 @@ test("a hold that something else ends during the wait is over, but the result is
   for await (const status of provider.list!("*")) expect.unreachable(`${status.key} is left behind`);
 });
 
+test("list leaves receipts out, so whoever ends all locks does not sign one in the place of its holder", async () => {
+  const { provider, holder, operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
+  await holder.acquire("mine#forced:1");
+  const forced = operator.forceRelease("k", { fencingToken });
+  await vi.advanceTimersByTimeAsync(1_000);
+  const [sweeper, keys] = [await createLocks(provider), [] as string[]];
+  for await (const { key } of sweeper.list()) keys.push(key);
+  const swept = Promise.all(
+    keys.map((key) => sweeper.forceRelease(key, { any: true, grace: key === "k" ? 0 : 1_000 })),
+  );
+  await vi.advanceTimersByTimeAsync(4_000);
+  await swept;
+  expect([lock.signal.aborted, (await forced).certain]).toEqual([false, false]);
+  expect(keys.toSorted()).toEqual(["k", "mine#forced:1"]);
+});
+
 test("the lease of a holder that does not answer runs out, and that is certain", async () => {
   const { holder, operator } = await held("inspect", "revoke", "evict");
   await holder.acquire("silent", { ttl: 5_000, autoRenew: false });
