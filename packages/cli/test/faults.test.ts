@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper, startRedis } from "@dlock/testbed";
 import { requestFor, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -95,6 +95,15 @@ test.each(byConnection.slice(0, isAll ? undefined : 1).filter(([name]) => isSele
   async (name, strategy, open) =>
     expectNoSurvivors(`${name} ${strategy}`, await onServer(open(), `?strategy=${strategy}`), ["SIGKILL"]),
 );
+
+test.runIf(isSelected("redis"))("where a hold needs no connection, the watcher keeps none open", async () => {
+  const { url, client } = await opened(startRedis());
+  const running = start(url, "run", "k", "--ttl", "5m", "--", "sh", "-c", 'trap "" TERM; echo $$ began; exec sleep 60');
+  await running.printed("began");
+  onTestFinished(() => void process.kill(Number.parseInt(running.output.stdout), "SIGKILL"));
+  running.child.kill("SIGKILL");
+  await expect.poll(() => client.info("clients")).toMatch(/^connected_clients:1\b/m);
+});
 
 test.runIf(isSelected("postgres"))("where a hold ends with its process, dlock once stays for the tick", async () => {
   const { url } = await onServer(openPostgres(), "?strategy=advisory");

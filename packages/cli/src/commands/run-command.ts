@@ -25,7 +25,7 @@ export async function runCommand(argv: readonly string[], options: BackendOption
       throw new LockConfigError("url", "memory:", "a backend that other processes share, such as sqlite:./locks.db");
     let status: number | undefined;
     const task = async (lock: Lock): Promise<void> => {
-      const watcher = await Watcher.start();
+      const watcher = await Watcher.start(locks.guarantees);
       try {
         stopped.signal.throwIfAborted();
         status = statusOfEnd(await runHeld(lock, command, watcher), argv, options);

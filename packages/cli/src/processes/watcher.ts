@@ -3,10 +3,11 @@ import { once } from "node:events";
 import { existsSync, fstatSync, readdirSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import type { Guarantees } from "@dlock/core";
 import { overdueStatus, type WatchPlan } from "./watch-plan.js";
 
 /**
- * The process that ends the command: `watcher-program.ts`. It inherits the sockets of dlock, and never uses them. So a lock that lives by its connection
+ * The process that ends the command: `watcher-program.ts`. It can inherit the sockets of dlock, and never uses them. So a lock that lives by its connection
  * stays when dlock is killed, until the watcher has ended too.
  */
 export class Watcher {
@@ -14,9 +15,9 @@ export class Watcher {
   readonly ended: Promise<"done" | "overdue" | "died">;
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
 
-  private constructor() {
+  private constructor(sockets: readonly number[]) {
     const program = fileURLToPath(new URL("watcher-program.js", import.meta.url));
-    const stdio: StdioOptions = ["pipe", "pipe", "inherit", ...openSockets()];
+    const stdio: StdioOptions = ["pipe", "pipe", "inherit", ...sockets];
     // Without an environment: NODE_OPTIONS is meant for the command.
     const child = spawn(process.execPath, [program], { detached: true, stdio, env: {} });
     this.#process = child as ChildProcessByStdio<Writable, Readable, null>;
@@ -29,8 +30,9 @@ export class Watcher {
   }
 
   /** Resolves when the watcher reads plans. Call it when the lock is held: then its connection is open. */
-  static async start(): Promise<Watcher> {
-    const watcher = new Watcher();
+  static async start({ alive }: Guarantees): Promise<Watcher> {
+    // Only where it is needed: a connection that dlock drops stays open at the server, and on macOS the spawn makes the sockets blocking.
+    const watcher = new Watcher(alive === "connection" ? openSockets() : []);
     const first = await Promise.race([once(watcher.#process.stdout, "data"), watcher.ended]);
     if (typeof first === "string") throw new Error("the process that watches the command did not start");
     return watcher;
