@@ -28,8 +28,8 @@ export class HoldRegistry implements HoldContext {
   /** How soon the provider answers, learned from all claims. */
   readonly latency: LatencyEstimate = new LatencyEstimate();
   readonly firstAnswer: FirstAnswer;
-  readonly #holds = new TransientMap<Set<Hold>>();
-  readonly #successors = new TransientMap<Successor>();
+  readonly #holds = new TransientMap<string, Set<Hold>>();
+  readonly #successors = new TransientMap<string, Successor>();
 
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
@@ -96,7 +96,7 @@ export class HoldRegistry implements HoldContext {
 
   /** Returns all holds that live. */
   all(): readonly Hold[] {
-    return this.#holds.keys().flatMap((key) => this.of(key));
+    return this.#holds.entries().flatMap(([, ofKey]) => [...ofKey]);
   }
 
   /** Makes the error of a wait that ended. Names the holder that the backend told, else one in this process. */

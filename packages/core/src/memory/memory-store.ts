@@ -14,7 +14,7 @@ const shortestSweep = 100;
 
 /** The state that memory providers share, as a server would keep it: every method is one atomic step. */
 export class MemoryStore {
-  readonly #keys = new TransientMap<KeyState>();
+  readonly #keys = new TransientMap<string, KeyState>();
   readonly #now: () => number;
   readonly #tokens = new TokenCounter();
   /** One for all keys that nobody waits for: most holds are over long before their time. */
@@ -145,7 +145,7 @@ export class MemoryStore {
 
   /** The keys that have a holder or a waiter. */
   get keys(): readonly string[] {
-    return this.#keys.keys();
+    return this.#keys.entries().map(([key]) => key);
   }
 
   /** The number of those keys. */
@@ -207,7 +207,7 @@ export class MemoryStore {
 
   #sweep(): void {
     this.#nextSweep = Number.POSITIVE_INFINITY;
-    for (const key of this.#keys.keys()) this.#change(key, () => {});
+    for (const key of this.keys) this.#change(key, () => {});
   }
 }
 

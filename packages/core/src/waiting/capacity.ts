@@ -1,5 +1,4 @@
 import type { HoldCapacity, LockProvider } from "../contract/provider.js";
-import type { SwapList } from "../collections/swap-list.js";
 import { LockBackendError, LockConfigError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
@@ -30,16 +29,14 @@ export function watchCapacity(
   capacity: HoldCapacity,
   waiter: Waiter,
   holds: HoldRegistry,
-  all: SwapList<Waiter>,
+  all: () => readonly Waiter[],
 ): void {
   const uses = (key: string): boolean => holds.provider.capacityFor?.(key) === capacity;
   const check = (): void => {
     if (!waiter.waiting) return;
     const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && uses(key));
     // Waits with a deadline come to their end by themselves.
-    const endless = all.items.filter(
-      ({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && uses(request.key),
-    );
+    const endless = all().filter(({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && uses(request.key));
     const waiting = new Set(endless.flatMap(({ outerHolds }) => outerHolds));
     if (held.length < capacity.most || !held.every((hold) => waiting.has(hold))) return;
     const { key } = waiter.request;

@@ -3,7 +3,6 @@ import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
-import { SwapList } from "../collections/swap-list.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { asLockError, LockClosedError, type LockError } from "../errors/errors.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
@@ -30,8 +29,9 @@ export class LockCoordinator {
   readonly emitter: Emitter;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
-  readonly #queues = new TransientMap<WaitQueue | FirstAttempt>();
-  readonly #waiters = new SwapList<Waiter>();
+  readonly #queues = new TransientMap<string, WaitQueue | FirstAttempt>();
+  /** By their order. */
+  readonly #waiters = new TransientMap<number, Waiter>();
   /** The async context of all requests for waiters: a queue outlives the call that opened it, and serves others. */
   readonly #outside = new AsyncResource("LOCK_QUEUE");
   #closed = false;
@@ -55,7 +55,7 @@ export class LockCoordinator {
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
     const waiter = new Waiter(request, () => this.#holds.notFree(request));
-    this.#waiters.add(waiter);
+    this.#waiters.set(waiter.order, waiter);
     beginCall();
     const firstAnswer = this.#holds.latency.isKnown ? undefined : this.#holds.firstAnswer;
     firstAnswer?.expect();
@@ -85,7 +85,7 @@ export class LockCoordinator {
     } finally {
       endCall();
       firstAnswer?.settle();
-      this.#waiters.remove(waiter);
+      this.#waiters.delete(waiter.order);
     }
   }
 
@@ -123,7 +123,7 @@ export class LockCoordinator {
   /** Gives single tries and holds `grace` ms. Then it refuses the tries that remain, and ends the holds as lost. */
   async endHolds(grace: number): Promise<void> {
     const end = monotonicNow() + grace;
-    const tries = this.#waiters.items.filter(({ waiting }) => waiting).map(({ outcome }) => outcome);
+    const tries = this.#waiting().map(({ outcome }) => outcome);
     if (tries.length > 0) await settledWithin(grace, tries);
     this.#refuse(() => true);
     await settledWithin(
@@ -133,9 +133,13 @@ export class LockCoordinator {
     for (const hold of this.#holds.all()) hold.cutOff();
   }
 
+  /** Who came first comes first. */
+  #waiting(): readonly Waiter[] {
+    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.waiting ? waiter : []));
+  }
+
   #refuse(isRefused: (waiter: Waiter) => boolean): void {
-    for (const waiter of this.#waiters.items.toSorted((one, other) => one.order - other.order))
-      if (waiter.waiting && isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+    for (const waiter of this.#waiting()) if (isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
   }
 
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
@@ -145,16 +149,15 @@ export class LockCoordinator {
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
-      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, this.#waiters);
+      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#waiting());
       // Looking at the locks around it may have shown that one of them, whose signal the call has, is lost.
       if (!waiter.waiting) return;
     }
-    this.#outside.runInAsyncScope(() => {
-      if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#askAlone(waiter);
-      const queue = this.#queueOf(key);
-      queue.join(waiter);
-      queue.openClaims();
-    });
+    if (this.#queues.get(key) === undefined && !this.#holds.has(key))
+      return this.#outside.runInAsyncScope(() => this.#askAlone(waiter));
+    const queue = this.#queueOf(key);
+    queue.join(waiter);
+    this.#outside.runInAsyncScope(() => queue.openClaims());
   }
 
   /**
@@ -166,7 +169,7 @@ export class LockCoordinator {
     const { key, backendTimeout } = request;
     const attempt: FirstAttempt = { waiter };
     const isAlone = (): boolean => this.#queues.get(key) === attempt;
-    const enqueue = (): void => void (isAlone() && this.#outside.runInAsyncScope(() => this.#queueOf(key)));
+    const enqueue = (): void => void (isAlone() && this.#queueOf(key));
     this.#queues.set(key, attempt);
     const explain = (): LockError => {
       // The queue knows whether the backend is to blame, and gives the waiter its own function.
@@ -203,7 +206,7 @@ export class LockCoordinator {
     if (known instanceof WaitQueue) return known;
     const queue = new WaitQueue(key, this.#holds, this.#lookup, () => this.#queues.delete(key));
     this.#queues.set(key, queue);
-    if (known !== undefined) queue.adopt(known);
+    if (known !== undefined) this.#outside.runInAsyncScope(() => queue.adopt(known));
     return queue;
   }
 }

@@ -2,7 +2,6 @@ import { AsyncResource } from "node:async_hooks";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import { asLockError, type LockError } from "../errors/errors.js";
-import type { Listed } from "../collections/swap-list.js";
 import type { Hold } from "../holds/hold.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
@@ -13,8 +12,7 @@ import { onAbort } from "../time/on-abort.js";
  * One call that waits for a lock. It ends at its deadline, at once when its signal aborts, or with the answer of the
  * backend.
  */
-export class Waiter implements Listed {
-  listIndex = 0;
+export class Waiter {
   static #count = 0;
   /** Smaller than that of every waiter that came later. */
   readonly order: number = Waiter.#count++;
