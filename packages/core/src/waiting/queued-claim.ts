@@ -35,6 +35,8 @@ export class QueuedClaim {
   stopListening: (() => void) | undefined;
   /** Set while the claim waits: ends that. */
   #wait: WaitController | PlainSignal | undefined;
+  /** Monotonic ms at which the last wait for the turn began. */
+  #turnSince = 0;
   /** The number of turns in a row that took no time. */
   #polls = 0;
   /** The number of failures in a row. */
@@ -44,22 +46,24 @@ export class QueuedClaim {
     this.tracked = tracked;
   }
 
-  /** The lock was not free. Resolves when another attempt may succeed. */
-  async waitTurn(): Promise<void> {
-    const { claim } = this.tracked;
+  /** The lock was not free. Resolves when the backend says that another attempt may succeed. `poll` has to follow. */
+  waitTurn(): Promise<void> | undefined {
     this.#failures = 0;
-    if (claim.waitTurn !== undefined) {
-      const since = monotonicNow();
-      const turn = (this.#wait = WaitController.take());
-      await claim.waitTurn(turn.signal);
-      if (turn.signal.aborted) return;
-      turn.giveBack();
+    this.#turnSince = monotonicNow();
+    return this.tracked.claim.waitTurn?.((this.#wait = WaitController.take()).signal);
+  }
+
+  /** Returns the pause before the next attempt; `undefined`: the claim has waited for its turn, and needs none. */
+  poll(): Promise<void> | undefined {
+    this.#polls += 1;
+    if (this.#wait instanceof WaitController) {
+      this.#wait.giveBack();
       this.#wait = undefined;
-      this.#polls = monotonicNow() - since >= 1 ? 0 : this.#polls + 1;
+      if (monotonicNow() - this.#turnSince >= 1) this.#polls = 0;
       // The first turn that comes at once is a lost race. More of them in a row must not block the event loop.
-      if (this.#polls <= 1) return;
-    } else this.#polls += 1;
-    await this.#pause(pollDelay(backoff(this.#polls, longestPoll)));
+      if (this.#polls <= 1) return undefined;
+    }
+    return this.#pause(pollDelay(backoff(this.#polls, longestPoll)));
   }
 
   /** An attempt failed. Resolves when it is time for the next one. */

@@ -121,6 +121,8 @@ export class WaitQueue {
         if (grant !== undefined) return this.#granted(group, claim, grant);
         this.#refused(group, claim);
         if (!claim.stopped) await claim.waitTurn();
+        const pause = claim.round === round ? claim.poll() : undefined;
+        if (pause !== undefined) await pause;
       } catch (error) {
         if (claim.round !== round) return;
         if (isRetryable(error)) this.#reportFailure(group, claim, error);
