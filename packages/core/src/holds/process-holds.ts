@@ -2,6 +2,7 @@ import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { Hold } from "./hold.js";
 
 const place = Symbol.for("@dlock/core/holds/1");
+const shared = globalThis as { [place]?: Set<WeakRef<HoldSource>> };
 
 /** Something that knows the holds of one `Locks`. */
 interface HoldSource {
@@ -13,12 +14,7 @@ interface HoldSource {
  * Those of all `Locks` of this process: a section may wait in vain for a lock that it holds by other `Locks`. They may belong to another copy of this
  * module, as a bundler makes them.
  */
-const sources: Set<WeakRef<HoldSource>> = sharedSources();
-
-function sharedSources(): Set<WeakRef<HoldSource>> {
-  const home = globalThis as { [place]?: Set<WeakRef<HoldSource>> };
-  return (home[place] ??= new Set());
-}
+const sources = (shared[place] ??= new Set());
 
 /** Adds the holds of one `Locks`, for as long as anybody uses these. */
 export function addHoldsOfProcess(source: HoldSource): void {

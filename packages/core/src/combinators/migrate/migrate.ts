@@ -42,7 +42,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   };
   const raisesTokens = sides.every(canRaise);
   const promised: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
-  const terms = { sides, second: { failed: false }, raisesTokens };
+  const terms = { sides, secondFailed: false, raisesTokens };
   const inspect: LockProvider["inspect"] = async (key, options) =>
     merge(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
   const forceRelease = async (key: string) =>

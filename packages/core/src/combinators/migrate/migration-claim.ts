@@ -1,6 +1,5 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import type { LockProvider } from "../../contract/provider.js";
 import type { Signal } from "../../contract/signal.js";
 import { asLockError, isRetryable, LockBackendError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -8,7 +7,7 @@ import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
-import type { MigrationTerms, Pair, SecondBackend } from "./migration-terms.js";
+import type { MigrationTerms, Pair } from "./migration-terms.js";
 
 /** ms that one renewal, raise or try to release may take. */
 const longestCallTimeout = 4_000;
@@ -19,9 +18,7 @@ export abstract class MigrationClaim {
   readonly request: ClaimRequest;
   readonly #lost = new AbortController();
   readonly lost: Signal = this.#lost.signal;
-  readonly #sides: Pair<LockProvider>;
-  /** That of all claims of the migration. */
-  readonly #second: SecondBackend;
+  readonly #terms: MigrationTerms;
   readonly #renewsHere: boolean;
   /** Earlier claims that were replaced, until the backend has confirmed their release. */
   readonly #leaving = new Set<Promise<unknown>>();
@@ -35,18 +32,13 @@ export abstract class MigrationClaim {
   #holder: string | undefined;
 
   /** `renewsHere`: a lease is renewed here also after `tryAcquire` resolved, because core does not renew a session. */
-  constructor(
-    { sides, second, raisesTokens }: MigrationTerms,
-    request: ClaimRequest,
-    { renewsHere }: { readonly renewsHere: boolean },
-  ) {
+  constructor(terms: MigrationTerms, request: ClaimRequest, { renewsHere }: { readonly renewsHere: boolean }) {
     this.request = request;
-    this.#sides = sides;
-    this.#second = second;
+    this.#terms = terms;
     this.#renewsHere = renewsHere;
     this.#claims = [this.#makeClaim(0), this.#makeClaim(1)];
     const raise = (floor: FencingToken) => this.#all((claim) => claim.raise(floor));
-    if (raisesTokens) this.raise = raise;
+    if (terms.raisesTokens) this.raise = raise;
   }
 
   get holder(): string | undefined {
@@ -115,7 +107,8 @@ export abstract class MigrationClaim {
 
   /** Takes the first, then the second. Asks both at once when both were held: proving a hold then takes one round trip. */
   async #take([first, second]: Pair<MemberClaim>, deadline: number): Promise<void> {
-    if (this.#secondFailed || (this.#second.failed && first.token === undefined)) await this.#reachSecond(deadline);
+    if (this.#secondFailed || (this.#terms.secondFailed && first.token === undefined))
+      await this.#reachSecond(deadline);
     if (this.#released) return;
     let secondFailed = false;
     try {
@@ -136,7 +129,7 @@ export abstract class MigrationClaim {
     } catch (error) {
       // Whoever cannot get both keeps nobody out of one.
       if (secondFailed) {
-        this.#secondFailed = this.#second.failed = true;
+        this.#secondFailed = this.#terms.secondFailed = true;
         this.#replace(() => true);
       }
       // A claim that held the second without the first would block the holder of the first, who waits for the second.
@@ -149,14 +142,14 @@ export abstract class MigrationClaim {
   /** Rejects if the second backend cannot be reached now. The first is not taken before that is known. What will not pass is for the claim itself to say. */
   async #reachSecond(deadline: number): Promise<void> {
     const { key } = this.request;
-    const [, second] = this.#sides;
+    const [, second] = this.#terms.sides;
     const late = () =>
       new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
     const look = async () => second.inspect?.(key, { holdersOnly: true });
     await withDeadline(look, deadline, late, { background: false }).catch((error: unknown) => {
       if (isRetryable(error)) throw error;
     });
-    this.#secondFailed = this.#second.failed = false;
+    this.#secondFailed = this.#terms.secondFailed = false;
   }
 
   async #refused(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
@@ -186,7 +179,7 @@ export abstract class MigrationClaim {
 
   #makeClaim(side: 0 | 1): MemberClaim {
     const callTimeout = Math.min(longestCallTimeout, this.request.ttl);
-    const claim: MemberClaim = new MemberClaim(newClaim(this.#sides[side], this.request), this.request, {
+    const claim: MemberClaim = new MemberClaim(newClaim(this.#terms.sides[side], this.request), this.request, {
       callTimeout,
       onDoubt: (reason) => {
         if (!this.#claims.includes(claim)) return;
