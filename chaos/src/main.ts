@@ -2,19 +2,21 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { shareDataTemplates } from "@dlock/testbed";
 import { environments, faultsOn } from "./environments/all-environments.js";
-import type { Environment } from "./environments/environment.js";
-import { reportProblems } from "./report/problems.js";
-import { currentBuild, writeReport } from "./report/report.js";
+import { type Environment, withAllDrivers } from "./environments/environment.js";
+import { oldBuilds, reportProblems } from "./report/problems.js";
+import { writeReport } from "./report/report.js";
+import { currentCommit } from "./run/build.js";
 import { belowMinimum } from "./run/cell-minimum.js";
 import type { CellMinimum } from "./run/cell-minimum.js";
 import { isWhole } from "./run/cell-summary.js";
-import { faultsOf, runCell } from "./run/cell.js";
+import { faultsOf, movesClock, runCell } from "./run/cell.js";
 import type { Cell } from "./run/cell.js";
 import { runControls } from "./run/controls.js";
 import { runInParallel } from "./run/parallel-runs.js";
-import { shortMinimum, shortCells } from "./run/short-cells.js";
-import { hasSummary, readSummaries } from "./run/summary-files.js";
+import { shortCells, shortened, shortMinimum } from "./run/short-cells.js";
+import { isDone, readSummaries } from "./run/summary-files.js";
 import { defectNames } from "./workers/defect.js";
 import type { DefectName } from "./workers/defect.js";
 
@@ -36,50 +38,57 @@ const { values } = parseArgs({
     defect: { type: "string" },
     history: { type: "string" },
     report: { type: "string" },
+    // Set for the child processes of a run: the checkout may move on while they run what was built.
+    commit: { type: "string" },
   },
 });
 
 const seed = Number(values.seed ?? Date.now() % 1_000_000);
+const commit = values.commit ?? currentCommit();
 const minimum: CellMinimum = values.short
   ? shortMinimum
   : { sections: Number(values.sections ?? 0), faults: Number(values.faults ?? 0) };
 const history = values.history ?? mkdtempSync(join(tmpdir(), "dlock-history-"));
 
+const { nemesis = "all" } = values;
+
+function shortCellsOn(name: string): readonly Cell[] {
+  return (shortCells[name] ?? []).filter((cell) => values.nemesis === undefined || cell.nemesis === nemesis);
+}
+
 function cellsOn(environment: Environment): readonly Cell[] {
+  if (values.short) return shortCellsOn(environment.name);
   const untilFull = values.seconds === undefined && minimum.sections + minimum.faults > 0;
   const seconds = Number(
     values.seconds ?? ((untilFull ? 150 : 50) * (environment.timeScale ?? environment.ttl)) / 1_000,
   );
-  const { nemesis = "all" } = values;
-  if (values.short) {
-    const cells = shortCells[environment.name] ?? [];
-    return values.nemesis === undefined ? cells : cells.filter((cell) => cell.nemesis === nemesis);
-  }
-  if (nemesis !== "each") return [{ nemesis, seconds, untilFull }];
-  return ["none", ...faultsOn(environment).map(({ name }) => name)].map((name) => ({
-    nemesis: name,
-    seconds,
-    untilFull,
-  }));
+  const names = nemesis === "each" ? ["none", ...faultsOn(environment).map(({ name }) => name)] : [nemesis];
+  return names.map((name) => ({ nemesis: name, seconds, untilFull }));
 }
 
 async function runOn(name: string): Promise<void> {
   const open = environments[name];
   if (!open) throw new Error(`--backend: there is no ${name}; there are ${Object.keys(environments).join(", ")}`);
-  const environment = await open(Number(values.workers));
   const terms = {
     seed,
+    commit,
     ...minimum,
     folder: history,
     say: (line: string) => console.log(line),
     defect: values.defect as DefectName | undefined,
   };
-  try {
-    const cells = cellsOn(environment);
-    for (const { nemesis } of cells) faultsOf(environment, nemesis);
-    for (const cell of cells) if (!hasSummary(history, name, cell.nemesis)) await runCell(environment, cell, terms);
-  } finally {
-    await environment.stop();
+  const wanted = values.short ? shortCellsOn(name).map((cell) => cell.nemesis) : [nemesis];
+  // A server whose clock can be moved needs much more processor time, so only the cells that move it get such a server.
+  for (const clock of [false, true]) {
+    if (!wanted.some((one) => one === "each" || movesClock(one) === clock)) continue;
+    const environment = (values.short ? shortened : withAllDrivers)(await open(Number(values.workers), clock));
+    try {
+      const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === clock);
+      for (const cell of cells) faultsOf(environment, cell.nemesis);
+      for (const cell of cells) if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
+    } finally {
+      await environment.stop();
+    }
   }
 }
 
@@ -104,16 +113,19 @@ async function main(): Promise<void> {
     process.off("disconnect", orphaned).disconnect?.();
     return;
   }
-  console.log(`seed ${seed}, histories in ${history}`);
+  console.log(`commit ${commit}, seed ${seed}, histories in ${history}`);
+  // A database is made once, and copied for each further server and after each wipe.
+  const forgetTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);
-  const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history];
+  const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history, "--commit", commit];
   const broken = names.length > 1 ? await runInParallel(names, Number(values.parallel), args) : [];
   if (names.length === 1) await runOn(only);
+  forgetTemplates();
   const summaries = readSummaries(history);
   const problems = [...broken.map((name) => `${name}: came to no result`), ...belowMinimum(summaries, minimum)];
   if (values.report !== undefined) {
-    problems.push(...reportProblems(summaries, controls));
-    writeReport(values.report, { ...minimum, summaries, controls, seed, build: currentBuild() });
+    problems.push(...reportProblems(summaries, controls), ...oldBuilds(summaries, commit));
+    writeReport(values.report, { ...minimum, summaries, controls, seed, commit });
   }
   // Said at the end once more: a run of several cells prints a lot.
   for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary)))

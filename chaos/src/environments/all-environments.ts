@@ -3,39 +3,58 @@ import type { Fault } from "../faults/fault.js";
 import { linkFaultsOn } from "../faults/link-faults.js";
 import { processFaults, killedUnheard } from "../faults/process-faults.js";
 import { twoAtOnce } from "../faults/together.js";
-import { type Environment, type OpenEnvironment, withHandoffs } from "./environment.js";
+import { type Environment, type OpenEnvironment, withHandoffs, withOptions } from "./environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
 import { sentinelEnvironment } from "./redis/sentinel-environment.js";
+import { withReleases } from "./released-fleet.js";
 import { databaseEnvironment } from "./sql/database-environment.js";
 import { rolesEnvironment, searchPathEnvironment } from "./sql/search-path-environments.js";
 import { sqliteEnvironment } from "./sql/sqlite-environment.js";
 import { zookeeperEnvironment } from "./zookeeper/zookeeper-environment.js";
 
-/** All environments by name, as `--backend` takes them. */
+const zookeeper = zookeeperEnvironment("zookeeper", 3);
+const postgres = databaseEnvironment("postgres", "version");
+const postgresForUpdate = databaseEnvironment("postgres", "for-update");
+const postgresAdvisory = databaseEnvironment("postgres", "advisory");
+const mariadb = databaseEnvironment("mariadb", "version");
+
+/** All environments by name, as `--backend` takes them. Those that take longest come first, or they would run alone in the end. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
-  redis: redisEnvironment,
-  "redis-handoff": withHandoffs(redisEnvironment),
-  "redis-quorum": quorumEnvironment,
-  "redis-sentinel": sentinelEnvironment,
-  "redis-cluster": clusterEnvironment,
-  postgres: databaseEnvironment("postgres", "version"),
-  "postgres-handoff": withHandoffs(databaseEnvironment("postgres", "version")),
-  "postgres-for-update": databaseEnvironment("postgres", "for-update"),
-  "postgres-advisory": databaseEnvironment("postgres", "advisory"),
-  "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
-  "postgres-roles": rolesEnvironment,
-  "postgres-search-path": searchPathEnvironment,
-  mariadb: databaseEnvironment("mariadb", "version"),
+  "zookeeper-five": zookeeperEnvironment("zookeeper-five", 5),
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
+  zookeeper,
+  mariadb,
   // Only on request: Debian has no package of MySQL.
   ...(isSelected("mysql") ? { mysql: databaseEnvironment("mysql", "version") } : {}),
+  "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
+  postgres,
+  "zookeeper-handoff": withHandoffs(zookeeper),
+  "postgres-notify": withOptions(postgres, "notify", { notify: true }),
+  "postgres-handoff": withHandoffs(postgres),
+  "postgres-for-update": postgresForUpdate,
+  "postgres-advisory": postgresAdvisory,
+  "redis-quorum": quorumEnvironment,
+  redis: redisEnvironment,
+  "redis-handoff": withHandoffs(redisEnvironment),
+  "redis-redisson": withOptions(redisEnvironment, "redisson", { layout: "redisson" }),
+  "redis-cluster": clusterEnvironment,
+  "redis-sentinel": sentinelEnvironment,
   sqlite: sqliteEnvironment,
-  zookeeper: zookeeperEnvironment("zookeeper", 3),
-  "zookeeper-handoff": withHandoffs(zookeeperEnvironment("zookeeper", 3)),
-  "zookeeper-five": zookeeperEnvironment("zookeeper-five", 5),
+  "postgres-roles": rolesEnvironment,
+  "postgres-search-path": searchPathEnvironment,
+  "zookeeper-released": withReleases(zookeeper),
+  "mariadb-released": withReleases(mariadb),
+  "postgres-released": withReleases(postgres),
+  "postgres-for-update-released": withReleases(postgresForUpdate),
+  "postgres-advisory-released": withReleases(postgresAdvisory),
+  "redis-released": withReleases(redisEnvironment),
+  "redis-quorum-released": withReleases(quorumEnvironment),
+  "sqlite-released": withReleases(sqliteEnvironment),
+  "postgres-pool": databaseEnvironment("postgres", "version", { lent: true }),
+  "mariadb-pool": databaseEnvironment("mariadb", "version", { lent: true }),
 };
 
 /** Returns all faults that an environment can have. */
@@ -44,5 +63,6 @@ export function faultsOn(environment: Environment): readonly Fault[] {
     ...processFaults,
     ...(environment.clientLinks.length > 0 ? [killedUnheard, ...linkFaultsOn(environment)] : []),
   ];
-  return [...near, ...environment.faults, ...twoAtOnce(near, environment.faults)];
+  const all = [...near, ...environment.faults, ...twoAtOnce(near, environment.faults)];
+  return all.filter(({ name }) => environment.only?.includes(name) ?? true);
 }

@@ -6,6 +6,8 @@ export interface Environment extends FaultSite {
   readonly name: string;
   /** For each worker, the configuration entry of the backend, with the address of the worker's own link. */
   readonly entries: readonly BackendEntry[];
+  /** The values of the option `driver` that workers can have; default: there is one driver. */
+  readonly drivers?: readonly string[];
   /** The configuration entry of the backend, without a link. */
   readonly directEntry: BackendEntry;
   /** Time in ms on which the length of holds and faults is based; default: the ttl. */
@@ -20,6 +22,8 @@ export interface Environment extends FaultSite {
   readonly placeTtl?: number;
   /** The faults of this backend. Faults of processes and links exist in every environment. */
   readonly faults: readonly Fault[];
+  /** Names of the faults that are injected here, as far as they exist; default: all. */
+  readonly only?: readonly string[];
   /** Resolves when the servers serve. */
   settle?(): Promise<void>;
   /** Resolves with what is left in the store though nobody holds a lock, and with connections of clients that are gone. */
@@ -27,13 +31,30 @@ export interface Environment extends FaultSite {
   stop(): Promise<void>;
 }
 
-/** Starts the servers of an environment for a number of workers. */
-export type OpenEnvironment = (workers: number) => Promise<Environment>;
+/** Starts the servers of an environment for a number of workers. Faults of the clock exist only with `clock`, which makes servers slower. */
+export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Environment>;
 
 /** Returns the same environment for workers that hand locks on inside their processes. */
 export function withHandoffs(open: OpenEnvironment): OpenEnvironment {
-  return async (workers) => {
-    const environment = await open(workers);
+  return async (workers, clock) => {
+    const environment = await open(workers, clock);
     return { ...environment, name: `${environment.name}-handoff`, localHandoffs: 5 };
   };
+}
+
+/** Returns the same environment with further options in every entry. `variant` is added to its name. */
+export function withOptions(open: OpenEnvironment, variant: string, options: object): OpenEnvironment {
+  return async (workers, clock) => {
+    const { name, entries, directEntry, ...rest } = await open(workers, clock);
+    const changed = (entry: BackendEntry): BackendEntry => ({ ...entry, ...options });
+    return { ...rest, name: `${name}-${variant}`, entries: entries.map(changed), directEntry: changed(directEntry) };
+  };
+}
+
+/** Returns the same environment with workers that have its drivers in turn, so that each driver meets each fault and each other driver. */
+export function withAllDrivers(environment: Environment): Environment {
+  const { drivers, entries } = environment;
+  if (!drivers) return environment;
+  const mixed = entries.map((entry, n) => (entry.url ? { ...entry, driver: drivers[n % drivers.length] } : entry));
+  return { ...environment, entries: mixed };
 }

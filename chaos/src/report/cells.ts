@@ -5,6 +5,8 @@ import { checkerNames } from "./problems.js";
 const columns: Readonly<Record<string, (summary: CellSummary) => string | number>> = {
   backend: ({ backend }) => backend,
   fault: ({ fault }) => fault,
+  commit: ({ commit }) => commit,
+  seconds: ({ seconds }) => Math.round(seconds),
   sections: ({ sections }) => sections,
   injected: ({ injected }) => injected,
   effective: ({ effective }) => effective,

@@ -1,3 +1,4 @@
+import { isRecent, mostBehind } from "../run/build.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
 
@@ -25,4 +26,11 @@ export function reportProblems(summaries: readonly CellSummary[], controls: read
     ...controls.filter(({ noticed }) => noticed.length === 0).map(({ defect }) => `${defect} goes unnoticed`),
     ...harmless.map(({ backend }) => `${backend}: the unfenced register shows no harm when holders are paused`),
   ];
+}
+
+/** Returns a sentence for each build with cells that say nothing about the `current` one. */
+export function oldBuilds(summaries: readonly CellSummary[], current: string): readonly string[] {
+  return [...new Set(summaries.map(({ commit }) => commit))]
+    .filter((commit) => !isRecent(commit, current))
+    .map((commit) => `cells ran on ${commit}, which is not within ${mostBehind} commits of packages/ from ${current}`);
 }

@@ -1,5 +1,5 @@
-import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
+import { mostBehind } from "../run/build.js";
 import type { CellMinimum } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
@@ -10,8 +10,8 @@ export interface ReportData extends CellMinimum {
   readonly summaries: readonly CellSummary[];
   readonly controls: readonly Control[];
   readonly seed: number;
-  /** Sentences that say which build the figures are of. */
-  readonly build: string;
+  /** The last build on which cells ran. */
+  readonly commit: string;
 }
 
 /** Writes the summary of a run to a page, and its cells to `results/cells.csv`. */
@@ -20,38 +20,30 @@ export function writeReport(page: string, data: ReportData): void {
   writeFileSync(new URL("../../results/cells.csv", import.meta.url), cellsAsCsv(data.summaries));
 }
 
-/** Returns a sentence that names the commit, and says if files differ from it. */
-export function currentBuild(): string {
-  const day = new Date().toISOString().slice(0, 10);
-  try {
-    const commit = execFileSync("git", ["describe", "--always", "--dirty"], { encoding: "utf8" }).trim();
-    return `The figures are of the build \`${commit}\`, measured on ${day}.`;
-  } catch {
-    return `The figures are of an unknown build, measured on ${day}.`;
-  }
-}
-
-function pageOf({ summaries, controls, sections, faults, seed, build }: ReportData): string {
+/** Returns the page. It has a row for each server, however many ways there are to use one. */
+export function pageOf({ summaries, controls, sections, faults, seed, commit }: ReportData): string {
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
-  const backends = [...new Set(summaries.map(({ backend }) => backend))].toSorted();
-  const rows = backends.map((name) => rowOf(name, summaries));
+  const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => rowOf(name, summaries));
+  const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
+  const earlier = summaries.filter((cell) => cell.commit !== commit).length;
+  const others = earlier === 0 ? "" : ` Cells of earlier builds, at most ${mostBehind} commits of the packages away: ${earlier}.`;
   return `# What happens on bad days
 
 Worker processes share locks on real servers while processes are paused and killed, links freeze, servers lose their data, and clocks jump. Afterwards, [checkers](../chaos/README.md#what-a-checker-finds) search all that the processes recorded for broken promises.
 
-${build}
+The figures are of the commit \`${commit}\`, measured on ${day}.${others}
 
-- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} pairs of a backend and a kind of fault.
+- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault on one [setup](../chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
 - **Violations that the guarantees do not announce: ${total(unannounced)}.**
 - There were ${total((cell) => cell.announced)} [announced](promises.md) ones. Either the backend forgot a hold or ended it early, or a connection ended and the server knew that milliseconds before the holder.
 - A register that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} writes of former holders**, and refused ${total((cell) => cell.refused)}. A register without tokens accepted ${total((cell) => cell.unfenced)}.
 - The checkers noticed ${controls.filter(({ noticed }) => noticed.length > 0).length} of ${controls.length} providers that were broken on purpose.
 
-| backend | sections | faults | announced violations, by fault |
-| --- | --: | --: | --- |
+| server | setups | sections | faults | announced violations, by fault |
+| --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-[cells.csv](../chaos/results/cells.csv) has a row for each pair, and [the known gaps](../chaos/README.md#known-gaps) say what is not tested. This command writes both the page and the rows:
+[cells.csv](../chaos/results/cells.csv) has a row for each cell, and [the known gaps](../chaos/README.md#known-gaps) say what is not tested. This command writes both the page and the rows:
 
 \`\`\`sh
 npm run chaos -- --backend all --nemesis each \\
@@ -60,11 +52,17 @@ npm run chaos -- --backend all --nemesis each \\
 `;
 }
 
-function rowOf(backend: string, summaries: readonly CellSummary[]): string {
-  const cells = summaries.filter((cell) => cell.backend === backend);
-  const announced = cells.filter((cell) => cell.announced > 0).map((cell) => `\`${cell.fault}\` ${cell.announced}`);
-  const counts = [sumOf(cells, (cell) => cell.sections), sumOf(cells, (cell) => cell.effective)];
-  return `| ${[backend, ...counts, announced.join(", ") || "none"].join(" | ")} |`;
+function serverOf({ backend }: CellSummary): string {
+  return backend.replace(/-.*/, "");
+}
+
+function rowOf(server: string, summaries: readonly CellSummary[]): string {
+  const cells = summaries.filter((cell) => serverOf(cell) === server);
+  const faults = new Set(cells.filter((cell) => cell.announced > 0).map((cell) => cell.fault));
+  const announced = [...faults].map((fault) => `\`${fault}\` ${sumOf(cells, (cell) => (cell.fault === fault ? cell.announced : 0))}`);
+  const setups = new Set(cells.map((cell) => cell.backend)).size;
+  const counts = [setups, sumOf(cells, (cell) => cell.sections), sumOf(cells, (cell) => cell.effective)];
+  return `| ${[server, ...counts, announced.join(", ") || "none"].join(" | ")} |`;
 }
 
 function unannounced({ violations, announced }: CellSummary): number {

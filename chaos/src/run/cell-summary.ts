@@ -13,6 +13,8 @@ type Counts = Readonly<Record<string, number>>;
 export interface CellSummary {
   readonly backend: string;
   readonly fault: string;
+  /** The build on which the cell ran. */
+  readonly commit: string;
   /** Start in ms since 1970; the rows are sorted by it. */
   readonly begun: number;
   /** Time from the first event to the last. */
@@ -41,10 +43,11 @@ export interface CellSummary {
   readonly recoveredAfter: number;
 }
 
-/** The names of a cell, and its start. */
+/** The names of a cell, its build and its start. */
 export interface About {
   readonly backend: string;
   readonly fault: string;
+  readonly commit: string;
   readonly begun: number;
 }
 

@@ -26,6 +26,7 @@ export interface Cell {
 /** Options of a cell. Campaigns are repeated until the cell has its minimum. */
 export interface CellOptions extends CellMinimum {
   readonly seed: number;
+  readonly commit: string;
   /** The folder for the histories. */
   readonly folder: string;
   readonly defect?: DefectName | undefined;
@@ -40,7 +41,7 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
   const { nemesis, seconds } = cell;
   const faults = faultsOf(environment, nemesis);
   const rounds: CellSummary[] = [];
-  const about = { backend: environment.name, fault: nemesis, begun: Date.now() };
+  const about = { backend: environment.name, fault: nemesis, commit: options.commit, begun: Date.now() };
   const cellFolder = folderFor(options.folder, environment.name, nemesis);
   for (let round = 0; round < most; round++) {
     const seed = options.seed + round;
@@ -62,6 +63,11 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
 function missing(rounds: readonly CellSummary[], { sections, faults }: CellMinimum): CellMinimum {
   const had = { sections: 0, effective: 0, ...(rounds.length > 0 ? sumOf(rounds) : {}) };
   return { sections: sections - had.sections, faults: Math.ceil((faults - had.effective) * 1.1) };
+}
+
+/** Returns true if one of the faults that `nemesis` names may move the clock of a server. */
+export function movesClock(nemesis: string): boolean {
+  return /\b(?:all|two-at-once|clock|summer-time)\b/.test(nemesis);
 }
 
 /** Returns the faults that `nemesis` names. Throws if there is no such fault. */

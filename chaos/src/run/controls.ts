@@ -26,9 +26,9 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
 /** Runs Redis with each defect. Resolves with what the checkers noticed. */
 export async function runControls(root: string, seed: number): Promise<readonly Control[]> {
   const folder = join(root, "controls");
-  const environment = await environments["redis"]?.(4);
+  const environment = await environments["redis"]?.(4, false);
   if (!environment) throw new Error("there is no redis");
-  const terms = { seed, sections: 0, faults: 0, folder, say: () => {} };
+  const terms = { seed, commit: "", sections: 0, faults: 0, folder, say: () => {} };
   const controls: Control[] = [];
   try {
     for (const [name, cell] of Object.entries(controlCells)) {

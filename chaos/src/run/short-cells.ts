@@ -1,8 +1,17 @@
+import type { Environment } from "../environments/environment.js";
 import type { CellMinimum } from "./cell-minimum.js";
 import type { Cell } from "./cell.js";
 
 /** A cell with less proves nothing, however slow the machine is. */
 export const shortMinimum: CellMinimum = { sections: 200, faults: 3 };
+
+/** Faults that only the long run has. Tests of the packages hold what they are about. */
+const leftOut = new Set(["read-only", "pooler-filled", "publish-denied"]);
+
+/** Returns the environment as the short run has it. */
+export function shortened(environment: Environment): Environment {
+  return { ...environment, faults: environment.faults.filter(({ name }) => !leftOut.has(name)) };
+}
 
 /**
  * The cells that run with every change, by backend. Every line of code on which safety rests has a cell or a test that fails without it: see

@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CellSummary } from "./cell-summary.js";
+import { isRecent } from "./build.js";
+import { belowMinimum, type CellMinimum } from "./cell-minimum.js";
+import { type CellSummary, isWhole } from "./cell-summary.js";
 
 const file = "summary.json";
 
@@ -17,14 +19,30 @@ export function writeSummary(folder: string, summary: CellSummary): void {
   writeFileSync(join(folder, file), JSON.stringify(summary, null, 1));
 }
 
-/** Returns true if the cell is already done. A run that was interrupted continues with the missing cells. */
-export function hasSummary(root: string, backend: string, fault: string): boolean {
-  return existsSync(join(root, backend, fault, file));
+/**
+ * Returns true if an earlier run has done the cell, so that an interrupted run goes on with the others. A cell runs again if its build is not
+ * recent, or if it had too little. One with a violation runs again only on another commit: a second try must not hide what the first found.
+ */
+export function isDone(
+  root: string,
+  backend: string,
+  fault: string,
+  terms: CellMinimum & { readonly commit: string },
+): boolean {
+  const path = join(root, backend, fault, file);
+  if (!existsSync(path)) return false;
+  const summary = read(path);
+  if (!isRecent(summary.commit, terms.commit)) return false;
+  return isWhole(summary) ? belowMinimum([summary], terms).length === 0 : summary.commit === terms.commit;
 }
 
 /** Returns the summaries of all cells below `root`, in the order in which they ran. */
 export function readSummaries(root: string): readonly CellSummary[] {
   const files = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(file));
-  const summaries = files.map((path) => JSON.parse(readFileSync(join(root, path), "utf8")) as CellSummary);
+  const summaries = files.map((path) => read(join(root, path)));
   return summaries.toSorted((one, other) => one.begun - other.begun);
+}
+
+function read(path: string): CellSummary {
+  return JSON.parse(readFileSync(path, "utf8")) as CellSummary;
 }

@@ -7,6 +7,10 @@ import type { Lock } from "@dlock/core";
 export function certainty(lock: Lock, most: number): number | undefined {
   if (!passes(lock, 0)) return undefined;
   let [lower, upper] = [0, Math.ceil(most) + 1];
+  // Errors are expensive, so the search begins around what the lock says itself. The first release does not say it.
+  const said = Math.min(Math.floor((lock as Partial<Lock>).certainFor?.() ?? 0), upper - 1);
+  if (passes(lock, said)) lower = said;
+  if (!passes(lock, said + 1)) upper = said + 1;
   while (upper - lower > 1) {
     const middle = Math.floor((lower + upper) / 2);
     if (passes(lock, middle)) lower = middle;

@@ -42,12 +42,12 @@ export type WorkerCommand =
   | { readonly command: "took"; readonly id: number; readonly accepted: boolean };
 
 /**
- * A fault that a worker causes in itself: SIGSTOP, SIGKILL, an event loop that is blocked for `ms`, or one that is blocked for `each` ms
- * again and again during `ms`.
+ * A fault that a worker causes in itself: SIGSTOP, SIGKILL, an event loop that is blocked for `ms`, one that is blocked for `each` ms
+ * again and again during `ms`, or a pool whose connections are all busy for `ms`.
  */
 export type SelfFault =
   | { readonly how: "stop" | "kill" }
-  | { readonly how: "block"; readonly ms: number }
+  | { readonly how: "block" | "fill"; readonly ms: number }
   | { readonly how: "stutter"; readonly ms: number; readonly each: number };
 
 /** A message from a worker. */

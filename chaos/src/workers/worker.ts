@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LockBackendError, type Lock, type Locks, type LockProvider } from "@dlock/core";
+import type { Lock, LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
 import { History } from "../history/history.js";
 import { watchStalls } from "../history/stalls.js";
-import { openLocks } from "./backend-entry.js";
+import { type Opened, openLocks } from "./backend-entry.js";
 import { certainty } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
 import { Listeners } from "./listeners.js";
@@ -19,7 +19,7 @@ class Worker {
   readonly #config: WorkerConfig;
   readonly #random: Random;
   readonly #history: History;
-  readonly #locks: Locks;
+  readonly #opened: Opened;
   readonly #writes = new Map<number, (accepted: boolean) => void>();
   /** One signal for the whole process, as applications have it. Code that listens to it must remove its listeners. */
   readonly #end: AbortSignal;
@@ -28,19 +28,18 @@ class Worker {
   #attempts = 0;
   #written = 0;
 
-  constructor(config: WorkerConfig, history: History, locks: Locks, end: AbortSignal) {
+  constructor(config: WorkerConfig, history: History, opened: Opened, end: AbortSignal) {
     this.#end = end;
     this.#config = config;
     this.#random = new Random(config.seed);
     this.#history = history;
-    this.#locks = locks;
+    this.#opened = opened;
+    const { locks } = opened;
     locks.on("contended", ({ key, owner }) => {
       // The owner is the name of the attempt if the attempt has a place in the queue of its own.
       if (owner !== this.#config.proc) this.#record({ op: "wait", hold: owner, key });
       if (this.#strike?.target === "waiter") setTimeout(() => void this.#hit("waiter"), this.#random.between(0, 20));
     });
-    // Faults cause warnings, which would hide the results of the run.
-    locks.on("warning", () => {});
     locks.on("backendFailed", ({ error }) => this.#trouble(error));
     locks.on("renewFailed", ({ error }) => this.#trouble(error));
     locks.on("releaseFailed", ({ error }) => this.#trouble(error));
@@ -76,13 +75,14 @@ class Worker {
     this.#record({ op: "acquire", phase: "invoke", hold, key, mode, limit, waitTimeout, alone, renews });
     let lock: Lock;
     try {
-      lock = await this.#locks.acquire(key, {
+      lock = await this.#opened.locks.acquire(key, {
         ...options,
         owner: alone ? hold : this.#config.proc,
         signal: this.#end,
       });
     } catch (error) {
-      const phase = error instanceof LockBackendError ? "info" : "fail";
+      // The errors of an earlier release are of its own classes.
+      const phase = (error as LockError).code === "LOCK_BACKEND" ? "info" : "fail";
       this.#record({ op: "acquire", phase, hold, key, why: (error as Error).message });
       return;
     }
@@ -143,6 +143,7 @@ class Worker {
 
   #suffer(selfFault: SelfFault): void {
     if (selfFault.how === "block") return block(selfFault.ms);
+    if (selfFault.how === "fill") return void this.#opened.fill?.(selfFault.ms);
     if (selfFault.how === "stutter") return void stutter(selfFault);
     if (selfFault.how === "kill") this.#record({ op: "end", how: "killed" });
     process.kill(process.pid, selfFault.how === "kill" ? "SIGKILL" : "SIGSTOP");
@@ -183,11 +184,11 @@ async function main(): Promise<void> {
   const end = new AbortController();
   const listeners = await Listeners.of(end.signal);
   const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
-  const { locks, close } = await openLocks(config.entry, {}, broken);
-  worker = new Worker(config, history, locks, end.signal);
+  const opened = await openLocks(config.entry, {}, broken);
+  worker = new Worker(config, history, opened, end.signal);
   say({ report: "ready" });
   await worker.work();
-  await close();
+  await opened.close();
   const left = listeners.left();
   if (left !== undefined) history.record({ ts: now(), proc: config.proc, op: "end", how: "heard", why: left });
   say({ report: "left" });

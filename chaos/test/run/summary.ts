@@ -5,6 +5,7 @@ export function summary(what: Partial<CellSummary>): CellSummary {
   return {
     backend: "redis",
     fault: "link-cut",
+    commit: "0123abcd",
     begun: 0,
     seconds: 30,
     attempts: 3_000,

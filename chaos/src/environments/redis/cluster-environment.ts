@@ -2,6 +2,7 @@ import { startRedisCluster } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
+import { redisDrivers } from "./redis-application.js";
 import { redisResidue } from "./redis-residue.js";
 
 /**
@@ -41,6 +42,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
   return {
     name: "redis-cluster",
     entries: Array.from({ length: workers }, () => ({ url: cluster.url })),
+    drivers: redisDrivers,
     clientLinks: [],
     directEntry: { url: cluster.url },
     // A promotion takes two to three seconds. A shorter hold would have ended by then.

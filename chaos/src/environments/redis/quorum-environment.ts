@@ -4,7 +4,7 @@ import { PasswordFile } from "../../faults/password-file.js";
 import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
-import { application } from "./redis-application.js";
+import { application, redisDrivers } from "./redis-application.js";
 import { redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
@@ -32,6 +32,7 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
   return {
     name: "redis-quorum",
     entries: clientLinks.map(({ addresses }) => ({ url: url(addresses), passwordFile: file.path })),
+    drivers: redisDrivers,
     clientLinks,
     directEntry: { url: `${group.url}/${application.database}` },
     ttl: 600,

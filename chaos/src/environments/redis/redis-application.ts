@@ -21,3 +21,6 @@ export const application: Application = {
   config: { user: [user, "on", `>${password}`, "~*", "&*", "+@all"] },
   url: (servers) => `${servers.replace("://", `://${user}@`)}/${database}`,
 };
+
+/** The values of the option `driver`. */
+export const redisDrivers: readonly string[] = ["ioredis", "node-redis"];

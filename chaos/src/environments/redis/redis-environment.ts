@@ -3,17 +3,18 @@ import { clockFaults } from "../../faults/clock-faults.js";
 import type { Fault } from "../../faults/fault.js";
 import { PasswordFile } from "../../faults/password-file.js";
 import { addressMoved } from "../../faults/redis/address-moved.js";
+import { publishDenied } from "../../faults/redis/publish-denied.js";
 import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import { slotsShort } from "../../faults/slots-short.js";
 import type { Environment } from "../environment.js";
-import { application } from "./redis-application.js";
+import { application, redisDrivers } from "./redis-application.js";
 import { locksIn, redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
 /** Starts one server. */
-export async function redisEnvironment(workers: number): Promise<Environment> {
-  const redis = await startRedis(application.config, { clock: true });
+export async function redisEnvironment(workers: number, clock: boolean): Promise<Environment> {
+  const redis = await startRedis(application.config, { clock });
   const file = new PasswordFile(application.password);
   const links = await Promise.all(Array.from({ length: workers }, () => redis.link()));
   const flushed: Fault = {
@@ -53,6 +54,7 @@ export async function redisEnvironment(workers: number): Promise<Environment> {
   return {
     name: "redis",
     entries: links.map(({ url }) => ({ url: application.url(url), passwordFile: file.path })),
+    drivers: redisDrivers,
     clientLinks: links,
     directEntry: { url: `${redis.url}/${application.database}` },
     ttl: 400,
@@ -63,6 +65,7 @@ export async function redisEnvironment(workers: number): Promise<Environment> {
       flushed,
       full,
       selectDenied([redis.client], application.user),
+      publishDenied([redis.client], application.user),
       redisRotation([redis.client], file),
       short,
       addressMoved(redis, links, application.config),

@@ -22,12 +22,14 @@ export async function redisResidue(
   return (await Promise.all(looks)).flat();
 }
 
-// A SELECT inside a script applies only to that script.
+// A SELECT inside a script applies only to that script. The note that a process may not publish stays by design until it expires.
 const allKeys = `
 local keys = {}
 for _, database in ipairs(ARGV) do
   redis.call("SELECT", database)
-  for _, key in ipairs(redis.call("KEYS", "*")) do keys[#keys + 1] = key end
+  for _, key in ipairs(redis.call("KEYS", "*")) do
+    if key:sub(-14) ~= "\\0dlock:silence" or redis.call("PTTL", key) < 0 then keys[#keys + 1] = key end
+  end
 end
 return keys`;
 

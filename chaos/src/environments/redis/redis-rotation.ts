@@ -1,12 +1,8 @@
 import { credentialsRotated } from "../../faults/credentials-rotated.js";
 import type { Fault } from "../../faults/fault.js";
 import type { PasswordFile } from "../../faults/password-file.js";
+import type { Administrator } from "../../faults/redis/refusals.js";
 import { application } from "./redis-application.js";
-
-/** A connection with all rights. */
-interface Administrator {
-  call(command: string, ...args: readonly string[]): Promise<unknown>;
-}
 
 /** Returns the fault that changes the password of the workers' user on all servers. */
 export function redisRotation(servers: readonly Administrator[], file: PasswordFile): Fault {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedisSentinel } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
+import { redisDrivers } from "./redis-application.js";
 import { redisResidue } from "./redis-residue.js";
 
 /** Starts a primary, its replica and a sentinel that promotes it. Clients learn the addresses from the sentinel, so there are no links. */
@@ -22,6 +23,7 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
   return {
     name: "redis-sentinel",
     entries: Array.from({ length: workers }, () => ({ url: redis.url })),
+    drivers: redisDrivers,
     clientLinks: [],
     directEntry: { url: redis.url },
     // A promotion takes two to three seconds. A shorter hold would have ended by then.

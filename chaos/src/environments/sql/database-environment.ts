@@ -6,6 +6,9 @@ import { PasswordFile } from "../../faults/password-file.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import { slotsShort } from "../../faults/slots-short.js";
 import { ChangingZone } from "../../faults/sql/changing-zone.js";
+import { poolFilled } from "../../faults/sql/pool-filled.js";
+import { poolerFilled } from "../../faults/sql/pooler-filled.js";
+import { mysqlReadOnly, postgresReadOnly } from "../../faults/sql/read-only.js";
 import { searchPathSet } from "../../faults/sql/search-path-set.js";
 import { changeFaults, zoneChanged } from "../../faults/sql/zone-faults.js";
 import type { Environment, OpenEnvironment } from "../environment.js";
@@ -14,7 +17,7 @@ import { sqlResidue } from "./sql-residue.js";
 import { Supervisor } from "./supervisor.js";
 
 interface Software {
-  readonly start: (zone?: string) => Promise<StartedDatabase>;
+  readonly start: (options: { readonly clock: boolean; readonly zone?: string | undefined }) => Promise<StartedDatabase>;
   /** A query for the clock of the server as `ms`. */
   readonly clock: string;
   /** An expression for the same time in µs, as our tables store it. */
@@ -33,26 +36,29 @@ const mysql = {
 };
 const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
   postgres: {
-    start: () => startPostgres({ max_connections: `${slots}` }, { clock: true }),
+    start: (options) => startPostgres({ max_connections: `${slots}` }, options),
     clock: "select cast(extract(epoch from clock_timestamp()) * 1000 as float8) as ms",
     micros: "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)",
     tables: "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'",
   },
-  mariadb: { start: (zone) => startMariadb({ "max-connections": `${slots}` }, { clock: true, zone }), ...mysql },
-  mysql: { start: (zone) => startMysql({ "max-connections": `${slots}` }, { clock: true, zone }), ...mysql },
+  mariadb: { start: (options) => startMariadb({ "max-connections": `${slots}` }, options), ...mysql },
+  mysql: { start: (options) => startMysql({ "max-connections": `${slots}` }, options), ...mysql },
 };
 
-/** Returns an environment with one server and a strategy. With `pooled` the workers connect through pgbouncer in transaction mode. */
+/**
+ * Returns an environment with one server and a strategy. With `pooled` the workers connect through pgbouncer in transaction mode. With `lent`
+ * they hand a pool of their application to dlock, that of the driver or a knex, and the only fault is that they fill it.
+ */
 export function databaseEnvironment(
   name: keyof typeof software,
   strategy: "version" | "for-update" | "advisory",
-  { pooled = false }: { readonly pooled?: boolean } = {},
+  { pooled = false, lent = false }: { readonly pooled?: boolean; readonly lent?: boolean } = {},
 ): OpenEnvironment {
   const { start, clock, micros, tables } = software[name];
-  return async (workers: number): Promise<Environment> => {
+  return async (workers, hasClock) => {
     // PostgreSQL uses UTC whatever its time zone is.
     const zone = name === "postgres" ? undefined : new ChangingZone();
-    const database = await start(zone?.name);
+    const database = await start({ clock: hasClock, zone: zone?.name });
     // The pooler tries again at once to reach a server that was away, not after 15 seconds.
     const pooler = pooled ? await startPgbouncer(database, { server_login_retry: "0.1" }) : undefined;
     const supervisor = pooler && new Supervisor(pooler.server, "pgbouncer");
@@ -119,7 +125,11 @@ export function databaseEnvironment(
       zone && strategy === "version"
         ? [...(database.server.clock ? changeFaults({ database, tables, clock }, zone) : []), zoneChanged(database)]
         : [];
-    const pathSet = pooler ? [searchPathSet(pooler.url, database)] : [];
+    const ofOthers = pooler ? [searchPathSet(pooler.url, database), poolerFilled(pooler)] : [];
+    const readOnly =
+      name === "postgres"
+        ? postgresReadOnly(database)
+        : mysqlReadOnly(database, name === "mysql" ? "transaction_read_only" : "tx_read_only", cut);
     const poolerFaults = pooler ? serverFaults(() => pooler.server, { what: "pooler" }) : [];
     // MySQL and MariaDB count in whole seconds how long a connection may be silent before they end it with its locks.
     const inSeconds = name !== "postgres" && strategy !== "version";
@@ -132,7 +142,7 @@ export function databaseEnvironment(
       ((await pooler?.show("clients")) ?? [])
         .filter(({ database: of }) => of !== "pgbouncer")
         .map(({ addr, port, state }) => `client ${String(addr)}:${String(port)} ${String(state)}`);
-    return {
+    const environment: Environment = {
       name: [name, ...(strategy === "version" ? [] : [strategy]), ...(pooled ? ["pgbouncer"] : [])].join("-"),
       entries: links.map(({ url }) => entry(url)),
       clientLinks: links,
@@ -151,7 +161,8 @@ export function databaseEnvironment(
         ...(strategy === "version" ? [emptied] : []),
         ...clocked,
         ...zoned,
-        ...pathSet,
+        ...ofOthers,
+        readOnly,
       ],
       residue: async () => [
         ...(await (pooler ? clients : sessions)()),
@@ -164,6 +175,15 @@ export function databaseEnvironment(
         zone?.remove();
         file?.remove();
       },
+    };
+    if (!lent) return environment;
+    const driver = name === "postgres" ? "pg" : "mysql2";
+    return {
+      ...environment,
+      name: `${environment.name}-pool`,
+      entries: links.map(({ url }, n) => ({ pool: { library: n % 2 === 0 ? driver : "knex", url } })),
+      faults: [poolFilled(database)],
+      only: ["pool-filled"],
     };
   };
 }

@@ -43,7 +43,7 @@ export async function searchPathEnvironment(workers: number): Promise<Environmen
   await database.query(`create schema ${schema}`);
   const pooler = await startPgbouncer(database, { default_pool_size: "6" });
   const stopLoad = load(pooler.url);
-  const lend = (connection: string) => ({ knex: { connection, searchPath: schema } });
+  const lend = (url: string) => ({ pool: { library: "knex", url, searchPath: schema } }) as const;
   return {
     ...common,
     name: "postgres-search-path",

@@ -1,5 +1,5 @@
 import { mkdtemp, rm } from "node:fs/promises";
-import { createRequire } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SmallDisk } from "@dlock/testbed";
@@ -42,6 +42,7 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
   return {
     name: "sqlite",
     entries: Array.from({ length: workers }, () => ({ url })),
+    drivers: ["libsql", ...(isBuiltin("node:sqlite") ? ["node:sqlite"] : [])],
     clientLinks: [],
     directEntry: { url },
     ttl: 600,

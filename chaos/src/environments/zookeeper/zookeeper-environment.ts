@@ -11,11 +11,11 @@ const [sessionTimeout, tickTime] = [1_000, 100];
 
 /** Returns the environment of an ensemble with so many servers. */
 export function zookeeperEnvironment(name: string, size: number): OpenEnvironment {
-  return (workers) => open(name, size, workers);
+  return (workers, clock) => open(name, size, workers, clock);
 }
 
-async function open(name: string, size: number, workers: number): Promise<Environment> {
-  const ensemble = await startZooKeeperEnsemble(size, {}, { clock: true });
+async function open(name: string, size: number, workers: number, clock: boolean): Promise<Environment> {
+  const ensemble = await startZooKeeperEnsemble(size, {}, { clock });
   const clientLinks = await Promise.all(Array.from({ length: workers }, () => ensemble.link()));
   const entry = (url: string) => ({ url, sessionTimeout, tickTime });
   const through = (addresses: readonly { readonly host: string; readonly port: number }[]): string =>

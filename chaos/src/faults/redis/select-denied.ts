@@ -1,9 +1,5 @@
 import type { Fault, Scene } from "../fault.js";
-
-/** A connection with all rights. */
-interface Administrator {
-  call(command: string, ...args: readonly (string | number)[]): Promise<unknown>;
-}
+import { type Administrator, refusals } from "./refusals.js";
 
 /** Takes the right to select a database from a user, and ends half of its connections. The new connections cannot reach their own database. */
 export function selectDenied(servers: readonly Administrator[], user: string): Fault {
@@ -12,11 +8,11 @@ export function selectDenied(servers: readonly Administrator[], user: string): F
   return {
     name: "select-denied",
     async strike({ random }) {
-      const before = sum(await everywhere(refusals));
+      const before = await refusals(servers, "select");
       await everywhere((server) => server.call("ACL", "SETUSER", user, "-select"));
       await everywhere((server) => cutHalf(server, user, random));
       return async () => {
-        const refused = sum(await everywhere(refusals));
+        const refused = await refusals(servers, "select");
         await everywhere((server) => server.call("ACL", "SETUSER", user, "+select"));
         // Connections that are in the wrong database would stay there. The next time, all workers could meet in it.
         await everywhere((server) => server.call("CLIENT", "KILL", "USER", user));
@@ -26,12 +22,6 @@ export function selectDenied(servers: readonly Administrator[], user: string): F
   };
 }
 
-/** Returns how often the server has refused SELECT. */
-async function refusals(server: Administrator): Promise<number> {
-  const stats = String(await server.call("INFO", "commandstats"));
-  return Number(/^cmdstat_select:.*rejected_calls=(\d+)/m.exec(stats)?.[1] ?? 0);
-}
-
 async function cutHalf(server: Administrator, user: string, random: Scene["random"]): Promise<void> {
   const clients = String(await server.call("CLIENT", "LIST")).split("\n");
   const theirs = clients.filter((line) => line.includes(` user=${user} `));
@@ -39,8 +29,4 @@ async function cutHalf(server: Administrator, user: string, random: Scene["rando
   theirs.sort((one, other) => (order.get(one) ?? 0) - (order.get(other) ?? 0));
   for (const line of theirs.slice(0, Math.ceil(theirs.length / 2)))
     await server.call("CLIENT", "KILL", "ID", Number(/\bid=(\d+)/.exec(line)?.[1]));
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }

@@ -1,0 +1,20 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StartedDatabase } from "@dlock/testbed";
+import { poolSize } from "../../workers/application-pool.js";
+import type { Fault } from "../fault.js";
+
+/** While a worker holds a lock, its application keeps every connection of the pool that it has lent busy. That must not cost a hold. */
+export function poolFilled(database: StartedDatabase): Fault {
+  return {
+    name: "pool-filled",
+    sparesHolds: true,
+    async strike({ workers, random, environment, lasts }) {
+      const { ttl } = environment;
+      if (!(await random.pick(workers.processes).strike("holder", { how: "fill", ms: ttl + lasts }))) return undefined;
+      await sleep(ttl / 2);
+      const busy = (await database.sessions()).filter(({ statement }) => statement.includes("sleep("));
+      await sleep(ttl / 2);
+      return async () => busy.filter(({ state }) => state !== "idle").length >= poolSize;
+    },
+  };
+}

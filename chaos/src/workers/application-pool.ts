@@ -1,0 +1,65 @@
+import type { LockProvider } from "@dlock/core";
+import type { SqlSource } from "@dlock/sql";
+
+/** A pool that the application lends to dlock. */
+export interface LentPool {
+  readonly library: "pg" | "mysql2" | "knex";
+  readonly url: string;
+  /** Only for knex on PostgreSQL. */
+  readonly searchPath?: string;
+}
+
+/** Number of connections in the pool of the application. */
+export const poolSize = 2;
+
+interface Pool {
+  readonly source: SqlSource;
+  query(sql: string): PromiseLike<unknown>;
+  end(): Promise<void>;
+}
+
+interface OpenedPool {
+  readonly provider: LockProvider;
+  readonly fill: (ms: number) => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+/** Opens a pool, and a provider on it. The libraries are loaded only here: that costs a worker more time than all else at its start. */
+export async function openPool(lent: LentPool): Promise<OpenedPool> {
+  const pool = await poolOf(lent);
+  const provider = (await import("@dlock/sql")).sqlProvider(pool.source);
+  const sleep = isPostgres(lent) ? "pg_sleep" : "sleep";
+  return {
+    provider,
+    async fill(ms) {
+      await Promise.all(Array.from({ length: poolSize }, () => pool.query(`select ${sleep}(${ms / 1_000})`)));
+    },
+    async close() {
+      await provider.close();
+      await pool.end();
+    },
+  };
+}
+
+async function poolOf(lent: LentPool): Promise<Pool> {
+  const { library, url, searchPath } = lent;
+  if (library === "pg") {
+    const pool = new (await import("pg")).Pool({ connectionString: url, max: poolSize });
+    return { source: pool, query: (sql) => pool.query(sql), end: () => pool.end() };
+  }
+  if (library === "mysql2") {
+    const pool = (await import("mysql2/promise")).createPool({ uri: url, connectionLimit: poolSize });
+    return { source: pool, query: (sql) => pool.query(sql), end: () => pool.end() };
+  }
+  const knex = (await import("knex")).default({
+    client: isPostgres(lent) ? "pg" : "mysql2",
+    connection: url,
+    pool: { min: 0, max: poolSize },
+    ...(searchPath === undefined ? {} : { searchPath }),
+  });
+  return { source: knex, query: (sql) => knex.raw(sql), end: () => knex.destroy() };
+}
+
+function isPostgres({ url }: LentPool): boolean {
+  return url.startsWith("postgres");
+}

@@ -1,0 +1,60 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { oldBuilds } from "../../src/report/problems.js";
+import { currentCommit } from "../../src/run/build.js";
+import type { CellSummary } from "../../src/run/cell-summary.js";
+import { folderFor, isDone, writeSummary } from "../../src/run/summary-files.js";
+import { summary } from "./summary.js";
+
+const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
+/** Seven commits of `packages/`, and then one of a page. */
+const commits: string[] = [];
+
+beforeAll(() => {
+  process.chdir(root);
+  const git = (...args: string[]) => execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@a", ...args]);
+  git("init", "--quiet");
+  mkdirSync("packages");
+  for (const [n, file] of [...Array<string>(7).fill("packages/source"), "page"].entries()) {
+    writeFileSync(file, String(n));
+    git("add", file);
+    git("commit", "--quiet", "--no-gpg-sign", "--message", file);
+    commits.push(currentCommit());
+  }
+});
+afterAll(() => {
+  process.chdir(home);
+  rmSync(root, { recursive: true });
+});
+
+function isKept(what: Partial<CellSummary>): boolean {
+  writeSummary(folderFor(root, "redis", "link-cut"), summary(what));
+  return isDone(root, "redis", "link-cut", { commit: commits[7]!, sections: 2_000, faults: 20 });
+}
+
+test("a resumed run keeps a cell that is five commits of the packages behind, and redoes one that is six behind", () => {
+  expect(isKept({ commit: commits[1]! })).toBe(true);
+  expect(isKept({ commit: commits[0]! })).toBe(false);
+});
+
+test("it redoes a cell that had too little", () => {
+  expect(isKept({ commit: commits[7]!, effective: 19 })).toBe(false);
+});
+
+test("a violation stays on its commit, and is looked for again on the next", () => {
+  expect(isKept({ commit: commits[7]!, violations: { overlap: 1 } })).toBe(true);
+  expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(false);
+});
+
+test("a report names the builds that are old, or were not committed", () => {
+  writeFileSync("packages/source", "changed");
+  const builds = [commits[0]!, commits[1]!, currentCommit()];
+  const problems = oldBuilds(
+    builds.map((commit) => summary({ commit })),
+    commits[7]!,
+  );
+  expect(problems).toEqual([expect.stringContaining(`on ${commits[0]},`), expect.stringContaining("-dirty,")]);
+});
