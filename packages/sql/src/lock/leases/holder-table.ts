@@ -37,6 +37,7 @@ export class HolderTable implements Leases {
       (await this.rows.renew(renewals, renewals[0]?.ttl ?? 0, limits)) ? renewals.map(() => true) : [],
     alike: ({ key, ttl }) => `${ttl} ${key}`,
   });
+  readonly #written = new WeakSet<ClaimRequest>();
   #exitCount = 0;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
@@ -47,6 +48,11 @@ export class HolderTable implements Leases {
   take(request: ClaimRequest, limits: CallLimits): Promise<Taken> {
     const { key, mode, limit, ttl } = request;
     return this.#entries.add(`${mode} ${limit} ${ttl} ${key}`, request, limits);
+  }
+
+  /** Returns true if an attempt of this claim came so far that it may have a row, also if its last statement was never sent. */
+  mayHaveRow(request: ClaimRequest): boolean {
+    return this.#written.has(request);
   }
 
   async renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits, how = { shorter: false }): Promise<boolean> {
@@ -106,6 +112,7 @@ export class HolderTable implements Leases {
         break;
       }
       tried = true;
+      for (const request of waiting) this.#written.add(request);
       const entered = await this.rows.join(waiting, join, seen, limits);
       for (const [id, token] of entered) tokens.set(id, token);
       // Somebody else was faster: there may still be room.

@@ -135,7 +135,7 @@ export class VersionClaim implements LeaseClaim {
     } catch (error) {
       this.#inDoubt ||= !hadNoEffect(error);
       // A claim that was not served has nothing to undo, for which a silent server would be asked again and again.
-      this.#mayHold ||= !isRetryable(error);
+      this.#mayHold ||= !isRetryable(error) || this.#access.holders.mayHaveRow(this.#request);
       if (this.#steps.released.aborted) return undefined;
       throw error;
     }

@@ -1,0 +1,24 @@
+import { until } from "@dlock/testbed/kit";
+import { describe, expect, test } from "vitest";
+import { keyColumn, newKey, newTable, openServers, provide } from "../helpers/server.js";
+import { ask, claim } from "../helpers/store.js";
+
+describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
+  const { database } = server;
+
+  test("a reader that is released between two statements of its attempt leaves no row", async () => {
+    const [link, table, key] = [await database.link(), newTable(), newKey()];
+    const provider = provide(link.url, { table, strategy: "version" });
+    await provider.createSchema();
+    const rows = () => database.query(`SELECT 1 FROM ${table}_holders WHERE ${keyColumn(server)} = '${key}'`);
+    const reader = claim(provider, key, 60_000, { mode: "shared" });
+    // The first statement writes the row, and the second one, which makes it a holder, waits for that answer.
+    link.delay(200, "replies");
+    const attempt = ask(reader);
+    await until(async () => (await rows()).length === 1);
+    const released = reader.release();
+    link.heal();
+    await Promise.all([attempt, released]);
+    expect(await rows()).toEqual([]);
+  });
+});
