@@ -29,7 +29,7 @@ export class PostgresAdmin implements AdminConnection {
       `select pid as id, application_name as application, state, query as statement,
               coalesce(wait_event_type = 'Lock', false) as waits
        from pg_stat_activity
-       where backend_type = 'client backend' and datname = current_database() and application_name <> $1`,
+       where client_port is not null and datname = current_database() and application_name <> $1`,
       [application],
     );
     return rows as unknown as readonly Session[]; // The columns have the names of the fields.

@@ -24,7 +24,7 @@ const defaults: PostgresConfig = {
   dynamic_shared_memory_type: "mmap",
 };
 
-const initdb = `"$(dirname "$(readlink -f "$SERVER")")/initdb" -D db -U postgres -A password --pwfile=password -E UTF8 --locale=C --no-sync --no-instructions`;
+const initdb = `"$(dirname "$(readlink -f "$SERVER")")/initdb" -D db -U postgres -A password --pwfile=password -E UTF8 --locale=C -N`;
 const setup = `
 printf %s "$PASSWORD" > password
 ${reuseOrMakeData("postgres", initdb)}
