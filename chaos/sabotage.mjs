@@ -1,27 +1,27 @@
 // Deletes one line on which safety rests, on a copy of everything, runs there what is about it, a part of the short version or tests, and
-// says which checker or test noticed.
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// says which checker or test noticed. Each line has to be noticed with each seed; a test is run as often.
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { execFileSync, spawnSync } from "node:child_process";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { lines } from "./sabotage-lines.mjs";
+import { inWorkingCopy } from "./working-copy.mjs";
 
 const { values } = parseArgs({
   options: {
-    only: { type: "string" },
-    seed: { type: "string", default: "1" },
+    // A regular expression for the names of the lines.
+    only: { type: "string", default: "" },
+    seed: { type: "string", default: "1,2,3" },
   },
 });
-const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const copy = mkdtempSync(join(tmpdir(), "dlock-sabotage-"));
+const chosen = lines.filter(({ name }) => new RegExp(values.only).test(name));
+if (chosen.length === 0) throw new Error(`--only: no line has ${values.only} in its name`);
 
 /** What the checkers found that no guarantee announces, by checker. */
-function byFaults({ backend, nemesis }) {
+function byFaults(copy, { backend, nemesis }, seed) {
   const history = join(copy, "history");
-  const args = ["--short", "--backend", backend, "--nemesis", nemesis, "--seed", values.seed, "--history", history];
-  const { status, said } = run("chaos/dist/main.js", args);
+  const args = ["--short", "--backend", backend, "--nemesis", nemesis, "--seed", seed, "--history", history];
+  const { status, said } = run(copy, "chaos/dist/main.js", args);
   const summary = status === 1 ? result(join(history, backend, nemesis, "summary.json")) : {};
   const { violations = {}, announcedBy = {} } = summary;
   rmSync(history, { recursive: true, force: true });
@@ -31,10 +31,10 @@ function byFaults({ backend, nemesis }) {
 }
 
 /** Which tests failed. A file that cannot be run has none. */
-function byTests({ test, title }) {
+function byTests(copy, { test, title }) {
   const output = join(copy, "results.json");
   const args = ["run", test, "--testNamePattern", title, "--reporter", "json", "--outputFile.json", output];
-  const { said } = run("node_modules/vitest/vitest.mjs", args);
+  const { said } = run(copy, "node_modules/vitest/vitest.mjs", args);
   const { testResults = [] } = result(output);
   rmSync(output, { force: true });
   const failed = testResults.flatMap((file) => file.assertionResults).filter(({ status }) => status === "failed");
@@ -42,7 +42,7 @@ function byTests({ test, title }) {
   return { what: test, found: failed.length === 0 ? "" : `failed: ${failed[0].fullName}${others}`, said };
 }
 
-function run(program, args) {
+function run(copy, program, args) {
   const options = { cwd: copy, encoding: "utf8" };
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(copy, program), ...args], options);
   return { status, said: `${stderr}${stdout}` };
@@ -54,7 +54,7 @@ function result(file) {
 }
 
 /** Edits a source file and builds its package. Returns what makes both whole again. */
-function sabotage(file, edits) {
+function sabotage(copy, file, edits) {
   const path = join(copy, file);
   const write = (text) => {
     writeFileSync(path, text);
@@ -71,18 +71,19 @@ function sabotage(file, edits) {
   return () => write(whole);
 }
 
-let missed = 0;
-try {
-  const keep = (path) => !path.includes("/.git") && !path.includes("/.turbo");
-  cpSync(root, copy, { recursive: true, verbatimSymlinks: true, filter: keep });
-  for (const line of lines.filter(({ name }) => name.includes(values.only ?? ""))) {
-    const repair = sabotage(line.file, line.edits);
-    const { what, found, said } = line.test === undefined ? byFaults(line) : byTests(line);
+const missed = [];
+await inWorkingCopy((copy) => {
+  for (const line of chosen) {
+    const repair = sabotage(copy, line.file, line.edits);
+    for (const seed of values.seed.split(",")) {
+      const { what, found, said } = line.test === undefined ? byFaults(copy, line, seed) : byTests(copy, line);
+      if (found === "") missed.push({ name: line.name, seed });
+      console.log(`${line.name} (${what}, seed ${seed}): ${found === "" ? `NOT NOTICED\n${said}` : found}`);
+    }
     repair();
-    if (found === "") missed += 1;
-    console.log(`${line.name} (${what}): ${found === "" ? `NOT NOTICED\n${said}` : found}`);
   }
-} finally {
-  rmSync(copy, { recursive: true });
-}
-process.exitCode = missed === 0 ? 0 : 1;
+});
+for (const { name, seed } of missed) console.log(`FAILED ${name}: not noticed with seed ${seed}`);
+const failed = new Set(missed.map(({ name }) => name)).size;
+console.log(`${chosen.length - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
