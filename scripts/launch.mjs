@@ -31,8 +31,11 @@ const commands = {
   "test:apps": () => run(process.execPath, ["scripts/apps.mjs", ...args]),
   "test:drivers": () => run(process.execPath, ["scripts/drivers.mjs", ...args]),
   "test:nodes": testNodes,
+  "test:versions": () => run(process.execPath, ["scripts/versions.mjs", ...args]),
   bench,
-  chaos: () => run(process.execPath, ["chaos/dist/main.js", ...args], { env: quickStart }),
+  chaos,
+  soak: () => run(process.execPath, ["chaos/dist/soak.js", ...args]),
+  mutate: () => run(process.execPath, ["chaos/mutate.mjs", ...args]),
   access,
   check,
   generate,
@@ -80,6 +83,13 @@ async function bench() {
   return { status };
 }
 
+/** Runs faults. The page is formatted like any other. */
+async function chaos() {
+  const result = await run(process.execPath, ["chaos/dist/main.js", ...args], { env: quickStart });
+  if (args.includes("--report")) await run("oxfmt", ["docs/faults.md"]);
+  return result;
+}
+
 /** Writes the files that are made from the providers, the benchmarks and the schema. */
 async function generate() {
   const { status } = await run(process.execPath, ["scripts/guarantees.mjs"]);
@@ -115,7 +125,7 @@ function access() {
 
 async function testNodes() {
   let failed = 0;
-  for (const node of ["node@22", "node@24"]) {
+  for (const node of ["node@22", "node@24", "node@26"]) {
     say(`test under ${node}`);
     const { status } = await npx(node, ["node", ...vitest]);
     if (status !== 0) failed += 1;

@@ -8,8 +8,8 @@ const usualBudget = 700;
 const budgets = {
   "CONTRIBUTING.md": 1_700,
   "README.md": 1_000,
-  "SUPPORT.md": 1_000,
-  "chaos/README.md": 1_100,
+  "SUPPORT.md": 1_100,
+  "chaos/README.md": 1_400,
   "docs/architecture.md": 1_600,
   "docs/configuration-reference.md": 2_100,
   "docs/design.md": 2_200,

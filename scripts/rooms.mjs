@@ -21,7 +21,7 @@ const rooms = {
   "packages/conformance": "time harness context laws runner released",
   "packages/cli": "terminal processes checks commands",
   "packages/testbed": "kit processes machine network engine servers fuzz model",
-  chaos: "history workers checkers faults environments run report",
+  chaos: "history workers checkers faults environments run report soak",
 };
 const planted = "scripts/planted-circle";
 

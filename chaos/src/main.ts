@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shareDataTemplates } from "@dlock/testbed";
-import { environments, faultsOn } from "./environments/all-environments.js";
+import { environmentNamed, environments, faultsOn } from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
 import { oldBuilds, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
@@ -67,8 +67,7 @@ function cellsOn(environment: Environment): readonly Cell[] {
 }
 
 async function runOn(name: string): Promise<void> {
-  const open = environments[name];
-  if (!open) throw new Error(`--backend: there is no ${name}; there are ${Object.keys(environments).join(", ")}`);
+  const open = environmentNamed(name);
   const terms = {
     seed,
     commit,
@@ -85,7 +84,8 @@ async function runOn(name: string): Promise<void> {
     try {
       const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === clock);
       for (const cell of cells) faultsOf(environment, cell.nemesis);
-      for (const cell of cells) if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
+      for (const cell of cells)
+        if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
     } finally {
       await environment.stop();
     }

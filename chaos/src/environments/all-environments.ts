@@ -57,6 +57,13 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "mariadb-pool": databaseEnvironment("mariadb", "version", { lent: true }),
 };
 
+/** Returns the environment of this name. Throws if there is none. */
+export function environmentNamed(name: string): OpenEnvironment {
+  const open = environments[name];
+  if (!open) throw new Error(`--backend: there is no ${name}; there are ${Object.keys(environments).join(", ")}`);
+  return open;
+}
+
 /** Returns all faults that an environment can have. */
 export function faultsOn(environment: Environment): readonly Fault[] {
   const near = [

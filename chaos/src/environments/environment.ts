@@ -28,7 +28,15 @@ export interface Environment extends FaultSite {
   settle?(): Promise<void>;
   /** Resolves with what is left in the store though nobody holds a lock, and with connections of clients that are gone. */
   residue(): Promise<readonly string[]>;
+  census(): Promise<Census>;
   stop(): Promise<void>;
+}
+
+/** What the servers have at one moment. */
+export interface Census {
+  readonly connections: number;
+  /** Number of keys, rows or nodes, without those that stay by design for the next tokens. */
+  readonly stored: number;
 }
 
 /** Starts the servers of an environment for a number of workers. Faults of the clock exist only with `clock`, which makes servers slower. */

@@ -15,7 +15,8 @@ export function withReleases(open: OpenEnvironment): OpenEnvironment {
       // On tables that a later version made, the first release would have exclusive locks only.
       const { locks, close } = await openLocks(entryFor(releases[0], environment.directEntry));
       const mode = locks.guarantees.modes.includes("shared") ? "shared" : "exclusive";
-      await locks.withLock("first use", { mode }, () => {}).finally(close);
+      await locks.withLock("first use", { mode }, () => {});
+      await close();
       const entries = environment.entries.map((entry, n) => (releases[n] ? entryFor(releases[n], entry) : entry));
       // The fence counters of the first release on Redis stay by design, as those of today do.
       const residue = async () => (await environment.residue()).filter((what) => !what.endsWith("}:dlock:fence"));

@@ -26,7 +26,8 @@ export function pageOf({ summaries, controls, sections, faults, seed, commit }: 
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => rowOf(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
-  const others = earlier === 0 ? "" : ` Cells of earlier builds, at most ${mostBehind} commits of the packages away: ${earlier}.`;
+  const others =
+    earlier === 0 ? "" : ` Cells of earlier builds, at most ${mostBehind} commits of the packages away: ${earlier}.`;
   return `# What happens on bad days
 
 Worker processes share locks on real servers while processes are paused and killed, links freeze, servers lose their data, and clocks jump. Afterwards, [checkers](../chaos/README.md#what-a-checker-finds) search all that the processes recorded for broken promises.
@@ -59,7 +60,9 @@ function serverOf({ backend }: CellSummary): string {
 function rowOf(server: string, summaries: readonly CellSummary[]): string {
   const cells = summaries.filter((cell) => serverOf(cell) === server);
   const faults = new Set(cells.filter((cell) => cell.announced > 0).map((cell) => cell.fault));
-  const announced = [...faults].map((fault) => `\`${fault}\` ${sumOf(cells, (cell) => (cell.fault === fault ? cell.announced : 0))}`);
+  const announced = [...faults].map(
+    (fault) => `\`${fault}\` ${sumOf(cells, (cell) => (cell.fault === fault ? cell.announced : 0))}`,
+  );
   const setups = new Set(cells.map((cell) => cell.backend)).size;
   const counts = [setups, sumOf(cells, (cell) => cell.sections), sumOf(cells, (cell) => cell.effective)];
   return `| ${[server, ...counts, announced.join(", ") || "none"].join(" | ")} |`;

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Random } from "@dlock/testbed/random";
@@ -12,7 +11,7 @@ import type { Outcome } from "../history/observed-run.js";
 import { watchStalls } from "../history/stalls.js";
 import type { DefectName } from "../workers/defect.js";
 import { Registers } from "../workers/register.js";
-import type { Keys } from "../workers/worker-config.js";
+import { keysFor } from "../workers/worker-config.js";
 import { WorkerPool, WorkerProcess } from "../workers/worker-pool.js";
 import type { CellMinimum } from "./cell-minimum.js";
 import { monitorHolders } from "./holder-monitor.js";
@@ -104,16 +103,4 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   };
   const run = observedRun(readHistory(folder), judgedBy);
   return { run, violations: [...checkers.flatMap((check) => check(run)), ...after] };
-}
-
-/** Makes new keys, so that nothing from an earlier campaign counts. */
-function keysFor(modes: readonly string[], exclusive = 6): Keys {
-  const name = randomBytes(3).toString("hex");
-  const some = (kind: string, count: number): string[] =>
-    Array.from({ length: count }, (_, n) => `${name}-${kind}${n}`);
-  return {
-    exclusive: some("x", exclusive),
-    shared: modes.includes("shared") ? some("s", 2) : [],
-    limited: modes.includes("semaphore") ? some("l", 2) : [],
-  };
 }

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { environments } from "../environments/all-environments.js";
+import { environmentNamed } from "../environments/all-environments.js";
 import type { DefectName } from "../workers/defect.js";
 import { type Cell, runCell } from "./cell.js";
 
@@ -26,8 +26,7 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
 /** Runs Redis with each defect. Resolves with what the checkers noticed. */
 export async function runControls(root: string, seed: number): Promise<readonly Control[]> {
   const folder = join(root, "controls");
-  const environment = await environments["redis"]?.(4, false);
-  if (!environment) throw new Error("there is no redis");
+  const environment = await environmentNamed("redis")(4, false);
   const terms = { seed, commit: "", sections: 0, faults: 0, folder, say: () => {} };
   const controls: Control[] = [];
   try {

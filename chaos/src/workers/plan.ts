@@ -22,8 +22,11 @@ export interface AttemptPlan {
   readonly writes: boolean;
 }
 
+/** The settings on which attempts depend. */
+export type PlanTerms = Pick<WorkerConfig, "keys" | "ttl" | "timeScale" | "localHandoffs">;
+
 /** Chooses the next attempt of a worker at random. */
-export function planAttempt(random: Random, { keys, ttl, timeScale, localHandoffs }: WorkerConfig): AttemptPlan {
+export function planAttempt(random: Random, { keys, ttl, timeScale, localHandoffs }: PlanTerms): AttemptPlan {
   const key = random.pick([...keys.exclusive, ...keys.shared, ...keys.limited]);
   const limited = keys.limited.includes(key);
   const mode = keys.shared.includes(key) && random.chance(0.7) ? "shared" : "exclusive";

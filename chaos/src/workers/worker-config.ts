@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { BackendEntry } from "./backend-entry.js";
 import type { DefectName } from "./defect.js";
 
@@ -27,6 +28,18 @@ export interface Keys {
   /** Used by readers and writers. */
   readonly shared: readonly string[];
   readonly limited: readonly string[];
+}
+
+/** Makes new keys, so that nothing from an earlier campaign counts. */
+export function keysFor(modes: readonly string[], exclusive = 6): Keys {
+  const name = randomBytes(3).toString("hex");
+  const some = (kind: string, count: number): string[] =>
+    Array.from({ length: count }, (_, n) => `${name}-${kind}${n}`);
+  return {
+    exclusive: some("x", exclusive),
+    shared: modes.includes("shared") ? some("s", 2) : [],
+    limited: modes.includes("semaphore") ? some("l", 2) : [],
+  };
 }
 
 /** The limit of all semaphores. */

@@ -3,7 +3,7 @@ import type { Fault } from "../../faults/fault.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
 import { redisDrivers } from "./redis-application.js";
-import { redisResidue } from "./redis-residue.js";
+import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /**
  * Starts three masters that share the slots, with one replica each. Clients learn the addresses of the nodes from the nodes themselves, so a
@@ -53,6 +53,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
     faults: [...standing, promoted],
     settle: () => cluster.settle(),
     residue: async () => redisResidue((await cluster.masters()).map(({ client }) => client)),
+    census: async () => redisCensus((await cluster.masters()).map(({ client }) => client)),
     stop: () => cluster.stop(),
   };
 }

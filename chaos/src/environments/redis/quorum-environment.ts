@@ -5,7 +5,7 @@ import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
 import { application, redisDrivers } from "./redis-application.js";
-import { redisResidue } from "./redis-residue.js";
+import { redisCensus, redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
 /** Starts three independent servers. */
@@ -45,6 +45,7 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
       redisRotation(clients, file),
     ],
     residue: () => redisResidue(clients, application.databases),
+    census: () => redisCensus(clients, application.databases),
     stop: async () => {
       await group.stop();
       await Promise.all(clientLinks.map((link) => link.close()));

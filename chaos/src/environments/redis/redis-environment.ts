@@ -9,7 +9,7 @@ import { serverFaults } from "../../faults/server-faults.js";
 import { slotsShort } from "../../faults/slots-short.js";
 import type { Environment } from "../environment.js";
 import { application, redisDrivers } from "./redis-application.js";
-import { locksIn, redisResidue } from "./redis-residue.js";
+import { locksIn, redisCensus, redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
 /** Starts one server. */
@@ -72,6 +72,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
       ...clockFaults({ server: redis.server, shows }),
     ],
     residue: () => redisResidue([redis.client], application.databases),
+    census: () => redisCensus([redis.client], application.databases),
     stop: async () => {
       await redis.stop();
       file.remove();

@@ -1,3 +1,5 @@
+import type { Census } from "../environment.js";
+
 interface AdminConnection {
   eval(script: string, keys: number, ...args: readonly number[]): Promise<unknown>;
   client(subcommand: "LIST"): Promise<unknown>;
@@ -20,6 +22,16 @@ export async function redisResidue(
     ];
   });
   return (await Promise.all(looks)).flat();
+}
+
+/** Counts all connections, and all keys except the fence counters. */
+export async function redisCensus(
+  servers: readonly AdminConnection[],
+  databases: readonly number[] = [0],
+): Promise<Census> {
+  const keys = await Promise.all(servers.map((server) => locksIn(server, databases)));
+  const clients = await Promise.all(servers.map((server) => server.client("LIST")));
+  return { connections: clients.flatMap((list) => String(list).trim().split("\n")).length, stored: keys.flat().length };
 }
 
 // A SELECT inside a script applies only to that script. The note that a process may not publish stays by design until it expires.

@@ -3,7 +3,7 @@ import { startRedisSentinel } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
 import { redisDrivers } from "./redis-application.js";
-import { redisResidue } from "./redis-residue.js";
+import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /** Starts a primary, its replica and a sentinel that promotes it. Clients learn the addresses from the sentinel, so there are no links. */
 export async function sentinelEnvironment(workers: number): Promise<Environment> {
@@ -37,6 +37,7 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
       promotion("promoted-paused", "pause", true),
     ],
     residue: () => redisResidue([redis.primary.client]),
+    census: () => redisCensus([redis.primary.client]),
     stop: () => redis.stop(),
   };
 }

@@ -13,11 +13,14 @@ import { searchPathSet } from "../../faults/sql/search-path-set.js";
 import { changeFaults, zoneChanged } from "../../faults/sql/zone-faults.js";
 import type { Environment, OpenEnvironment } from "../environment.js";
 import { limitConnections } from "./connection-limit.js";
-import { sqlResidue } from "./sql-residue.js";
+import { sqlCensus, sqlResidue } from "./sql-residue.js";
 import { Supervisor } from "./supervisor.js";
 
 interface Software {
-  readonly start: (options: { readonly clock: boolean; readonly zone?: string | undefined }) => Promise<StartedDatabase>;
+  readonly start: (options: {
+    readonly clock: boolean;
+    readonly zone?: string | undefined;
+  }) => Promise<StartedDatabase>;
   /** A query for the clock of the server as `ms`. */
   readonly clock: string;
   /** An expression for the same time in µs, as our tables store it. */
@@ -168,6 +171,10 @@ export function databaseEnvironment(
         ...(await (pooler ? clients : sessions)()),
         ...(await sqlResidue((sql) => database.query(sql), tables, micros)),
       ],
+      census: async () => ({
+        ...(await sqlCensus(database, tables)),
+        ...(pooler && { connections: (await clients()).length }),
+      }),
       stop: async () => {
         await supervisor?.stop();
         await pooler?.stop();

@@ -3,7 +3,7 @@ import { startPgbouncer, startPostgres } from "@dlock/testbed";
 import { Pool } from "pg";
 import { searchPathSet } from "../../faults/sql/search-path-set.js";
 import type { Environment } from "../environment.js";
-import { sqlResidue } from "./sql-residue.js";
+import { sqlCensus, sqlResidue } from "./sql-residue.js";
 
 const micros = "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)";
 const tables = "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'";
@@ -32,6 +32,7 @@ export async function rolesEnvironment(workers: number): Promise<Environment> {
       ...(await database.sessions()).map(({ application, statement }) => `${application} ${statement}`),
       ...(await sqlResidue((sql) => database.query(sql), tables, micros)),
     ],
+    census: () => sqlCensus(database, tables),
     stop: () => database.stop(),
   };
 }
@@ -51,6 +52,7 @@ export async function searchPathEnvironment(workers: number): Promise<Environmen
     directEntry: lend(database.url),
     faults: [searchPathSet(pooler.url, database)],
     residue: () => sqlResidue((sql) => database.query(sql), tables, micros),
+    census: () => sqlCensus(database, tables),
     stop: async () => {
       await stopLoad();
       await pooler.stop();

@@ -1,3 +1,6 @@
+import type { StartedDatabase } from "@dlock/testbed";
+import type { Census } from "../environment.js";
+
 type Ask = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 /**
@@ -20,4 +23,21 @@ export async function sqlResidue(ask: Ask, tables: string, now: string): Promise
     );
   });
   return (await Promise.all(looks)).flat();
+}
+
+/** Counts the rows of all tables. Free leases and the rows that `for-update` locks are left out, because they stay by design. */
+export async function storedRows(ask: Ask, tables: string): Promise<number> {
+  const names = (await ask(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
+  const counts = await Promise.all(
+    names.map((name) =>
+      ask(`select count(*) as n from ${name}${name.endsWith("_leases") ? " where claim <> ''" : ""}`),
+    ),
+  );
+  return counts.reduce((sum, [row]) => sum + Number(row?.["n"]), 0);
+}
+
+/** Counts the sessions and the rows of a server. */
+export async function sqlCensus(database: StartedDatabase, tables: string): Promise<Census> {
+  const stored = await storedRows((sql) => database.query(sql), tables);
+  return { connections: (await database.sessions()).length, stored };
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { SmallDisk } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
-import { sqlResidue } from "./sql-residue.js";
+import { sqlResidue, storedRows } from "./sql-residue.js";
 
 interface Connection {
   exec(sql: string): void;
@@ -15,6 +15,8 @@ interface Connection {
 
 // This package has types, but an ES module cannot import them.
 const Libsql = createRequire(import.meta.url)("libsql") as new (file: string) => Connection;
+
+const tables = "select name from sqlite_schema where type = 'table' and name like 'dlock%'";
 
 /** Uses a file. There is no server and no network that could have faults. */
 export async function sqliteEnvironment(workers: number): Promise<Environment> {
@@ -26,6 +28,14 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
     const connection = new Libsql(file);
     connection.exec("pragma busy_timeout = 1000");
     return connection;
+  };
+  const ask = async (sql: string) => {
+    const look = open();
+    try {
+      return look.prepare(sql).all();
+    } finally {
+      look.close();
+    }
   };
   /** Another program writes for a long time. */
   const busy: Fault = {
@@ -49,18 +59,8 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
     recovery: 6_000,
     deadWaiter: 0,
     faults: [busy, ...(disk ? [diskFull(disk, open)] : [])],
-    residue: async () => {
-      const look = open();
-      try {
-        return await sqlResidue(
-          async (sql) => look.prepare(sql).all(),
-          "select name from sqlite_schema where type = 'table' and name like 'dlock%'",
-          "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)",
-        );
-      } finally {
-        look.close();
-      }
-    },
+    residue: () => sqlResidue(ask, tables, "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"),
+    census: async () => ({ connections: 0, stored: await storedRows(ask, tables) }),
     stop: () => (disk ? disk.remove() : rm(folder, { recursive: true })),
   };
 }

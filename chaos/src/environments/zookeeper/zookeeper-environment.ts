@@ -102,6 +102,13 @@ async function open(name: string, size: number, workers: number, clock: boolean)
       const nodes = (await leader.tree.paths()).filter((path) => path.split("/").length > 2);
       return [...nodes, ...(await leader.ephemerals()).keys()];
     },
+    census: async () => {
+      const counters = await Promise.all(ensemble.nodes.map((node) => node.counters()));
+      const each = (name: string): readonly number[] => counters.map((one) => Number(one[name]));
+      const connections = each("num_alive_connections").reduce((sum, count) => sum + count);
+      if (Number.isNaN(connections)) throw new Error("a server does not serve");
+      return { connections, stored: Math.max(...each("znode_count")) };
+    },
     stop: async () => {
       await ensemble.stop();
       await Promise.all(clientLinks.map((link) => link.close()));

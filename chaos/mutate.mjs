@@ -1,0 +1,121 @@
+// Mutation testing with Stryker: `npm run mutate`, or `npm run mutate -- packages/core/src/claims/renewal.ts` for some files.
+// `results/mutants.json` gets the mutants that no test noticed. The run fails until each of them has a test, or a `reason` in that file.
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { update } from "../scripts/generated-file.mjs";
+import { root, run } from "../scripts/run.mjs";
+import { inWorkingCopy } from "./working-copy.mjs";
+
+/** What is mutated in each package, and the tests that have to notice it. */
+const subjects = {
+  "packages/core": {
+    sources: "src/{claims,holds,waiting}/*.ts",
+    tests: "test/{claims,holds,waiting,client,recipes,warnings}/*.test.ts",
+  },
+  "packages/redis": { sources: "src/lock/*.ts", tests: "test/{lock,notifications}/*.test.ts" },
+};
+/** The last one that runs on Node 20. It is large and seldom needed, so it is not in the lockfile. */
+const version = "9.6.1";
+const tools = join(root, "node_modules", ".cache", `dlock-stryker-${version}`);
+const results = join(root, "chaos", "results", "mutants.json");
+
+const files = process.argv.slice(2);
+const odd = files.find((file) => !existsSync(file) || !Object.keys(subjects).some((home) => file.startsWith(home)));
+if (odd !== undefined) throw new Error(`${odd} is no source file in ${Object.keys(subjects).join(" or ")}`);
+
+await fetchStryker();
+const known = existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : {};
+const found = {};
+for (const [home, { sources, tests }] of Object.entries(subjects)) {
+  const chosen = files.length === 0 ? [`${home}/${sources}`] : files.filter((file) => file.startsWith(home));
+  if (chosen.length === 0) continue;
+  await inWorkingCopy((copy) => killPlanted(copy, home));
+  const report = await inWorkingCopy((copy) => mutate(copy, home, chosen, `${home}/${tests}`));
+  for (const [file, outcome] of Object.entries(report)) found[file] = summaryOf(outcome, known[file]);
+  const kept = Object.entries({ ...known, ...found }).filter(([file]) => existsSync(file));
+  await update(results, () => JSON.stringify(Object.fromEntries(kept), null, 2));
+}
+const open = Object.entries(found).flatMap(([file, { survivors }]) =>
+  survivors.filter(({ reason }) => reason === "").map(({ line, mutant }) => `${file}:${line}: ${mutant}`),
+);
+for (const survivor of open) console.log(`SURVIVED ${survivor}`);
+const killed = Object.values(found).reduce((sum, file) => sum + file.killed, 0);
+console.log(`${killed} killed, ${open.length} survived without a reason`);
+process.exitCode = open.length === 0 ? 0 : 1;
+
+async function fetchStryker() {
+  if (existsSync(join(tools, "node_modules", ".bin", "stryker"))) return;
+  const packages = ["core", "vitest-runner"].map((name) => `@stryker-mutator/${name}@${version}`);
+  // Without its peer, because it takes the vitest of the repository.
+  const options = ["--prefix", tools, "--legacy-peer-deps", "--ignore-scripts", "--no-audit", "--no-fund"];
+  const { status } = await run("npm", ["install", ...options, ...packages]);
+  if (status !== 0) throw new Error("Stryker could not be fetched: see what npm says above");
+}
+
+/** Tests run the built package. This shows that a mutant of a source gets there, and that only a test which looks at it kills it. */
+async function killPlanted(copy, home) {
+  const { name } = JSON.parse(readFileSync(join(copy, home, "package.json"), "utf8"));
+  const [source, test] = [`${home}/src/planted.ts`, `${home}/test/planted.test.ts`];
+  writeFileSync(join(copy, source), "export function planted(n) { return [n + 1, n + 2]; }");
+  appendFileSync(join(copy, home, "src/index.ts"), 'export { planted } from "./planted.js";');
+  writeFileSync(
+    join(copy, test),
+    `import { planted } from "${name}"; import { expect, test } from "vitest"; test("first", () => expect(planted(1)[0]).toBe(2));`,
+  );
+  const { mutants } = (await mutate(copy, home, [source], test))[source];
+  const fates = ["n - 1", "n - 2"].map((code) => mutants.find(({ replacement }) => replacement === code)?.status);
+  if (fates.join() !== "Killed,Survived") throw new Error(`the planted mutants were ${fates.join(" and ")}`);
+  console.log(`dlock: in ${home} the planted mutant was killed, and the one without a test survived`);
+}
+
+/** Resolves with the source and the mutants of each file, as Stryker reports them. */
+async function mutate(copy, home, sources, tests) {
+  const test = {
+    include: [tests],
+    isolate: false,
+    server: { deps: { external: ["/dist/"] } },
+    expect: { poll: { timeout: 20_000 } },
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+  };
+  writeFileSync(join(copy, "vitest.config.ts"), `export default ${JSON.stringify({ test })};`);
+  writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./scripts/bundle.mjs");`);
+  const config = {
+    plugins: [join(tools, "node_modules/@stryker-mutator/vitest-runner/dist/src/index.js")],
+    testRunner: "vitest",
+    testRunnerNodeArgs: ["--expose-gc"],
+    // Tests import packages by name, so vitest does not know which sources they use.
+    vitest: { related: false },
+    mutate: sources,
+    // The texts of messages are no promise.
+    mutator: { excludedMutations: ["StringLiteral"] },
+    concurrency: availableParallelism(),
+    inPlace: true,
+    disableTypeChecks: false,
+    buildCommand: "node build.mjs",
+    dryRunTimeoutMinutes: 20,
+    reporters: ["json", "progress-append-only"],
+    logLevel: "warn",
+  };
+  writeFileSync(join(copy, "stryker.config.json"), JSON.stringify(config));
+  const { status } = await run(join(tools, "node_modules", ".bin", "stryker"), ["run"], { cwd: copy });
+  if (status !== 0) throw new Error(`Stryker came to no result in ${home}: see what it says above`);
+  return JSON.parse(readFileSync(join(copy, "reports/mutation/mutation.json"), "utf8")).files;
+}
+
+/** A survivor keeps its reason as long as its line of code stays the same, wherever that moves. */
+function summaryOf({ source, mutants }, before) {
+  const lines = source.split("\n");
+  const survivors = mutants
+    .filter(({ status }) => status === "Survived" || status === "NoCoverage")
+    .map(({ location: { start, end }, replacement }) => {
+      const whole = lines[start.line - 1];
+      const rest = end.line === start.line ? whole.slice(end.column - 1) : " …";
+      const [code, mutant] = [whole.trim(), `${whole.slice(0, start.column - 1)}${replacement}${rest}`.trim()];
+      const same = before?.survivors.find((other) => other.code === code && other.mutant === mutant);
+      return { line: start.line, code, mutant, reason: same?.reason ?? "" };
+    });
+  // A mutant with which the tests hang or crash is noticed too.
+  return { killed: mutants.filter(({ status }) => status !== "Ignored").length - survivors.length, survivors };
+}

@@ -1,0 +1,44 @@
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Environment } from "../environments/environment.js";
+import { now } from "../history/event.js";
+import { guaranteesOf } from "../run/probe.js";
+import { keysFor } from "../workers/worker-config.js";
+import type { LoadConfig } from "./load.js";
+import { type ProcessSample, type Sample, sampleCount } from "./sample.js";
+
+/** Time in ms within which the process of a load has to answer. */
+const timeout = 60_000;
+
+/** Code that is compiled when it gets hot would look like a leak for many minutes. */
+const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"];
+
+/** Keeps a backend busy for a time, and cuts a link now and then. Yields the samples. Throws if the load ends or does not answer. */
+export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
+  const { entries, directEntry, clientLinks, ttl, timeScale = ttl, localHandoffs } = environment;
+  const keys = keysFor((await guaranteesOf(environment)).modes, 2);
+  const leaksOn = isControl ? directEntry : undefined;
+  const config: LoadConfig = { entries, keys, ttl, timeScale, localHandoffs, leaksOn };
+  const load = fork(new URL("load.js", import.meta.url), [JSON.stringify(config)], { execArgv });
+  const start = now();
+  try {
+    for (let n = 1; n <= sampleCount; n++) {
+      await sleep(Math.max(0, start + (n * seconds * 1_000) / sampleCount - now()));
+      if (!load.connected) throw new Error("the process of the load has ended");
+      load.send("sample");
+      const [own] = (await once(load, "message", { signal: AbortSignal.timeout(timeout) })) as [ProcessSample];
+      // A server may be silent for a moment. Too few samples fail the soak.
+      const census = await environment.census().catch(() => undefined);
+      if (census) yield { seconds: Math.round((now() - start) / 100) / 10, ...own, ...census };
+      // The ways out of errors leak more often than the usual way.
+      const link = clientLinks[n % clientLinks.length];
+      if (n % 5 !== 0 || !link) continue;
+      link.cut();
+      await sleep(ttl);
+      link.heal();
+    }
+  } finally {
+    load.kill();
+  }
+}

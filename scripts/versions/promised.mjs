@@ -1,0 +1,37 @@
+/**
+ * The rows of the table in SUPPORT.md. `runs` has the oldest version that a registry offers, and the newest. `unavailable`: older ones that
+ * are promised too, and that no registry offers. `byOtherTests`: what stands in a row that has no runs.
+ */
+export const promised = [
+  { name: "Node", promise: "20.19 and later; 22.3 and later", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
+  { name: "Redis", backend: "redis", promise: "6.2 and later", runs: ["6.2.5", "newest"] },
+  { name: "Valkey", backend: "redis", promise: "all", runs: ["9.0.3", "newest"], unavailable: "before 9.0" },
+  {
+    name: "PostgreSQL",
+    backend: "postgres",
+    promise: "9.6 and later; 14 and later for `for-update` and `advisory`",
+    runs: ["9.6.3", "14.1", "newest"],
+    leavesOut: { "9.6.3": /connection-laws/ },
+  },
+  {
+    name: "pgbouncer",
+    promise: "all; 1.18 has [a defect](docs/sql.md#behind-a-connection-pooler)",
+    byOtherTests: "1.18, 1.26",
+  },
+  {
+    name: "MySQL",
+    backend: "mysql",
+    promise: "8.0.1 and later",
+    runs: ["8.0.19", "newest"],
+    unavailable: "before 8.0.19",
+  },
+  {
+    name: "MariaDB",
+    backend: "mariadb",
+    promise: "10.6 and later",
+    runs: ["10.11.5", "11.4.5"],
+    unavailable: "before 10.11, after 11.4",
+  },
+  { name: "ZooKeeper", backend: "zookeeper", promise: "3.5 and later", runs: ["3.5.5", "newest"] },
+  { name: "SQLite", promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13", byOtherTests: "libsql 0.5.29" },
+];
