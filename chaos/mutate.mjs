@@ -40,8 +40,8 @@ const open = Object.entries(found).flatMap(([file, { survivors }]) =>
   survivors.filter(({ reason }) => reason === "").map(({ line, mutant }) => `${file}:${line}: ${mutant}`),
 );
 for (const survivor of open) console.log(`SURVIVED ${survivor}`);
-const killed = Object.values(found).reduce((sum, file) => sum + file.killed, 0);
-console.log(`${killed} killed, ${open.length} survived without a reason`);
+const total = (fate) => Object.values(found).reduce((sum, file) => sum + file[fate], 0);
+console.log(`${total("killed")} killed, ${total("hung")} hung, ${open.length} survived without a reason`);
 process.exitCode = open.length === 0 ? 0 : 1;
 
 async function fetchStryker() {
@@ -91,6 +91,8 @@ async function mutate(copy, home, sources, tests) {
     // The texts of messages are no promise.
     mutator: { excludedMutations: ["StringLiteral"] },
     concurrency: availableParallelism(),
+    // Else all tests run for each mutant in code that also runs between two tests. Only mutants of constants are left out by this.
+    ignoreStatic: true,
     inPlace: true,
     disableTypeChecks: false,
     buildCommand: "node build.mjs",
@@ -116,6 +118,7 @@ function summaryOf({ source, mutants }, before) {
       const same = before?.survivors.find((other) => other.code === code && other.mutant === mutant);
       return { line: start.line, code, mutant, reason: same?.reason ?? "" };
     });
-  // A mutant with which the tests hang or crash is noticed too.
-  return { killed: mutants.filter(({ status }) => status !== "Ignored").length - survivors.length, survivors };
+  const count = (...fates) => mutants.filter(({ status }) => fates.includes(status)).length;
+  // A busy machine can make tests too slow as well, so those that hang or crash are counted apart.
+  return { killed: count("Killed"), hung: count("Timeout", "RuntimeError"), survivors };
 }

@@ -33,7 +33,7 @@ test("only what the guarantees announce leaves a cell whole", () => {
 });
 
 test("a fault that hit nothing is injected, and took no effect", () => {
-  const about = { backend: "redis", fault: "link-cut", begun: 0 };
+  const about = { backend: "redis", fault: "link-cut", commit: "0123abcd", begun: 0 };
   const ended = story([160, "nemesis", { op: "fault", phase: "healed", id: 1, fault: "link-cut", missed: true }]);
   const missed = [...fault("link-cut", 100, 160).filter((event) => event.ts < 160), ...ended];
   const events = [...missed, ...fault("link-cut", 200, 260, 2)];
