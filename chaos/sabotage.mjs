@@ -33,7 +33,19 @@ function byFaults(copy, { backend, nemesis }, seed) {
 /** Which tests failed. A file that cannot be run has none. */
 function byTests(copy, { test, title }) {
   const output = join(copy, "results.json");
-  const args = ["run", test, "--testNamePattern", title, "--reporter", "json", "--outputFile.json", output];
+  // Without its line, a test may wait for ever.
+  const args = [
+    "run",
+    test,
+    "--testNamePattern",
+    title,
+    "--testTimeout",
+    "60000",
+    "--reporter",
+    "json",
+    "--outputFile.json",
+    output,
+  ];
   const { said } = run(copy, "node_modules/vitest/vitest.mjs", args);
   const { testResults = [] } = result(output);
   rmSync(output, { force: true });
