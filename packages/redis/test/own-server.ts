@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { startRedis, type StartedRedis } from "@dlock/testbed";
 import { onTestFinished } from "vitest";
 
@@ -13,8 +13,8 @@ export async function start(
   return redis;
 }
 
-export async function locksAt(url: string, options = {}): Promise<Locks> {
-  const locks = await createLocks(url, options);
+export async function locksAt(where: string | LockProvider, options = {}): Promise<Locks> {
+  const locks = await createLocks(where, options);
   onTestFinished(() => locks.close({ grace: 0 }));
   return locks;
 }

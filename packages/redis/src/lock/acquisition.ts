@@ -1,4 +1,4 @@
-import type { FencingToken, Signal } from "@dlock/core";
+import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import { type ClaimRequest, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { toLockError } from "../client/errors/lock-error.js";
 import type { Layout } from "../client/keys/layout.js";
@@ -141,6 +141,8 @@ export class Acquisition {
         return this.tokenOf(reply.fence);
       },
       async (error: unknown) => {
+        // It was not sent, as to a node of a cluster that is away: there is nothing to release.
+        if (error instanceof LockBackendError && error.noEffect) this.requests--;
         if (!(await deployment.lacksNewRights(error, layout, keys.lock))) throw error;
         this.standing = this.#standingIn(deployment.layout);
         return this.ask(deadline, repeats);

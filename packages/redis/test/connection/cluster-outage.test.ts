@@ -1,5 +1,7 @@
+import { redisProvider } from "@dlock/redis";
 import { startRedisCluster } from "@dlock/testbed";
-import { name, sleep, until } from "@dlock/testbed/kit";
+import { name, sleep, took, until } from "@dlock/testbed/kit";
+import { Cluster as OldestCluster } from "ioredis-5.4";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { knocksAt, locksAt } from "../own-server.js";
@@ -55,6 +57,34 @@ test.each(drivers)("%s: open connections go on where the servers let nobody else
   for (const since = performance.now(); performance.now() < since + 1_500; await sleep(10))
     await (await locks.tryAcquire(keysOf(1, 1)[0] ?? ""))?.release();
   await Promise.all(waiting);
+});
+
+test("a node that hangs up is left alone, also by close(), and by a driver that is ready before it has an answer", async () => {
+  const provider = redisProvider(new OldestCluster([{ host: second.host, port: second.port }], { lazyConnect: true }));
+  onTestFinished(() => provider.close());
+  const locks = await locksAt(provider);
+  const [key = ""] = keysOf(0, 1);
+  await locks.withLock(key, () => {});
+  first.client.disconnect();
+  await first.server.kill();
+  const { seen, leave } = await knocksAt(first);
+  onTestFinished(async () => {
+    await leave();
+    await first.server.restart({ keepData: true });
+    await first.client.connect();
+    await cluster.settle();
+  });
+  // A request on the connection that has just ended would have to be undone.
+  await sleep(300);
+  await until(async () => {
+    await locks.tryAcquire(key).catch(() => {});
+    return seen.count > 0;
+  });
+  const before = seen.count;
+  await sleep(2_000);
+  // The last call has also asked the cluster for its nodes.
+  expect(seen.count - before).toBeLessThan(4);
+  expect(await took(locks.close())).toBeLessThan(1_000);
 });
 
 test("a node that is away sees few newcomers, however many wait for its locks, and so do the other nodes", async () => {

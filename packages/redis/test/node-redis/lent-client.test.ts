@@ -23,11 +23,12 @@ test("a client of node-redis is never used, and left alone when the provider clo
   await win(claim(key));
   expect(client.isOpen).toBe(false);
   await client.connect();
-  // Version 5 knows no prefix.
+  onTestFinished(() => client.close());
+  // Version 5.8.0 forgets the database of a URL.
+  await client.select(1);
   expect(await client.sendCommand(["EXISTS", `app:shop:${key}`])).toBe(1);
   await provider.close();
   expect(await client.ping()).toBe("PONG");
-  await client.close();
 });
 
 test("its own settings for repeats, types and time limits do not concern the locks", async () => {
@@ -69,7 +70,8 @@ test("a client of version 4 is refused: the package can be installed beside it, 
   expect(() => redisProvider(old)).toThrow("version 5 or later");
 });
 
-test("a pool is refused, with what to hand in", () => {
+// The package `redis` 5.0 exports no pools.
+test.skipIf(createClientPool === undefined)("a pool is refused, with what to hand in", () => {
   expect(() => redisProvider(createClientPool({ url: redis.url }))).toThrow("made by createClient, not a pool");
 });
 

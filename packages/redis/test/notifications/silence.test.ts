@@ -1,13 +1,30 @@
 import { connect, createServer, type Socket } from "node:net";
-import { Stopwatch } from "@dlock/conformance";
+import { portion, Stopwatch } from "@dlock/conformance";
 import type { StartedRedis } from "@dlock/testbed";
 import { name, soon, until, win } from "@dlock/testbed/kit";
+import { Redis as Redis5 } from "ioredis-5";
+import { Redis as Valkey } from "iovalkey";
+import { createClient as createClient5 } from "redis-client-5";
 import { expect, onTestFinished, test } from "vitest";
 import { start } from "../own-server.js";
 import { opener } from "../side.js";
 
-const open = opener((close) => onTestFinished(close));
-type Side = ReturnType<typeof open>;
+const openAt = opener((close) => onTestFinished(close));
+type Side = ReturnType<typeof openAt>;
+
+const libraries = Object.entries({
+  ioredis: (url: string) => url,
+  "node-redis": (url: string) => `${url}?driver=node-redis`,
+  "ioredis 5": (url: string) => new Redis5(url, { lazyConnect: true }),
+  "node-redis 5": (url: string) => createClient5({ url }),
+  iovalkey: (url: string) => new Valkey(url, { lazyConnect: true }),
+});
+
+/** Defines a test with one of the client libraries, and with each of them under `DLOCK_TEST_ALL=1`. */
+function withLibraries(title: string, run: (open: (url: string) => Side) => Promise<void>): void {
+  for (const [place, [library, way]] of libraries.entries())
+    if (portion(place, libraries.length)(title)) test(`${library}: ${title}`, () => run((url) => openAt(way(url))));
+}
 
 /** ms. Without a message, a claim that relies on one asks again after 2 500 ms at the earliest. */
 const prompt = 1_500;
@@ -59,24 +76,30 @@ async function handOver(holder: Side, waiters: readonly [Side, Side]): Promise<v
 const told = (side: Side, reason: RegExp) =>
   until(() => side.notices.some(({ code, message }) => code === "NO_CHANNEL" && reason.test(message)));
 
-test("where scripts may not publish, although clients may, waiting claims poll, and hear why", async () => {
-  const redis = await start({ "rename-command": ["PUBLISH", "PUBLISX"] });
-  const url = await proxy(redis, (sent) => sent.replaceAll(/publish\r\n/gi, "publisx\r\n"));
-  const sides = [open(url), open(url), open(url)] as const;
-  await handOver(sides[0], [sides[1], sides[2]]);
-  for (const side of sides) await told(side, /[Uu]nknown.*command/);
-});
+withLibraries(
+  "where scripts may not publish, although clients may, waiting claims poll, and hear why",
+  async (open) => {
+    const redis = await start({ "rename-command": ["PUBLISH", "PUBLISX"] });
+    const url = await proxy(redis, (sent) => sent.replaceAll(/publish\r\n/gi, "publisx\r\n"));
+    const sides = [open(url), open(url), open(url)] as const;
+    await handOver(sides[0], [sides[1], sides[2]]);
+    for (const side of sides) await told(side, /[Uu]nknown.*command/);
+  },
+);
 
-test("a holder that may not publish is asked by those who wait, who hear why; when it may, nobody polls", async () => {
-  const redis = await start();
-  await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
-  const mute = open(redis.url.replace("//", "//mute:secret@"));
-  const others = [open(redis.url), open(redis.url)] as const;
-  await handOver(mute, others);
-  for (const side of [mute, ...others]) await told(side, /\+publish/);
-});
+withLibraries(
+  "a holder that may not publish is asked by those who wait, who hear why; when it may, nobody polls",
+  async (open) => {
+    const redis = await start();
+    await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
+    const mute = open(redis.url.replace("//", "//mute:secret@"));
+    const others = [open(redis.url), open(redis.url)] as const;
+    await handOver(mute, others);
+    for (const side of [mute, ...others]) await told(side, /\+publish/);
+  },
+);
 
-test("where a proxy answers commands, but no subscription, claims poll, and hear why", async () => {
+withLibraries("where a proxy answers commands, but no subscription, claims poll, and hear why", async (open) => {
   const redis = await start();
   const url = await proxy(redis, (sent) => (/\r\nsubscribe\r\n/i.test(sent) ? undefined : sent));
   const waiters = [open(url), open(url)] as const;
@@ -89,25 +112,28 @@ test("where a proxy answers commands, but no subscription, claims poll, and hear
   }
 });
 
-test("a subscription that died without a word is found out while claims wait, and is made again", async () => {
-  const redis = await start();
-  let isDead = false;
-  const url = await proxy(redis, (sent) => {
-    // Only a subscriber sends nothing but a PING.
-    return isDead && /^\*1\r\n\$4\r\nping\r\n$/i.test(sent) ? undefined : sent;
-  });
-  const [holder, waiter] = [open(redis.url), open(url)];
-  const key = name();
-  const held = holder.claim(key);
-  await win(held);
-  const claim = waiter.claim(key);
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
-  const won = win(claim, 20_000);
-  isDead = true;
-  await told(waiter, /dropped/);
-  isDead = false;
-  const watch = new Stopwatch();
-  await held.release();
-  await won;
-  expect(await watch.elapsed()).toBeLessThan(prompt);
-});
+withLibraries(
+  "a subscription that died without a word is found out while claims wait, and is made again",
+  async (open) => {
+    const redis = await start();
+    let isDead = false;
+    const url = await proxy(redis, (sent) => {
+      // Only a subscriber sends nothing but a PING.
+      return isDead && /^\*1\r\n\$4\r\nping\r\n$/i.test(sent) ? undefined : sent;
+    });
+    const [holder, waiter] = [open(redis.url), open(url)];
+    const key = name();
+    const held = holder.claim(key);
+    await win(held);
+    const claim = waiter.claim(key);
+    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    const won = win(claim, 20_000);
+    isDead = true;
+    await told(waiter, /dropped/);
+    isDead = false;
+    const watch = new Stopwatch();
+    await held.release();
+    await won;
+    expect(await watch.elapsed()).toBeLessThan(prompt);
+  },
+);

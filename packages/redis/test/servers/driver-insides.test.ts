@@ -5,11 +5,12 @@ import { SpoiledLink, startRedis } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
 import type { Cluster, Redis } from "ioredis";
 import type { createClient, createCluster, createSentinel } from "redis";
-import { afterAll, describe, onTestFinished, test } from "vitest";
+import { afterAll, describe, onTestFinished, test, vi } from "vitest";
 import { scriptCommand } from "../../src/client/ioredis/script-command.js";
 import { selectedDatabase } from "../../src/client/ioredis/selected-database.js";
 import { startNodesOf } from "../../src/client/ioredis/start-nodes.js";
 import type { NodeRedisClient } from "../../src/client/node-redis/node-redis-client.js";
+import { ServerConnector } from "../../src/client/sockets/server-connector.js";
 import { Script } from "../../src/client/driver/script.js";
 
 const require = createRequire(import.meta.url);
@@ -64,6 +65,29 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const isSent = JSON.stringify(await reply.catch(String)) === '["käse","1",7]';
     const fact = "sendCommand takes any object with name, args, promise, resolve, reject and toWritable()";
     rests("client/ioredis/script-command.ts", fact, isSent && (await client.ping()) === "PONG");
+  });
+
+  test("connects by a connector of dlock, reads by a listener, and writes each command as one text", async () => {
+    const added: unknown[] = [];
+    class Watched extends ServerConnector {
+      override async connect() {
+        const socket = await super.connect();
+        for (const method of ["on", "prependListener"] as const) {
+          const add = socket[method].bind(socket) as (...args: unknown[]) => unknown;
+          Object.assign(socket, { [method]: (...args: unknown[]) => added.push(args[0]) && add(...args) });
+        }
+        return socket;
+      }
+    }
+    const client = await connected({ Connector: Watched }).catch(() => undefined);
+    const fact = "a connector needs no more than connect, disconnect, check and firstError";
+    rests("client/sockets/server-connector.ts", fact, client !== undefined && added.length > 0);
+    const listens = added.includes("data");
+    rests("client/sockets/contained-replies.ts", "a client listens to data, by on or prependListener", listens);
+    const write = vi.spyOn(client!.stream, "write");
+    await Promise.all([client!.call("echo", "one"), client!.call("echo", "two")]);
+    const isText = write.mock.calls.map((args) => args.map((arg) => typeof arg).join()).join(" ") === "string string";
+    rests("client/sockets/batched-writes.ts", "a client writes each command as one text", isText);
   });
 
   test("ends no process by an answer that nobody asked for", async () => {

@@ -64,11 +64,12 @@ class IoredisConnection implements SingleConnection {
   }
 
   async connect(): Promise<void> {
-    const { username, password } = this.#client.options;
+    const { username, password, disableClientInfo = true } = this.#client.options;
     try {
       await this.#client.connect();
       // Early versions say so before the server has taken the password. Until they end the connection, it answers as to a user without one.
-      if (username || password) await this.#ping();
+      // Without the client info, which they never send, the driver waits for no answer at all: a proxy accepts connections for a server that is away.
+      if (username || password || disableClientInfo) await this.#ping();
     } catch (error) {
       throw this.#reason ?? error;
     }

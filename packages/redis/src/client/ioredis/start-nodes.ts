@@ -22,6 +22,8 @@ const lookedAt = {
 /**
  * Resolves with a client for each node that a cluster begins with. None is connected: they tell the class of the clients, the address that the driver finds
  * for a host, and the options that a node has of its own. Rejects if a host is not found.
+ *
+ * Undocumented: a cluster makes them before it has a connection. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function startNodesOf(cluster: Cluster): Promise<readonly Redis[]> {
   // The driver makes these clients when it connects, and shows them by an event.

@@ -13,6 +13,8 @@ type Method = (...args: unknown[]) => unknown;
 /**
  * Sends the commands of one step of the event loop a few at a time: a system call costs more than everything else about a command. A server that
  * has nothing to do gets the next one at once. The last ones go when the step is over, so that none waits for another event.
+ *
+ * Undocumented: the driver writes each command as one text. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function batchWrites(stream: Socket, server: SilenceTimer): void {
   const write = stream.write.bind(stream) as Method;

@@ -11,6 +11,8 @@ type Add = (event: string, listener: Listener) => Socket;
 /**
  * Makes an answer that the driver cannot read, or that is too large for it, end the connection instead of the process. `server` is told
  * about each answer, and about each part of one.
+ *
+ * Undocumented: the driver reads by a listener of `data`. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function containReplies(stream: Socket, server: SilenceTimer, first: FirstWords): void {
   const add = stream.on.bind(stream) as Add;
