@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Database, isSelected } from "@dlock/testbed";
 import createKnex from "knex";
 import type { Knex } from "knex";
@@ -8,7 +9,10 @@ import { type ServerName, sharedDatabase } from "./shared-database.js";
 import { directory } from "./store.js";
 
 const require = createRequire(import.meta.url);
-const Base = require("knex/lib/dialects/better-sqlite3/index.js") as typeof Knex.Client;
+const dialect = join(dirname(require.resolve("knex/package.json")), "lib/dialects/better-sqlite3/index.js");
+/** false: knex 0.95.0, which has no dialect for better-sqlite3. */
+export const knexHasSqlite: boolean = existsSync(dialect);
+const Base = knexHasSqlite ? (require(dialect) as typeof Knex.Client) : createKnex.Client;
 
 /** The client of an application whose knex is on libsql. */
 export class Libsql extends Base {
@@ -28,7 +32,7 @@ export interface Application {
 /** Databases that run for all tests of the file. */
 export async function applications(): Promise<readonly Application[]> {
   const names = ["sqlite", "postgres", "mariadb", "mysql"] as const;
-  const wanted = names.filter((name) => name === "sqlite" || isSelected(name));
+  const wanted = names.filter((name) => (name === "sqlite" ? knexHasSqlite : isSelected(name)));
   return Promise.all(wanted.map((name) => (name === "sqlite" ? onFile() : onServer(name))));
 }
 

@@ -20,8 +20,7 @@ const greeting = packet(
   0,
   "\x0a8.4.0\0\x01\0\0\0aaaaaaaa\0\xff\xf7\x2d\x02\0\xff\xdf\x15\0\0\0\0\0\0\0\0\0\0bbbbbbbbbbbb\0caching_sha2_password\0",
 );
-const fullLogin = packet(2, 1, 4);
-const keyRequest = packet(3, 2);
+const plugin = "caching_sha2_password\0";
 
 /** Listens as a MySQL without TLS that was just started: it has to see the password. Counts the clients that ask for its public key. */
 async function freshServer(): Promise<{ readonly port: number; readonly asked: () => number }> {
@@ -31,8 +30,13 @@ async function freshServer(): Promise<{ readonly port: number; readonly asked: (
     sockets.add(socket);
     socket.on("error", () => {}).write(greeting);
     socket.on("data", (data: Buffer) => {
-      if (data[3] === 1) return void socket.write(fullLogin);
-      if (data.equals(keyRequest)) asked++;
+      const sequence = data[3] ?? 0;
+      // Old drivers begin with another way to log in, whatever the greeting says.
+      if (sequence === 1 && !data.includes(plugin))
+        return void socket.write(packet(2, 0xfe, plugin, "aaaaaaaabbbbbbbbbbbb\0"));
+      // The request for the key has one byte. Anything longer is a scrambled password, which is not enough.
+      if (data.length > 5) return void socket.write(packet(sequence + 1, 1, 4));
+      if (data.equals(packet(sequence, 2))) asked++;
       socket.destroy();
     });
   });

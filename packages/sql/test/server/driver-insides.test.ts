@@ -1,11 +1,15 @@
+import type { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import type { Knex } from "knex";
-import { describe, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { KnexClient } from "../../src/families/contract/knex-client.js";
+import { mysqlDriver } from "../../src/families/mysql/driver/driver.js";
 import type { MysqlConfig, MysqlDriver, MysqlPool } from "../../src/families/mysql/driver/mysql2.js";
 import { connecting } from "../../src/families/mysql/driver/mysql2.js";
 import type { PgClient, PgDriver, PgPoolParts, PgQuery } from "../../src/families/postgres/driver/pg.js";
+import { outermostOf } from "../../src/transactions/executors/knex-outermost.js";
 import { openServers } from "../helpers/server.js";
 
 const require = createRequire(import.meta.url);
@@ -62,6 +66,18 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     rests(file, "a connection begins TLS by its method startTLS", await began);
   });
 
+  test("prints no warning about the settings of dlock, and is given no way to read files", () => {
+    const printed = vi.spyOn(console, "error").mockImplementation(() => {});
+    onTestFinished(() => printed.mockRestore());
+    const stream = new Duplex({ read: () => {}, write: (_data, _encoding, done) => done() });
+    const connection = mysqlDriver.open(driver, { stream, infileStreamFactory: () => {} }, true);
+    onTestFinished(() => connection.destroy());
+    expect(printed).not.toHaveBeenCalled();
+    expect(
+      (connection.raw as { config: { infileStreamFactory?: unknown } }).config.infileStreamFactory,
+    ).toBeUndefined();
+  });
+
   test("shows the settings of a pool, and has no setting that dlock does not know", () => {
     const pool = driver.createPool({ host: "db.example", user: "app", password: "secret" });
     const { connectionConfig = {} } = (pool.pool ?? pool).config ?? {};
@@ -98,6 +114,7 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
       // The server has no TLS.
       const client: PgClient = new driver.Client({ connectionString, ssl: {}, query_timeout: 50 });
       [client.ssl, client.connection.ssl, client.connectionParameters.query_timeout] = [false, false, 0];
+      client.connectionParameters.application_name = "named";
       onTestFinished(() => client.end());
       const connected = await client.connect().then(
         () => true,
@@ -110,6 +127,13 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
         () => false,
       );
       rests(file, "connectionParameters.query_timeout is read for each query", slept);
+      const named = JSON.stringify(await client.query({ text: "SHOW application_name", types })).includes('"named"');
+      rests(file, "connectionParameters.application_name is read at the log-in", named);
+      const states: unknown[] = [];
+      (client.connection as unknown as EventEmitter).on("readyForQuery", ({ status }) => states.push(status));
+      for (const text of ["BEGIN", "ROLLBACK"]) await client.query({ text, types });
+      const fact = "a connection tells by the event readyForQuery whether it is in a transaction";
+      rests("transactions/executors/pg.ts", fact, states.join() === "T,I");
       const heard: unknown[] = [];
       const answered = new Promise<boolean>((resolve) => {
         const query: PgQuery = {
@@ -156,6 +180,21 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
     rests(file, "a client shows its configuration", isShown);
     const { host } = connectionSettings as { readonly host?: unknown };
     rests(file, "a client shows the settings for its next connection", host === "db.example");
+  });
+
+  test.runIf(postgres)("shows the transaction that a savepoint is in, and its end", async () => {
+    const knex = createKnex({ client: "pg", connection: postgres!.database.url });
+    onTestFinished(() => knex.destroy());
+    const [home, fact] = ["transactions/executors/knex-outermost.ts", "a savepoint leads to its transaction"];
+    let isOver = false;
+    await knex.transaction(async (trx) => {
+      const found = await trx.transaction((inner) => inner.transaction(async (innermost) => outermostOf(innermost)));
+      void found.ended.then(() => (isOver = true));
+      await trx.raw("SELECT 1");
+      rests(home, fact, found.transaction === outermostOf(trx).transaction && !isOver);
+    });
+    await setImmediate();
+    rests(home, "a transaction tells of its end", isOver);
   });
 
   test.runIf(postgres)("lends a connection beside its pool, and that of a transaction", async () => {

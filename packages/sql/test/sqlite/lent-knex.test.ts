@@ -1,26 +1,13 @@
-import { existsSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { LockConfigError } from "@dlock/core";
 import { type KnexLike, sqlProvider, type VersionProvider } from "@dlock/sql";
 import createKnex from "knex";
 import type { Knex } from "knex";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { knexHasSqlite, Libsql } from "../helpers/application.js";
 import { ask, claim, directory } from "../helpers/store.js";
 
-const require = createRequire(import.meta.url);
-const dialect = join(dirname(require.resolve("knex/package.json")), "lib/dialects/better-sqlite3/index.js");
-/** false: knex 0.95.0, which has no dialect for better-sqlite3. */
-const hasDialect = existsSync(dialect);
-const Base = hasDialect ? (require(dialect) as typeof Knex.Client) : createKnex.Client;
-const withDialect = test.runIf(hasDialect);
-
-/** The client of an application whose knex is on libsql. */
-class Libsql extends Base {
-  _driver(): unknown {
-    return require("libsql");
-  }
-}
+const withDialect = test.runIf(knexHasSqlite);
 
 function application(settings: Partial<Knex.Config> = {}): { readonly knex: Knex; readonly filename: string } {
   const filename = join(directory(), "application.db");

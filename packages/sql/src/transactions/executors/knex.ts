@@ -4,6 +4,7 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { serverFamilyOf } from "../../client/families.js";
 import { fileDriver } from "../../families/sqlite/file-source.js";
 import { sqliteTransactions } from "../../families/sqlite/transaction.js";
+import { outermostOf } from "./knex-outermost.js";
 
 /** A transaction of the application's knex, with only what is used here. Any copy of knex has them. */
 export interface ApplicationTransaction {
@@ -31,11 +32,8 @@ export function knexExecutor(trx: ApplicationTransaction): Omit<SqlExecutor, "di
   const server = serverFamilyOf(client.driverName);
   if (server === undefined && client.driverName !== fileDriver) throw noTransaction(client.driverName);
   const family = server?.transactions ?? sqliteTransactions;
-  let outermost = trx;
-  while (outermost.parentTransaction !== undefined) outermost = outermost.parentTransaction;
   return {
-    transaction: outermost,
-    ended: outermost.executionPromise,
+    ...outermostOf(trx),
     run: async (sql, bindings) =>
       family.answerOf((await client.query(await client.acquireConnection(), { sql, bindings })).response),
   };

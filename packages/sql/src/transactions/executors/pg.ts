@@ -20,6 +20,7 @@ interface PgSession {
   off?(event: "error", listener: () => void): unknown;
 }
 
+/** Undocumented. Seen in pg 8.2.0 to 8.23.1. */
 interface PgConnection {
   on(event: "readyForQuery", listener: (message: { readonly status: string }) => void): unknown;
 }

@@ -20,10 +20,17 @@ const fixedSettings = {
   multipleStatements: false,
   // The stream looks at packets.
   compress: false,
-  // A server could ask for any file of this machine: with the answer to any statement.
-  infileStreamFactory: undefined,
   flags: ["-LOCAL_FILES"],
 };
+
+/**
+ * Returns the settings without the way to read files: a server could ask for any file of this machine, with the answer to any statement.
+ * It is left out, and not `undefined`: older drivers print a warning for each setting that they do not know.
+ */
+function withoutFiles(given: { readonly infileStreamFactory?: unknown }): object {
+  const { infileStreamFactory: _, ...settings } = given;
+  return settings;
+}
 
 /** MySQL and MariaDB through the driver `mysql2`. */
 export const mysqlDriver: ServerDriver = {
@@ -31,6 +38,6 @@ export const mysqlDriver: ServerDriver = {
   settingsOf: mysqlSettings,
   settingsOfText: (url) => ({ uri: url }),
   open: (module, settings, checksHost) =>
-    new MysqlDriverConnection(module as MysqlDriver, { ...settings, ...fixedSettings }, checksHost),
+    new MysqlDriverConnection(module as MysqlDriver, { ...withoutFiles(settings), ...fixedSettings }, checksHost),
   refusalOf: mysqlRefusal,
 };

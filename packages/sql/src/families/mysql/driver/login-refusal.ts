@@ -29,7 +29,9 @@ export function mysqlRefusal(error: Error, what: string): LockConfigError | unde
   }
   if (error instanceof TypeError && /SSL profile/.test(error.message)) return refuse("a profile of mysql2", "ssl");
   if (errno === insecureTransport || /insecure transport/i.test(error.message)) return refuse(`one over TLS: ${tls}`);
-  if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED") return refuse(`one over TLS that proves who it is: ${tls}`);
+  // Old drivers do not know this way to log in.
+  if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" || /unknown plugin mysql_clear_password/.test(textOf(error)))
+    return refuse(`one over TLS that proves who it is: ${tls}`);
   // The driver writes over the code of this error.
   if (/allowPublicKeyRetrieval/.test(textOf(error))) return refuse(`one that lets us in over TLS: ${publicKey}`);
   if (/using unknown plugin/.test(textOf(error))) return refuse("a user whose way to log in the driver knows");
