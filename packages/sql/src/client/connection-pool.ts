@@ -48,17 +48,20 @@ export class ConnectionPool {
     const urgent = slowFrom !== undefined;
     const since = monotonicNow();
     const reserveFrom = urgent ? Math.min(slowFrom, since + (atOnce ? 0 : renewalPatience)) : Number.POSITIVE_INFINITY;
-    for (;;) {
+    for (let hasAsked = false; ;) {
       if (signal?.aborted) throw unserved("the call was given up");
       const idle = urgent || !this.#isOnlyReserveLeft ? this.#idle.pop() : undefined;
       if (idle !== undefined) return this.#lend(idle.opened, slowFrom);
       const hasReserve = monotonicNow() >= reserveFrom;
-      const isRoom = this.#count - this.#slow.size < this.#size + Number(hasReserve) && !this.#hasEnough;
+      // The pause after a refusal may outlast a hold, so a renewal asks once all the same.
+      const mayAsk = !this.#hasEnough || (hasReserve && !hasAsked && this.#coming === 0);
+      const isRoom = this.#count - this.#slow.size < this.#size + Number(hasReserve) && mayAsk;
       if (atOnce) {
         if (isRoom) this.#keep(this.#open(deadline));
         throw unserved("no connection is free at present");
       }
       if (isRoom) {
+        hasAsked = hasReserve;
         const opened = await this.#openAnother(urgent, deadline, signal);
         if (opened === undefined) continue;
         if (urgent || !this.#isOnlyReserveLeft) return this.#lend(opened, slowFrom);
@@ -88,7 +91,8 @@ export class ConnectionPool {
       this.#warm(opened);
       if (this.#idle.push({ opened, since: now }) > 1) this.#tidy();
     }
-    this.#queue.next();
+    // A call that is woken in vain loses its place.
+    this.#queue.next({ onlyUrgent: this.#isOnlyReserveLeft });
   }
 
   get #isOnlyReserveLeft(): boolean {

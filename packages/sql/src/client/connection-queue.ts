@@ -93,8 +93,8 @@ export class ConnectionQueue {
   }
 
   /** Lets the next one look for a connection. */
-  next(): void {
-    const calls = this.#urgent.size > 0 ? this.#urgent : this.#others;
+  next({ onlyUrgent = false }: { readonly onlyUrgent?: boolean } = {}): void {
+    const calls = onlyUrgent || this.#urgent.size > 0 ? this.#urgent : this.#others;
     const [first] = calls;
     if (first === undefined) return;
     calls.delete(first);

@@ -3,7 +3,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { now, sleep, until } from "@dlock/testbed/kit";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { LockSession } from "../../src/lock/connection-locks/lock-session.js";
 import { RowLock } from "../../src/lock/connection-locks/row-lock.js";
 import { postgresLockRows } from "../../src/families/postgres/statements/lock-rows.js";
@@ -122,6 +122,36 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     await expect(pool.take({ deadline: soon(50) })).rejects.toMatchObject({ noEffect: true });
     expect(await pool.take({ deadline: soon(), slowFrom: soon(50) })).toBe(reserved);
     expect([taken, reserved]).not.toContain(await pool.take({ deadline: soon(), slowFrom: soon() }));
+  });
+
+  test("after a refusal only a renewal asks for another connection, and it asks once", async () => {
+    const connector = connectorOf();
+    const pool = new ConnectionPool(connector, 2);
+    await pool.take({ deadline: soon() });
+    const refusal = new LockBackendError("refused", { retryable: true, noEffect: true });
+    const open = vi.spyOn(connector, "open").mockRejectedValue(refusal);
+    for (const limits of [{}, {}, { slowFrom: now() }])
+      await expect(pool.take({ deadline: soon(100), ...limits })).rejects.toMatchObject({ noEffect: true });
+    expect(open).toHaveBeenCalledTimes(2);
+    open.mockRestore();
+    await pool.take({ deadline: soon(), slowFrom: now() });
+  });
+
+  test("a statement keeps its place in the queue when the reserved connection comes back", async () => {
+    const pool = new ConnectionPool(connectorOf(), 1);
+    const taken = await pool.take({ deadline: soon() });
+    const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
+    const served: string[] = [];
+    const waits = ["first", "second"].map(async (place) => {
+      const opened = await pool.take({ deadline: soon() });
+      served.push(place);
+      pool.give(opened);
+    });
+    pool.give(reserved);
+    await sleep(1);
+    pool.give(taken);
+    await Promise.all(waits);
+    expect(served).toEqual(["first", "second"]);
   });
 
   test("to open one over a link that is dead fails by the deadline and leaves nothing", async () => {
