@@ -366,7 +366,7 @@ export const lines = [
   {
     name: "forceRelease: the same token while the offset grows",
     file: "packages/zookeeper/src/lock/queue/queue-inspector.ts",
-    edits: [["this.#keptTokens.of(id) ?? read", "read"]],
+    edits: [["if (keepTokens) this.#keptTokens.keep(id, fencingToken);", ""]],
     test: "packages/zookeeper/test/queue/forced-release.test.ts",
     title: "waits for the holder that it has found",
   },
