@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Locks, Signal } from "@dlock/core";
+import type { Lock, Locks, Signal } from "@dlock/core";
 import { now } from "../time/clock.js";
 import type { LawContext } from "./law-context.js";
 
@@ -45,4 +45,14 @@ export function assertLossReportedFirst(toldAt: number, grantedAt: number, event
     false,
     `the next holder was granted the lock ${late} ms before the loss was told`,
   );
+}
+
+/**
+ * Asserts that the hold goes on, and keeps the others out. Rejects with `LockLostError` if the holder knows of its loss: a machine that stands
+ * still ends a short hold, and that others get the lock then is no overlap.
+ */
+export async function assertKeepsOut(lock: Lock, others: Locks): Promise<void> {
+  const taken = await others.tryAcquire(lock.key);
+  lock.throwIfLost();
+  assert.ok(taken === undefined, "another client got the lock while its holder was certain of it");
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { countCalls } from "../../context/call-counter.js";
 import type { Law } from "../../context/law.js";
-import { abortTime } from "../../context/observations.js";
+import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
@@ -14,10 +14,7 @@ export const renewal: readonly Law[] = [
       const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
-      for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) {
-        assert.equal(await other.tryAcquire(key), undefined);
-        lock.throwIfLost();
-      }
+      for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, other);
       assert.equal(await lock.release(), true);
     },
   },
@@ -89,15 +86,12 @@ export const renewal: readonly Law[] = [
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const [holder, others] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
-      // Long enough that the delays of a busy machine are small beside it.
+      // Long enough that the delays of a busy machine are small beside it. A session keeps the timeout of the harness.
       const lock = await holder.acquire(key, { ttl: Math.max(6 * context.ttl, 5_000) });
       // To prove that a session is alive may take two round trips.
       const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
       peer.link.delay((lock.ttl * share) / 2);
-      for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) {
-        assert.equal(await others.tryAcquire(key), undefined);
-        lock.throwIfLost();
-      }
+      for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
       peer.link.heal();
       assert.equal(await lock.release(), true);
     },
