@@ -163,6 +163,21 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await next.tryAcquire(soon())).toBe(token);
   });
 
+  test("a waiter keeps its node through a short loss of the connection, also when an attempt fails meanwhile", async () => {
+    const way = await link();
+    const { claim } = open(way.url, { sessionTimeout: 20_000 });
+    const key = name();
+    await win(open(zookeeper.url).claim(key));
+    const waiter = claim(key);
+    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    const before = await nodesOf(key);
+    way.cut();
+    await expect(waiter.tryAcquire(soon(200))).rejects.toMatchObject({ retryable: true });
+    way.heal();
+    expect(await waiter.tryAcquire(soon(10_000))).toBeUndefined();
+    expect(await nodesOf(key)).toEqual(before);
+  });
+
   test("a server that restarts within the session's time costs no hold and no place in the queue", async () => {
     const { provider, claim, notices } = open(zookeeper.url, { sessionTimeout: 20_000 });
     const locks = await createLocks(provider);
