@@ -21,4 +21,21 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
     await Promise.all([attempt, released]);
     expect(await rows()).toEqual([]);
   });
+
+  test("a reader whose second statement failed leaves no row, also if its next attempt is refused", async () => {
+    const [table, key] = [newTable(), newKey()];
+    const provider = provide(database.url, { table, strategy: "version" });
+    await provider.createSchema();
+    const rows = () => database.query(`SELECT 1 FROM ${table}_holders WHERE ${keyColumn(server)} = '${key}'`);
+    const [reader, writer] = [claim(provider, key, 60_000, { mode: "shared" }), claim(provider, key)];
+    const lockWaitTimeout = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205";
+    await database.query(`CREATE TRIGGER ${table}_busy BEFORE UPDATE ON ${table} FOR EACH ROW ${lockWaitTimeout}`);
+    await expect(ask(reader)).rejects.toMatchObject({ retryable: true, noEffect: true });
+    expect(await rows()).toHaveLength(1);
+    await database.query(`DROP TRIGGER ${table}_busy`);
+    expect(await ask(writer)).toBeDefined();
+    expect(await ask(reader)).toBeUndefined();
+    await reader.release();
+    expect(await rows()).toEqual([]);
+  });
 });

@@ -38,7 +38,10 @@ export class VersionClaim implements LeaseClaim {
   readonly #steps = new ClaimSteps("the database");
   /** The claim may have the lease. */
   #mayHold = false;
-  /** There was an attempt without a known outcome: core has the claim release once more when it can take effect no more. */
+  /**
+   * An attempt had no known outcome, or stopped halfway: a later refusal does not undo it. Core has the claim release once more when such an
+   * attempt can take effect no more.
+   */
   #inDoubt = false;
   /** Monotonic ms at which the lease ends at the latest, as far as was asked for. */
   #ends = 0;
@@ -133,9 +136,9 @@ export class VersionClaim implements LeaseClaim {
       this.#mayHold = token !== undefined;
       return this.#tokenOf(token);
     } catch (error) {
-      this.#inDoubt ||= !hadNoEffect(error);
+      this.#inDoubt ||= !hadNoEffect(error) || this.#access.holders.mayHaveRow(this.#request);
       // A claim that was not served has nothing to undo, for which a silent server would be asked again and again.
-      this.#mayHold ||= !isRetryable(error) || this.#access.holders.mayHaveRow(this.#request);
+      this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
       throw error;
     }
