@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isRecent } from "./build.js";
+import { isRecent, isSameBuild } from "./build.js";
 import { belowMinimum, type CellMinimum } from "./cell-minimum.js";
 import { type CellSummary, isWhole } from "./cell-summary.js";
 
@@ -21,7 +21,7 @@ export function writeSummary(folder: string, summary: CellSummary): void {
 
 /**
  * Returns true if an earlier run has done the cell, so that an interrupted run goes on with the others. A cell runs again if its build is not
- * recent, or if it had too little. One with a violation runs again only on another commit: a second try must not hide what the first found.
+ * recent, or if it had too little. One with a violation runs again only on another build: a second try must not hide what the first found.
  */
 export function isDone(
   root: string,
@@ -33,7 +33,7 @@ export function isDone(
   if (!existsSync(path)) return false;
   const summary = read(path);
   if (!isRecent(summary.commit, terms.commit)) return false;
-  return isWhole(summary) ? belowMinimum([summary], terms).length === 0 : summary.commit === terms.commit;
+  return isWhole(summary) ? belowMinimum([summary], terms).length === 0 : isSameBuild(summary.commit, terms.commit);
 }
 
 /** Returns the summaries of all cells below `root`, in the order in which they ran. */

@@ -44,9 +44,10 @@ test("it redoes a cell that had too little", () => {
   expect(isKept({ commit: commits[7]!, effective: 19 })).toBe(false);
 });
 
-test("a violation stays on its commit, and is looked for again on the next", () => {
+test("a violation stays on its build, also after the commit of a page, and is looked for again on the next", () => {
   expect(isKept({ commit: commits[7]!, violations: { overlap: 1 } })).toBe(true);
-  expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(false);
+  expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(true);
+  expect(isKept({ commit: commits[5]!, violations: { overlap: 1 } })).toBe(false);
 });
 
 test("a report names the builds that are old, or were not committed", () => {
