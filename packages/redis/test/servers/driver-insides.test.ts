@@ -97,12 +97,17 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     onTestFinished(() => link.close());
     const provider = redisProvider(new driver.Redis({ port: link.port, lazyConnect: true }));
     const locks = await createLocks(provider, { backendTimeout: 500 });
-    // An error that nobody can catch fails the run.
+    const uncaught: unknown[] = [];
+    const note = (error: unknown) => void uncaught.push(error);
+    process.on("uncaughtException", note).on("unhandledRejection", note);
+    onTestFinished(() => void process.off("uncaughtException", note).off("unhandledRejection", note));
     for (let round = 0; round < 5; round++) await locks.tryAcquire(name()).catch(() => {});
     spoils = false;
     await until(() => locks.withLock(name(), () => true).catch(() => false));
     await locks.close();
     await provider.close();
+    const fact = `a client throws only while it reads, or in a process.nextTick that it begins then (${String(uncaught[0])})`;
+    rests("client/sockets/catch-in-ticks.ts", fact, uncaught.length === 0);
   });
 
   test("shows the nodes that a cluster begins with, with their own options, and connects to none", async () => {
