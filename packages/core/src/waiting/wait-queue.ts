@@ -66,13 +66,16 @@ export class WaitQueue {
   }
 
   /** Goes on with an attempt as if this queue had sent it. */
-  adopt({ waiter, tracked, askedAt, answer, stopListening }: FirstAttempt): void {
+  adopt(attempt: FirstAttempt): void {
+    const { waiter, tracked, askedAt, stopListening } = attempt;
     const group = this.join(waiter);
     if (tracked === undefined) return;
     stopListening?.();
     const claim = new QueuedClaim(tracked);
-    if (askedAt !== undefined) this.#silence.asked(claim, askedAt);
-    this.#start(group, claim, answer);
+    if (askedAt === undefined) return this.#start(group, claim);
+    this.#silence.asked(claim, askedAt);
+    // A call from inside the attempt comes before its promise exists. The claim must not ask twice at a time.
+    this.#start(group, claim, attempt.answer ?? Promise.resolve().then(() => attempt.answer));
   }
 
   /** Opens claims for the waiters without one, as far as their groups may have more. */

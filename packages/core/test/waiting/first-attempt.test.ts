@@ -4,6 +4,10 @@ import { faulty, never, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
+/** Rejects after 1 s of this time. A call that is never served may miss its own timeout too, and would hang the test. */
+const inTime = <Value>(call: Promise<Value> | undefined) =>
+  Promise.race([call, sleep(1_000).then(() => Promise.reject(new Error("the call was never served")))]);
+
 test("a call that comes while the first attempt is on its way waits behind it, and that attempt is not sent again", async () => {
   const asked: string[] = [];
   const provider = faulty({ tryAcquire: (inner, _, { id }) => (asked.push(id), sleep(20).then(inner)) });
@@ -11,10 +15,10 @@ test("a call that comes while the first attempt is on its way waits behind it, a
   const first = locks.acquire("k");
   await sleep(10);
   const second = locks.withLock("k", () => "second");
-  const lock = await first;
+  const lock = await inTime(first);
   expect(asked.filter((id) => id === asked[0])).toHaveLength(1);
   await lock.release();
-  expect(await second).toBe("second");
+  expect(await inTime(second)).toBe("second");
 });
 
 test.each(["claim", "tryAcquire"] as const)(
@@ -31,12 +35,27 @@ test.each(["claim", "tryAcquire"] as const)(
     const locks: Locks = await createLocks(
       faulty(step === "claim" ? { claim: (_, make) => (call(), make()) } : { tryAcquire: (send) => (call(), send()) }),
     );
-    await locks.withLock("k", () => order.push("outer"));
-    await inner;
+    await inTime(locks.withLock("k", () => order.push("outer")));
+    await inTime(inner);
     expect(order).toEqual(["outer", "inner"]);
     expect(await locks.inspect("k")).toMatchObject({ holders: [], waiters: [] });
   },
 );
+
+test("a call that the provider causes inside the first attempt does not make the claim ask twice at a time", async () => {
+  const asked: string[] = [];
+  let inner: Promise<unknown> | undefined;
+  const provider = faulty({
+    tryAcquire: (send, _, { id }) => {
+      if (asked.push(id) === 1) inner = locks.withLock("k", () => "inner");
+      return sleep(20).then(send);
+    },
+  });
+  await using locks: Locks = await createLocks(provider);
+  await inTime(locks.withLock("k", () => {}));
+  expect(await inTime(inner)).toBe("inner");
+  expect(asked.filter((id) => id === asked[0])).toHaveLength(1);
+});
 
 test("a session that ends under the first attempt is replaced at once, although that attempt has no answer", async () => {
   const session = new AbortController();
@@ -45,10 +64,10 @@ test("a session that ends under the first attempt is replaced at once, although 
       provider.claims.length === 1 ? Object.assign(make(), { lost: session.signal, tryAcquire: never }) : make(),
   });
   await using locks = await createLocks(provider);
-  const lock = locks.withLock("k", { waitTimeout: 1_000 }, () => "held");
+  const lock = locks.withLock("k", () => "held");
   await sleep(10);
   session.abort(new LockBackendError("expired"));
-  expect(await lock).toBe("held");
+  expect(await inTime(lock)).toBe("held");
 });
 
 test("a call that is cancelled under its first attempt leaves no hold, and the key serves the next call", async () => {
