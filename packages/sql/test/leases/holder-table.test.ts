@@ -74,6 +74,16 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
   expect((await holders.take(permit("new"), soon())).token).toBeUndefined();
 });
 
+test("the last permit is not given twice when another claim takes it between the look and the join", async () => {
+  const filename = join(directory(), "locks.db");
+  const other = tables(undefined, filename).holders;
+  const permit = (id: string) => request(id, { mode: "exclusive", limit: 2 });
+  await other.take(permit("first"), soon());
+  const takes = async () => expect((await other.take(permit("fast"), soon())).token).toBeDefined();
+  const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: takes }, filename);
+  expect((await holders.take(permit("slow"), soon())).token).toBeUndefined();
+});
+
 test("no step of a permit reads the rows of all holders, and one that knows its claims goes to their rows", async () => {
   const filename = join(directory(), "locks.db");
   await tables(undefined, filename).holders.take(request("first", { mode: "exclusive", limit: 2 }), soon());

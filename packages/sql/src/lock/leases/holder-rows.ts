@@ -86,12 +86,14 @@ export class HolderRows {
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
     const entering = requests.map(({ id, owner }, place): EnteringClaim => ({ claim: id, owner, place }));
+    const room = mode === "shared" ? unlimited : limit;
     const bindings = {
       ...this.#bindingsOf(requests),
       ...asSeen(seen),
       entering: JSON.stringify(entering),
       count: entering.length,
-      room: mode === "shared" ? unlimited : limit,
+      room,
+      hadRoom: Number(seen.ended !== undefined && seen.others + seen.ended < room),
       group,
       owner,
       ttl: Math.ceil(ttl),

@@ -12,6 +12,8 @@ export interface Occupancy {
   readonly clock: bigint;
   /** The number of claims in the holder group. For a claim that is not among them, they are others. */
   readonly others: number;
+  /** The number of rows in the group whose time has ended; `undefined`: the database does not say. A renewal may still be on its way to one. */
+  readonly ended?: number | undefined;
   /** When the first and the last of them end. */
   readonly first: bigint;
   readonly last: bigint;
@@ -34,6 +36,7 @@ export function occupancyOf(row: Row): Occupancy {
     expires: number("expires", largestToken),
     clock: number("clock"),
     others: Number(row["others"]),
+    ended: row["ended"] === undefined ? undefined : Number(row["ended"]),
     first: number("first"),
     last: number("last"),
     writers: number("writers"),

@@ -31,12 +31,15 @@ export function sqliteHolders(name: string): HolderStatements {
   token = excluded.token, expires = excluded.expires`;
   const room = `CAST(:room AS INTEGER) - (SELECT count(*) FROM ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > ${now})`;
+  // Each join changes the version. So a group that had room with all its rows still has it, and needs no second count.
+  const stillHasRoom =
+    "CAST(:hadRoom AS INTEGER) AND claim = :seen AND claim = :group AND version = CAST(:version AS INTEGER)";
   const count = "CAST(:count AS INTEGER)";
   const tokens = `SELECT mine.claim, CAST(mine.token AS TEXT) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON ${alive}
 WHERE lease.key = :key AND mine.claim IN ${asked}`;
   const join = `UPDATE ${leases} SET claim = :group, owner = :owner, version = max(version + 1, ${now} * 1000) + ${count} - 1,
   expires = max(expires + 1, ${ends})
-WHERE key = :key AND (${seen} OR claim = :group AND expires > ${now}) AND ${room} > 0;
+WHERE key = :key AND (${seen} OR claim = :group AND expires > ${now}) AND (${stillHasRoom} OR ${room} > 0);
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT lease.key, entering.value ->> 'claim', lease.claim, entering.value ->> 'owner',
   lease.version + 1 - ${count} + (entering.value ->> 'place'), min(lease.expires, ${ends})
@@ -70,6 +73,7 @@ ${enter}`;
     look: `SELECT key, claim, CAST(version AS TEXT) AS version, CAST(expires AS TEXT) AS expires, CAST(clock AS TEXT) AS clock,
   ${ofAlive("count(*)")} AS others, CAST(${ofAlive("min(expires)")} AS TEXT) AS first, CAST(${ofAlive("max(expires)")} AS TEXT) AS last,
   CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
+  ${ofGroup("count(*)", "lease.claim", "<= lease.clock")} AS ended,
   (SELECT count(*) FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${asked}) AS present
 FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM json_each(:keys))) AS lease`,
     async join(run, bindings) {
