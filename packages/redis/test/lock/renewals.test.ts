@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, took, win } from "@dlock/testbed/kit";
+import { name, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { start } from "../own-server.js";
 import { opener } from "../side.js";
@@ -11,8 +11,11 @@ const open = opener((close) => onTestFinished(close));
 
 const left = (key: string) => redis.client.pttl(`dlock:${key}`);
 
-async function hold(count: number): Promise<{ readonly keys: readonly string[]; readonly claims: LeaseClaim[] }> {
-  const { claim } = open(redis.url);
+async function hold(
+  count: number,
+  url = redis.url,
+): Promise<{ readonly keys: readonly string[]; readonly claims: LeaseClaim[] }> {
+  const { claim } = open(url);
   const keys = Array.from({ length: count }, () => name());
   const claims = keys.map((key) => claim(key, { ttl: 20_000 }) as LeaseClaim);
   for (const one of claims) await win(one);
@@ -35,10 +38,19 @@ test("leases that are renewed together share a script, and each claim learns of 
 });
 
 test("a renewal that is asked for with others never shortens a lease", async () => {
-  const { keys, claims } = await hold(2);
-  await Promise.all(claims.map((claim) => claim.renew(60_000)));
+  const link = await redis.link();
+  const { keys, claims } = await hold(2, link.url);
+  const [shorter = "", longer = ""] = keys;
   await Promise.all(claims.map((claim) => claim.renew(20_000)));
-  expect(await left(keys[0] ?? "")).toBeGreaterThan(15_000);
+  // The shared script has no deadline: it may come after a later renewal with a longer ttl.
+  await redis.client.pexpire(`dlock:${shorter}`, 60_000);
+  // A claim that hears of the longer lease shortens it by another request.
+  link.freeze("replies");
+  const renewed = Promise.all(claims.map((claim, index) => claim.renew(index === 0 ? 20_000 : 120_000)));
+  await until(async () => (await left(longer)) > 60_000);
+  expect(await left(shorter)).toBeGreaterThan(20_000);
+  link.heal();
+  expect(await renewed).toEqual([true, true]);
   expect(await Promise.all(claims.map((claim) => claim.renew(60_000)))).toEqual([true, true]);
 });
 
