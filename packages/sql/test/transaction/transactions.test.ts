@@ -137,10 +137,10 @@ describe.each(places)("$title", (place) => {
     const held = await locks.acquire(key);
     await knex.transaction(async (trx) => {
       for (const waitTimeout of [0, 900]) {
-        const since = now();
+        const [since, watch] = [now(), new Stopwatch()];
         await expect(lock(trx, key, { waitTimeout })).rejects.toBeInstanceOf(LockTimeoutError);
         expect(now() - since).toBeGreaterThanOrEqual(waitTimeout - 1);
-        expect(now() - since).toBeLessThan(waitTimeout + 300);
+        expect(await watch.elapsed()).toBeLessThan(waitTimeout + 300);
       }
       await trx(table).where({ id: 1 }).update({ value: 7 });
     });
@@ -191,7 +191,7 @@ describe.each(places)("$title", (place) => {
     const others = place.name === "sqlite" ? await holders(place, knex, 10_000) : locks;
     // On SQLite the pool has one connection, and the transaction the only right to write.
     const sections = many(() =>
-      others.withLock(key, async (held) => {
+      others.withLock(key, { ttl: 10_000 }, async (held) => {
         if (place.name !== "sqlite") return section(knex);
         overlaps += inside;
         inside += 1;
