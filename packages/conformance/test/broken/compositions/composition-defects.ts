@@ -35,6 +35,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
         "many-keys/none",
         "cleanup/dead-residue",
         "input/keys",
+        "input/list",
         "text/held-at-once",
         "text/shown",
         "text/prefixes",
