@@ -87,7 +87,8 @@ export const renewal: readonly Law[] = [
       const [holder, others] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
       // Long enough that the delays of a busy machine are small beside it. A session keeps the timeout of the harness.
-      const lock = await holder.acquire(key, { ttl: Math.max(6 * context.ttl, 5_000) });
+      // It does not grow with the pace: an adapter may drop a connection whose answers take many seconds.
+      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 5_000) });
       // To prove that a session is alive may take two round trips.
       const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
       peer.link.delay((lock.ttl * share) / 2);
