@@ -64,6 +64,11 @@ export function isNotLetIn(error: unknown): boolean {
   return isErrorReply(error) && notLetIn.some((start) => error.message.startsWith(start));
 }
 
+/** True if the server ends every connection with this reply: it has too many clients, or is in protected mode. */
+export function letsNobodyIn(error: Error): boolean {
+  return error.message.startsWith(full) || errorCodeOf(error) === "DENIED";
+}
+
 /** True if the server has no password, and refused the one that it was sent. */
 export function isPasswordUnneeded(error: unknown): boolean {
   return isErrorReply(error) && /^ERR .*(?:without any password configured|no password is set)/.test(error.message);

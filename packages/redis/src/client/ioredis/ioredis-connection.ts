@@ -1,7 +1,7 @@
 import type { Redis, RedisOptions as DriverOptions } from "ioredis";
 import { currentTls } from "@dlock/core/tls";
 import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
-import { codeOf, isErrorReply, isNotLetIn, isReadOnly } from "../errors/error-reply.js";
+import { codeOf, isErrorReply, isNotLetIn, isReadOnly, letsNobodyIn } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
 import { guardedConnector } from "../sockets/guarded-connector.js";
 import type { SocketWatch } from "../sockets/guarded-socket.js";
@@ -100,10 +100,10 @@ class IoredisConnection implements SingleConnection {
     return this.#explained(sharded ? this.#client.sunsubscribe(channel) : this.#client.unsubscribe(channel));
   }
 
-  /** Resolves when the server has answered, whatever it says: a user may lack the right. */
+  /** Resolves when the server has answered, also with an error: a user may lack the right. Rejects if it lets nobody in. */
   async #ping(): Promise<void> {
     await this.send("ping", []).catch((error: unknown) => {
-      if (!isErrorReply(error)) throw error;
+      if (!isErrorReply(error) || letsNobodyIn(error)) throw error;
     });
   }
 
