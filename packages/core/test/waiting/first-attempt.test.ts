@@ -5,7 +5,7 @@ import { faulty, never, sleep, useOwnTime } from "../support.js";
 useOwnTime();
 
 /** Rejects after 1 s of this time. A call that is never served may miss its own timeout too, and would hang the test. */
-const inTime = <Value>(call: Promise<Value> | undefined) =>
+const inTime = <Call>(call: Call) =>
   Promise.race([call, sleep(1_000).then(() => Promise.reject(new Error("the call was never served")))]);
 
 test("a call that comes while the first attempt is on its way waits behind it, and that attempt is not sent again", async () => {

@@ -35,9 +35,9 @@ test("a device is refused: SQLite would call it locked, for ever", async () => {
 test("the refusal reaches whoever asked for the lock, and names the url", async () => {
   const locks = await createLocks("sqlite:/nowhere/locks.db");
   onTestFinished(() => locks.close());
-  for (const refused of [locks.acquire("key"), locks.tryAcquire("key"), locks.inspect("key")]) {
-    await expect(refused).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "url", value: "/nowhere/locks.db" });
-  }
+  const calls = [locks.acquire("key"), locks.tryAcquire("key"), locks.inspect("key")];
+  const refusal = { code: "LOCK_CONFIG", field: "url", value: "/nowhere/locks.db" };
+  await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject(refusal)));
   await expect(createLocks("sqlite:/nowhere/locks.db", { connect: true })).rejects.toThrow(LockConfigError);
 });
 
