@@ -144,8 +144,11 @@ try {
   if (name === "pnpm") {
     process.exitCode = (await run("pnpm", args)).status;
   } else {
-    await install();
-    await build();
+    // Set by .ci/run, whose commands run side by side: none may write what another one reads.
+    if (process.env.DLOCK_PREPARED === undefined) {
+      await install();
+      await build();
+    }
     say(name);
     process.exitCode = (await commands[name]()).status;
   }
