@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { StallMonitor, judge, Stopwatch } from "@dlock/conformance";
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { blockEventLoop, sleep } from "../../src/time/clock.js";
 import { settledWithin, until } from "../../src/time/deadlines.js";
 
@@ -11,6 +11,8 @@ import { settledWithin, until } from "../../src/time/deadlines.js";
 const { DLOCK_STALL_MONITOR: shared } = process.env;
 delete process.env["DLOCK_STALL_MONITOR"];
 const monitor = StallMonitor.get();
+// A test that runs alone would look for the process before it has said its id.
+beforeAll(() => monitor.stalls(0, performance.now()));
 afterAll(() => {
   if (shared !== undefined) process.env["DLOCK_STALL_MONITOR"] = shared;
 });
