@@ -1,8 +1,8 @@
 // Mutation testing with Stryker: `npm run mutate`, or `npm run mutate -- packages/core/src/claims/renewal.ts` for some files.
-// `results/mutants.json` gets the mutants that no test noticed. The run fails until each of them has a test, or a `reason` in that file.
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+// `results/mutants/` gets the mutants that no test noticed. The run fails until each of them has a test, or a `reason` there.
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { update } from "../scripts/generated-file.mjs";
 import { root, run } from "../scripts/run.mjs";
 import { inWorkingCopy } from "./working-copy.mjs";
@@ -18,23 +18,24 @@ const subjects = {
 /** The last one that runs on Node 20. It is large and seldom needed, so it is not in the lockfile. */
 const version = "9.6.1";
 const tools = join(root, "node_modules", ".cache", `dlock-stryker-${version}`);
-const results = join(root, "chaos", "results", "mutants.json");
 
 const files = process.argv.slice(2);
 const odd = files.find((file) => !existsSync(file) || !Object.keys(subjects).some((home) => file.startsWith(home)));
 if (odd !== undefined) throw new Error(`${odd} is no source file in ${Object.keys(subjects).join(" or ")}`);
 
 await fetchStryker();
-const known = existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : {};
 const found = {};
 for (const [home, { sources, tests }] of Object.entries(subjects)) {
   const chosen = files.length === 0 ? [`${home}/${sources}`] : files.filter((file) => file.startsWith(home));
   if (chosen.length === 0) continue;
   await inWorkingCopy((copy) => killPlanted(copy, home));
   const report = await inWorkingCopy((copy) => mutate(copy, home, chosen, `${home}/${tests}`));
-  for (const [file, outcome] of Object.entries(report)) found[file] = summaryOf(outcome, known[file]);
-  const kept = Object.entries({ ...known, ...found }).filter(([file]) => existsSync(file));
-  await update(results, () => JSON.stringify(Object.fromEntries(kept), null, 2));
+  for (const [file, outcome] of Object.entries(report)) {
+    const results = join(root, "chaos/results/mutants", basename(home), `${basename(file, ".ts")}.json`);
+    found[file] = summaryOf(outcome, existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : undefined);
+    mkdirSync(dirname(results), { recursive: true });
+    await update(results, () => JSON.stringify(found[file], null, 2));
+  }
 }
 const open = Object.entries(found).flatMap(([file, { survivors }]) =>
   survivors.filter(({ reason }) => reason === "").map(({ line, mutant }) => `${file}:${line}: ${mutant}`),
