@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { startRedis, type StartedRedis } from "@dlock/testbed";
-import { onTestFinished } from "vitest";
+import { onTestFinished, vi } from "vitest";
 
 /** Starts a server for one test. */
 export async function start(
@@ -32,4 +32,19 @@ export async function knocksAt({ port }: { readonly port: number }) {
   });
   await new Promise<void>((resolve, reject) => nobody.once("error", reject).listen(port, "127.0.0.1", resolve));
   return { seen, leave: () => new Promise<void>((resolve) => nobody.close(() => resolve())) };
+}
+
+/** Resolves with the number of scripts that the server runs during `work`. */
+export async function scriptsIn(redis: StartedRedis, work: () => Promise<unknown>): Promise<number> {
+  const counts = await redis.countCommands(work);
+  return (counts["eval"] ?? 0) + (counts["evalsha"] ?? 0);
+}
+
+/** Returns a function that moves the monotonic clock of this process ahead, until the test ends. The test needs a server of its own. */
+export function timeSkipper(): (ms: number) => void {
+  const now = performance.now.bind(performance);
+  let skipped = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skipped);
+  onTestFinished(() => clock.mockRestore());
+  return (ms) => void (skipped += ms);
 }

@@ -1,4 +1,4 @@
-import { type ClaimRequest, monotonicNow, delay } from "@dlock/core/adapter";
+import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Deployment } from "./deployment.js";
 import type { Standing } from "./names/claim-name.js";
 import { claimError } from "./script-error.js";
@@ -9,14 +9,21 @@ const clockDoubt = 250;
 /** ms that a renewal may take, at most: one that arrives later would move the end of a long lease by as much. */
 const renewalTimeout = 10_000;
 
+/** A request for a shorter lease. */
+interface Shortening {
+  readonly ttl: number;
+  /** Monotonic ms after which it cannot take effect any more. */
+  readonly until: number;
+}
+
 /** Renews the lease of one claim. It remembers what was asked for, because a renewal that makes the lease shorter must not come late. */
 export class Lease {
   readonly #deployment: Deployment;
   readonly #key: string;
   /** ms that the lease may last from the last request on, answered or not. */
   #longest: number;
-  /** The request for a shorter lease that was not answered yet. `until`: monotonic ms, after which it cannot take effect any more. */
-  #shorter = { ttl: Number.POSITIVE_INFINITY, until: 0 };
+  /** The answer to one request says nothing about another one: that may still be on its way, on a connection that has broken. */
+  #unanswered: readonly Shortening[] = [];
 
   constructor(deployment: Deployment, { key, ttl }: ClaimRequest) {
     this.#deployment = deployment;
@@ -33,9 +40,11 @@ export class Lease {
     this.#deployment.testPublishing(keys, claimName, ttl);
     // Not too soon for a slow link. But a longer renewal may have to wait until then, and must still find the lease.
     const shortenBy = now + Math.min(ttl / 2, renewalTimeout);
-    const shortens = this.#shortens(ttl, shortenBy);
+    const shortening = ttl < this.#longest ? { ttl, until: shortenBy + clockDoubt } : undefined;
+    if (shortening) this.#unanswered = [...this.#unanswered.filter(({ until }) => until > now), shortening];
+    else this.#longest = ttl;
     const ask = () => {
-      const shortenUntil = shortens ? connections.serverTime(keys.slot, shortenBy) : "";
+      const shortenUntil = shortening ? connections.serverTime(keys.slot, shortenBy) : "";
       return renewals.renew(keys, { claimName, ttl, shortenUntil, alone }, deadline);
     };
     const askedAt = monotonicNow();
@@ -46,7 +55,10 @@ export class Lease {
       reply = await ask();
     }
     if (reply.outcome === "late") throw claimError(this.#key, "got the renewal after its deadline", { noEffect: true });
-    if (shortens) this.#shortened(ttl);
+    if (shortening) {
+      this.#unanswered = this.#unanswered.filter((other) => other !== shortening);
+      this.#longest = ttl;
+    }
     return reply;
   }
 
@@ -60,31 +72,12 @@ export class Lease {
     return true;
   }
 
-  /** True if a shorter lease was asked for and not answered yet. That request may take effect after a longer one, which then would prove nothing. */
-  isDoubtful(ttl: number): boolean {
-    return ttl > this.#shorter.ttl;
-  }
-
-  /** Resolves when that request cannot take effect any more. */
-  certain(): Promise<void> {
-    return delay(this.#shorter.until - monotonicNow(), { background: true });
-  }
-
-  /** A renewal is about to be sent. Returns true if it may shorten the lease: then it may take effect until `deadline` (monotonic ms). */
-  #shortens(ttl: number, deadline: number): boolean {
-    if (ttl >= this.#longest) {
-      this.#longest = ttl;
-      return false;
-    }
-    this.#shorter = { ttl, until: deadline + clockDoubt };
-    return true;
-  }
-
-  /** A renewal that shortens was answered. That says nothing about a still shorter one that was sent after it. */
-  #shortened(ttl: number): void {
-    const { ttl: shortest, until } = this.#shorter;
-    if (ttl > shortest && monotonicNow() < until) return;
-    this.#longest = ttl;
-    this.#shorter = { ttl: Number.POSITIVE_INFINITY, until: 0 };
+  /**
+   * Returns the ms for which a request for less than `ttl` may still take effect; 0 or less if none may. A longer renewal that is sent before
+   * would prove nothing.
+   */
+  doubtAbout(ttl: number): number {
+    const ends = this.#unanswered.filter((shorter) => shorter.ttl < ttl).map(({ until }) => until);
+    return Math.max(...ends) - monotonicNow();
   }
 }

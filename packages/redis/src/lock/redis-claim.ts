@@ -4,6 +4,7 @@ import {
   type Claim,
   type ClaimRequest,
   ClaimSteps,
+  delay,
   type LeaseClaim,
   monotonicNow,
   withDeadline,
@@ -62,7 +63,8 @@ export class RedisClaim implements LeaseClaim {
 
   async renew(ttl: number): Promise<boolean> {
     const lease = (this.#lease ??= new Lease(this.#deployment, this.#request));
-    if (lease.isDoubtful(ttl)) await lease.certain();
+    const doubt = lease.doubtAbout(ttl);
+    if (doubt > 0) await delay(doubt, { background: true });
     return this.#whileHeld(async () => {
       const { outcome, left } = await lease.renew(this.acquisition.standing, ttl, this.#alone);
       this.revoked ||= outcome === "revoked";

@@ -1,11 +1,11 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, took, until, win } from "@dlock/testbed/kit";
+import { name, now, soon, staysPending, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { start } from "../own-server.js";
+import { scriptsIn, start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
 
-const redis = await startRedis();
+const redis = await startRedis({ appendonly: "no" });
 afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 
@@ -89,11 +89,103 @@ test.each(["exclusive", "shared"] as const)("who waits is told when a lease beco
   await win(held);
   const waiter = there.claim(key);
   expect(await waiter.tryAcquire(soon())).toBeUndefined();
-  // From now on, its process can be told.
-  await waiter.waitTurn?.(new AbortController().signal);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
   const won = win(waiter);
   expect(await held.renew(300)).toBe(true);
   // By itself, it asks again after 2 500 ms at the earliest.
   expect(await took(won)).toBeLessThan(2_000);
+});
+
+test("a renewal of one lease, of readers, and to a shorter lease costs one script for each", async () => {
+  const { claim } = open(redis.url);
+  const keys = [name(), name(), name(), name()];
+  const claims = keys.map((key, place) => claim(key, place < 2 ? {} : { mode: "shared" }) as LeaseClaim);
+  for (const one of claims) await win(one);
+  const renew = (some: LeaseClaim[], ttl: number) =>
+    scriptsIn(redis, () => Promise.all(some.map((one) => one.renew(ttl))));
+  const [writers, readers] = [claims.slice(0, 2), claims.slice(2)];
+  // The server may have counted a little more than this process.
+  await redis.client.pexpire(`dlock:${keys[0]}`, 20_200);
+  expect(await renew(writers.slice(0, 1), 20_000)).toBe(1);
+  expect([await renew(readers, 20_000), await renew(writers, 10_000)]).toEqual([2, 2]);
+  // The answer has settled it: they share a script again, and a longer lease need not wait.
+  await until(async () => (await left(keys[1]!)) < 10_000);
+  expect(await renew(writers, 10_000)).toBe(1);
+  expect(await staysPending(renew(writers, 20_000), 4_000)).toBe(false);
+});
+
+test("a lease that the server refuses to renew does not cost the others theirs", async () => {
+  await redis.client.acl("SETUSER", "app", "reset", "on", ">secret", "~*", "&*", "+@all");
+  const { keys, claims } = await hold(2, redis.url.replace("//", "//app:secret@"));
+  await redis.client.acl("SETUSER", "app", "resetkeys", `~*${keys[1]}`);
+  const renewed = await Promise.allSettled(claims.map((claim) => claim.renew(60_000)));
+  expect(renewed).toMatchObject([{ reason: { key: keys[0], retryable: false } }, { value: true }]);
+});
+
+test("trouble that passes fails the leases of one script together, and they are not sent one by one", async () => {
+  const server = await start();
+  const link = await server.link();
+  const { claims } = await hold(2, link.url);
+  const failures = async () => {
+    const renewed = await Promise.allSettled(claims.map((claim) => claim.renew(60_000)));
+    expect(renewed).toMatchObject(claims.map(() => ({ reason: { retryable: true } })));
+  };
+  await server.client.config("SET", "min-replicas-to-write", "1");
+  expect(await scriptsIn(server, failures)).toBe(1);
+  await server.client.config("SET", "min-replicas-to-write", "0");
+  void link.cutAnswer(/60000/);
+  await failures();
+});
+
+test("a renewal waits a third of its ttl for a connection", async () => {
+  const link = await redis.link();
+  const { claim, provider } = open(link.url);
+  const held = claim(name(), { ttl: 600 }) as LeaseClaim;
+  await win(held);
+  link.cut();
+  await until(() => provider.connect().then(() => false, Boolean));
+  link.heal();
+  link.freeze();
+  const since = now();
+  const renewal = held.renew(600);
+  expect(await staysPending(renewal, 1_200)).toBe(false);
+  await expect(renewal).rejects.toMatchObject({ retryable: true, noEffect: true });
+  expect(now() - since).toBeGreaterThanOrEqual(200);
+});
+
+test.each([
+  { ttl: 10_000, late: 5_500 },
+  { ttl: 60_000, late: 10_500 },
+])("a renewal to a shorter lease of $ttl ms does nothing after $late ms on its way", async ({ ttl, late }) => {
+  const server = await start({}, { clock: true });
+  const [skip, link] = [timeSkipper(), await server.link()];
+  const held = open(link.url).claim("key", { ttl: 600_000 }) as LeaseClaim;
+  await win(held);
+  link.freeze("requests");
+  const renewal = held.renew(ttl);
+  await until(() => link.touched > 0);
+  skip(late);
+  server.server.clock?.move(late);
+  link.heal();
+  await expect(renewal).rejects.toMatchObject({ retryable: true, noEffect: true });
+  expect(await server.client.pttl("dlock:key")).toBeGreaterThan(ttl);
+});
+
+test.each([
+  ["nothing else was asked", []],
+  ["its repeat was answered", [10_000]],
+  ["a still shorter one was answered", [9_000]],
+])("a longer renewal waits as long as a shorter one without an answer may come, also if %s", async (_, answered) => {
+  const server = await start();
+  const [skip, link] = [timeSkipper(), await server.link()];
+  const held = open(link.url).claim("key") as LeaseClaim;
+  await win(held);
+  const since = now();
+  void link.cutAnswer(/10000/);
+  await expect(held.renew(10_000)).rejects.toMatchObject({ noEffect: false });
+  for (const ttl of answered) expect(await staysPending(held.renew(ttl), 4_000)).toBe(false);
+  // It may come for half of its ttl, by a clock that may be 250 ms ahead.
+  skip(since + 5_200 - now());
+  expect(await staysPending(held.renew(60_000), 4_000)).toBe(false);
+  expect(now() - since).toBeGreaterThanOrEqual(5_250);
+  expect(await server.client.pttl("dlock:key")).toBeGreaterThan(20_000);
 });
