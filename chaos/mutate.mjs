@@ -5,6 +5,7 @@ import { availableParallelism } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { update } from "../scripts/generated-file.mjs";
 import { root, run } from "../scripts/run.mjs";
+import { redisParts, writeChosenTests } from "./mutated-redis.mjs";
 import { inWorkingCopy } from "./working-copy.mjs";
 
 /** What is mutated in each package, and the tests that have to notice it. */
@@ -13,23 +14,27 @@ const subjects = {
     sources: "src/{claims,holds,waiting}/*.ts",
     tests: "test/{claims,holds,waiting,client,recipes,warnings}/*.test.ts",
   },
-  "packages/redis": { sources: "src/lock/*.ts", tests: "test/{lock,notifications}/*.test.ts" },
+  "packages/redis": { sources: "src/lock/*.ts", parts: redisParts },
 };
 /** The last one that runs on Node 20. It is large and seldom needed, so it is not in the lockfile. */
 const version = "9.6.1";
 const tools = join(root, "node_modules", ".cache", `dlock-stryker-${version}`);
 
-const files = process.argv.slice(2);
+/** After new tests for Redis: the mutants that the last run on this machine has killed do not run again. */
+const onlySurvivors = process.argv.includes("--survivors");
+const files = process.argv.slice(2).filter((argument) => argument !== "--survivors");
 const odd = files.find((file) => !existsSync(file) || !Object.keys(subjects).some((home) => file.startsWith(home)));
 if (odd !== undefined) throw new Error(`${odd} is no source file in ${Object.keys(subjects).join(" or ")}`);
 
 await fetchStryker();
 const found = {};
-for (const [home, { sources, tests }] of Object.entries(subjects)) {
+for (const [home, { sources, tests, parts }] of Object.entries(subjects)) {
   const chosen = files.length === 0 ? [`${home}/${sources}`] : files.filter((file) => file.startsWith(home));
   if (chosen.length === 0) continue;
   await inWorkingCopy((copy) => killPlanted(copy, home));
-  const report = await inWorkingCopy((copy) => mutate(copy, home, chosen, `${home}/${tests}`));
+  const report = parts
+    ? await mutateParts(home, parts)
+    : await inWorkingCopy((copy) => mutate(copy, home, chosen, `${home}/${tests}`));
   for (const [file, outcome] of Object.entries(report)) {
     const results = join(root, "chaos/results/mutants", basename(home), `${basename(file, ".ts")}.json`);
     found[file] = summaryOf(outcome, existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : undefined);
@@ -70,10 +75,41 @@ async function killPlanted(copy, home) {
   console.log(`dlock: in ${home} the planted mutant was killed, and the one without a test survived`);
 }
 
+/** Mutates each part with its own tests. They wait for servers, so more of them run at once than there are processors. */
+async function mutateParts(home, parts) {
+  const report = {};
+  for (const { sources, tests } of parts) {
+    const chosen = sources.filter((source) => files.length === 0 || files.includes(source));
+    const incrementalFile = join(tools, "reports", `${basename(home)}-${basename(sources[0], ".ts")}.json`);
+    const ranges = onlySurvivors ? chosen.flatMap((source) => survivorsOf(source, incrementalFile)) : chosen;
+    if (ranges.length === 0) continue;
+    // Stryker runs all that it is given, and takes the rest from its last report.
+    const own = {
+      incremental: true,
+      force: true,
+      incrementalFile,
+      concurrency: 2 * availableParallelism(),
+      timeoutMS: 30_000,
+    };
+    const outcomes = await inWorkingCopy((copy) => mutate(copy, home, ranges, Object.keys(tests), tests, own));
+    for (const source of chosen) report[source] = outcomes[source];
+  }
+  return report;
+}
+
+/** Returns the places of the mutants that the last report does not count as killed; the whole file if that report is about another text. */
+function survivorsOf(file, report) {
+  const last = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")).files[file] : undefined;
+  if (last?.source !== readFileSync(file, "utf8")) return [file];
+  return last.mutants
+    .filter(({ status }) => status !== "Killed" && status !== "Ignored")
+    .map(({ location: { start, end } }) => `${file}:${start.line}:${start.column - 1}-${end.line}:${end.column - 1}`);
+}
+
 /** Resolves with the source and the mutants of each file, as Stryker reports them. */
-async function mutate(copy, home, sources, tests) {
+async function mutate(copy, home, sources, tests, titles, own) {
   const test = {
-    include: [tests],
+    include: [tests].flat(),
     isolate: false,
     server: { deps: { external: ["/dist/"] } },
     expect: { poll: { timeout: 20_000 } },
@@ -81,6 +117,7 @@ async function mutate(copy, home, sources, tests) {
     hookTimeout: 60_000,
   };
   writeFileSync(join(copy, "vitest.config.ts"), `export default ${JSON.stringify({ test })};`);
+  if (titles) writeChosenTests(copy, test, titles);
   writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./scripts/bundle.mjs");`);
   const config = {
     plugins: [join(tools, "node_modules/@stryker-mutator/vitest-runner/dist/src/index.js")],
@@ -100,6 +137,7 @@ async function mutate(copy, home, sources, tests) {
     dryRunTimeoutMinutes: 20,
     reporters: ["json", "progress-append-only"],
     logLevel: "warn",
+    ...own,
   };
   writeFileSync(join(copy, "stryker.config.json"), JSON.stringify(config));
   const { status } = await run(join(tools, "node_modules", ".bin", "stryker"), ["run"], { cwd: copy });

@@ -43,3 +43,25 @@ test("a user without any right to locks hears of the present ones only", async (
   await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("~{*}?dlock:*");
   expect(notices).toEqual([]);
 });
+
+test("a user with the rights of the first release sees its readers, also by several calls at once", async () => {
+  const key = name();
+  const token = await win(asFirst().claim(key, { mode: "shared" }));
+  const { provider } = asFirst();
+  const shown = { holders: [{ mode: "shared", fencingToken: token }] };
+  expect(await Promise.all([provider.inspect(key), provider.inspect(key)])).toMatchObject([shown, shown]);
+  expect(await provider.forceRelease(key)).toBe(true);
+});
+
+test("an error that is not about the keys of this release does not lead to those of the first one", async () => {
+  await redis.client.acl("SETUSER", "halfway", "reset", "on", ">secret", "~*", "&*", "+@all", "-hset");
+  const { claim, notices } = open(redis.url.replace("//", "//halfway:secret@"));
+  await expect(claim(name(), { mode: "shared" }).tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  const key = name();
+  await win(claim(key, { limit: 1 }));
+  await expect(claim(key, { limit: 2 }).tryAcquire(soon())).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    message: expect.stringContaining("2"),
+  });
+  expect(notices).toEqual([]);
+});

@@ -178,7 +178,9 @@ describe("options that cannot work are refused by name", () => {
     });
     expect(caught(() => createProvider({ url: "redis://h", ttl: 1 }, { emit }))).toMatchObject({ code: "LOCK_CONFIG" });
     expect(caught(() => createProvider({ url: "redis://h", tls: "yes" }, { emit }))).toMatchObject({ field: "tls" });
-    expect(caught(() => redisProvider(undefined as never))).toMatchObject({ field: "where" });
+    for (const nothing of [undefined, null])
+      expect(caught(() => redisProvider(nothing as never))).toMatchObject({ field: "where" });
+    expect(caught(() => redisProvider({ url: "redis://h?order=none" }))).toBeInstanceOf(LockConfigError);
   });
 });
 

@@ -1,0 +1,229 @@
+import type { LeaseClaim } from "@dlock/core/adapter";
+import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { scriptsIn, start } from "../own-server.js";
+import { opener } from "../side.js";
+
+// The shortest WAIT lasts until the next tick of the server.
+const redis = await startRedis({ appendonly: "no", hz: "100" });
+afterAll(() => redis.stop());
+const open = opener((close) => onTestFinished(close));
+const { client } = redis;
+
+const held = (key: string) => client.get(`dlock:${key}`);
+const queue = (key: string) => client.zrange(lockKeysOf(`dlock:${key}`).queue, "0", "-1");
+
+/** Returns a URL that leads to the server, whose answers are changed on their way. */
+async function changing(change: (answer: string) => string): Promise<string> {
+  const mangle = (chunk: Buffer) => ({ chunk: Buffer.from(change(chunk.toString("latin1")), "latin1") });
+  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  onTestFinished(() => link.close());
+  return `redis://127.0.0.1:${link.port}`;
+}
+
+test("a free lock costs one script and its release one; a repeated release, or one before any attempt, none", async () => {
+  const { claim } = open(redis.url);
+  await win(claim(name()));
+  const holder = claim(name());
+  expect(await scriptsIn(redis, () => win(holder))).toBe(1);
+  expect(await scriptsIn(redis, () => holder.release())).toBe(1);
+  expect(await scriptsIn(redis, () => Promise.all([holder.release(), claim(name()).release()]))).toBe(0);
+});
+
+test("a release does not wait for the answer to an attempt, and the attempt does not hold then", async () => {
+  const link = await redis.link();
+  const { claim } = open(link.url);
+  await win(claim(name()));
+  const key = name();
+  const late = claim(key);
+  link.freeze("replies");
+  const attempt = late.tryAcquire(soon());
+  await until(async () => (await held(key)) !== null);
+  const released = late.release();
+  await until(async () => (await held(key)) === null, 3_000);
+  link.heal();
+  expect(await Promise.all([attempt, released])).toEqual([undefined, undefined]);
+});
+
+test("after an attempt whose answer was lost, every release is sent: that attempt may still come", async () => {
+  const link = await redis.link();
+  const key = name();
+  const claim = open(link.url).claim(key);
+  void link.cutAnswer(/\r\nonce\r\n/);
+  await expect(claim.tryAcquire(soon())).rejects.toMatchObject({ key, retryable: true, noEffect: false });
+  await win(claim);
+  await claim.release();
+  expect(await scriptsIn(redis, () => claim.release())).toBe(1);
+});
+
+test("an attempt that gets no answer is rejected at its deadline, and may have taken effect", async () => {
+  const link = await redis.link();
+  const { claim, provider } = open(link.url);
+  await provider.connect();
+  link.freeze("replies");
+  const key = name();
+  await expect(claim(key).tryAcquire(soon(20))).rejects.toMatchObject({ key, retryable: true, noEffect: false });
+});
+
+test("a claim that was released renews, downgrades and raises nothing, although its release has failed", async () => {
+  const link = await redis.link();
+  const key = name();
+  const holder = open(link.url).claim(key) as LeaseClaim;
+  await win(holder);
+  link.cut();
+  await expect(holder.release()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  expect(await Promise.all([holder.renew(60_000), holder.downgrade?.(), holder.raise?.(1n)])).not.toContain(true);
+});
+
+test("a hold that was downgraded is renewed beside other readers, and raises tokens as far as they go", async () => {
+  const { claim } = open(redis.url);
+  const key = name();
+  const holder = claim(key) as LeaseClaim;
+  const floor = (await win(holder)) + 10_000_000n;
+  expect([await holder.downgrade?.(), await holder.renew(60_000), await holder.raise?.(floor)]).not.toContain(false);
+  expect(await claim(key, { mode: "shared" }).tryAcquire(soon())).toBeGreaterThan(floor);
+  await expect(holder.raise?.(2n ** 63n)).rejects.toMatchObject({ key, retryable: false, noEffect: true });
+});
+
+test("a hold is gone when a value of another type has its name, and its release says why", async () => {
+  const key = name();
+  const holder = open(redis.url).claim(key) as LeaseClaim;
+  await win(holder);
+  await client.multi().del(`dlock:${key}`).rpush(`dlock:${key}`, "theirs").exec();
+  expect([await holder.renew(20_000), await holder.downgrade?.()]).toEqual([false, false]);
+  await expect(holder.release()).rejects.toThrow("is a list");
+});
+
+describe("a request that the server finds late", () => {
+  test("is repeated at once where its clock was set ahead", async () => {
+    const server = await start({}, { clock: true });
+    const { claim, provider } = open(server.url);
+    await provider.connect();
+    server.server.clock?.move(60_000);
+    expect(await claim(name()).tryAcquire(soon())).toBeTypeOf("bigint");
+  });
+
+  test("is repeated three times, and then reported as without effect", async () => {
+    const key = name();
+    await client.set(`dlock:${key}`, "theirs");
+    const { claim } = open(await changing((answer) => answer.replace(/\*[16]\r\n:\d{16}\r\n.*/s, "*1\r\n:1\r\n")));
+    await win(claim(name()));
+    const late = { key, retryable: true, noEffect: true };
+    expect(await scriptsIn(redis, () => expect(claim(key).tryAcquire(soon())).rejects.toMatchObject(late))).toBe(4);
+  });
+});
+
+test("a claim that is always sent to the other layout goes three times, and then waits", async () => {
+  const key = name();
+  await client.set(`dlock:${key}`, "theirs");
+  let refusals = 0;
+  const elsewhere = () => (refusals++, ":32\r\n$0\r\n\r\n");
+  const { claim } = open(await changing((answer) => answer.replace(/:1\r\n\$0\r\n\r\n$/, elsewhere)));
+  expect(await claim(key).tryAcquire(soon())).toBeUndefined();
+  expect(refusals).toBe(4);
+});
+
+describe("while the server cannot be reached", () => {
+  async function cutOff() {
+    const link = await redis.link();
+    link.cut();
+    return { link, ...open(link.url) };
+  }
+  const unreachable = { code: "LOCK_BACKEND", retryable: true, noEffect: true };
+
+  test("a claim that waits hears why once in each outage, and then waits for the server", async () => {
+    const { link, claim, provider } = await cutOff();
+    const waiter = claim(name());
+    for (let outage = 0; outage < 2; outage++) {
+      await expect(waiter.tryAcquire(soon(20_000))).rejects.toMatchObject(unreachable);
+      const attempt = waiter.tryAcquire(soon(20_000));
+      await expect(provider.connect()).rejects.toMatchObject(unreachable);
+      link.heal();
+      expect(await attempt).toBeTypeOf("bigint");
+      link.cut();
+      await until(() => provider.connect().then(() => false, Boolean));
+    }
+  });
+
+  test("a claim that does not wait hears why every time", async () => {
+    const once = (await cutOff()).claim(name(), { join: false });
+    await expect(once.tryAcquire(soon(60_000))).rejects.toMatchObject(unreachable);
+    expect(await staysPending(once.tryAcquire(soon(60_000)), 5_000)).toBe(false);
+  });
+
+  test("a release ends the attempt, and needs no server", async () => {
+    const waiter = (await cutOff()).claim(name());
+    const attempt = waiter.tryAcquire(soon());
+    expect(await Promise.all([attempt, waiter.release()])).toEqual([undefined, undefined]);
+  });
+});
+
+describe("a hold that no replica acknowledges", () => {
+  const replication = { replicas: 1, replicaTimeout: 1 };
+  const tooFew = { retryable: true, message: expect.stringContaining("fewer than 1 replicas") };
+
+  /** The server has no replica. While `replica.answers`, the answer to WAIT says that it has one. */
+  async function withReplica(user = "") {
+    const replica = { answers: false };
+    const url = await changing((answer) => (replica.answers ? answer.replace(/:0\r\n$/, ":1\r\n") : answer));
+    return { replica, ...open(url.replace("//", `//${user}`), replication) };
+  }
+
+  test("is taken back, unless one has acknowledged it before", async () => {
+    const { replica, claim } = await withReplica();
+    const key = name();
+    const holder = claim(key);
+    await expect(holder.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    expect(await held(key)).toBeNull();
+    replica.answers = true;
+    const token = await holder.tryAcquire(soon());
+    replica.answers = false;
+    expect(await holder.tryAcquire(soon())).toBe(token);
+    expect(await held(key)).toContain(`|${token}`);
+  });
+
+  test("does not count later, where it could not be taken back", async () => {
+    await client.acl("SETUSER", "keeps", "reset", "on", ">secret", "~*", "&*", "+@all", "-del");
+    const { replica, claim } = await withReplica("keeps:secret@");
+    const key = name();
+    const holder = claim(key);
+    await expect(holder.tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    expect(await held(key)).not.toBeNull();
+    await client.acl("SETUSER", "keeps", "+del");
+    replica.answers = true;
+    await expect(holder.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    expect(await held(key)).toBeNull();
+  });
+
+  test.each([
+    ["is notified", "+subscribe"],
+    ["polls", "-subscribe"],
+  ])("leaves its place in the queue to a claim that %s", async (_, right) => {
+    await client.acl("SETUSER", "waits", "reset", "on", ">secret", "~*", "&*", "+@all", right);
+    const key = name();
+    await client.set(`dlock:${key}`, "theirs");
+    const waiter = (await withReplica("waits:secret@")).claim(key);
+    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    const before = await queue(key);
+    await client.del(`dlock:${key}`);
+    await expect(waiter.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    expect([before.length, await queue(key)]).toEqual([1, before]);
+  });
+
+  test("is refused for good where the user may not ask them", async () => {
+    await client.acl("SETUSER", "asks", "reset", "on", ">secret", "~*", "&*", "+@all", "-wait");
+    const attempt = (await withReplica("asks:secret@")).claim(name()).tryAcquire(soon());
+    await expect(attempt).rejects.toMatchObject({ retryable: false, message: expect.stringContaining("'wait'") });
+  });
+
+  test("needs no release where its request could not be sent", async () => {
+    // They are the one of the testbed, and the first of the provider.
+    const full = await start({ maxclients: "2" });
+    await full.client.ping();
+    const claim = open(full.url, replication).claim(name());
+    await expect(claim.tryAcquire(soon())).rejects.toMatchObject({ noEffect: true });
+    expect(await scriptsIn(full, () => claim.release())).toBe(0);
+  });
+});

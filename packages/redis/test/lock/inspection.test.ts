@@ -1,0 +1,136 @@
+import type { LeaseClaim } from "@dlock/core/adapter";
+import { startRedis } from "@dlock/testbed";
+import { name, soon, win } from "@dlock/testbed/kit";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { firstLayout } from "../../src/client/keys/layout.js";
+import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { scriptsIn } from "../own-server.js";
+import { opener } from "../side.js";
+
+const redis = await startRedis({ appendonly: "no" });
+afterAll(() => redis.stop());
+const open = opener((close) => onTestFinished(close));
+const { client } = redis;
+
+const between = (least: number, most: number) => expect.toSatisfy((value) => value > least && value <= most);
+const kinds = [
+  [{}, "exclusive", 1],
+  [{ mode: "shared" }, "shared", 2],
+  [{ limit: 2 }, "exclusive", 2],
+] as const;
+
+async function listed(provider: ReturnType<typeof open>["provider"], pattern: string): Promise<string[]> {
+  const keys = [];
+  for await (const { key } of provider.list!(pattern)) keys.push(key);
+  return keys.toSorted();
+}
+
+test.each(kinds)(
+  "holds of %j are shown, and can be ended by their token or all at once",
+  async (terms, mode, count) => {
+    const { claim, provider } = open(redis.url);
+    const key = name();
+    expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
+    const claims = Array.from({ length: count }, () => claim(key, terms) as LeaseClaim);
+    const tokens = await Promise.all(claims.map((one) => win(one)));
+    const { holders } = await provider.inspect(key);
+    const shown = { owner: "test", mode, since: expect.any(Number), expiresIn: between(1_000, 20_000) };
+    expect(holders).toEqual(expect.arrayContaining(tokens.map((fencingToken) => ({ ...shown, fencingToken }))));
+
+    await provider.revoke!(key, tokens[0]!);
+    expect(await Promise.all(claims.map((one) => one.renew(20_000)))).toEqual([false, true].slice(0, count));
+    await provider.evict!(key, tokens[0]!);
+    expect((await provider.inspect(key)).holders).toHaveLength(count - 1);
+    await win(claim(key, terms));
+    expect(await scriptsIn(redis, () => provider.evict!(key, tokens[0]!))).toBe(1);
+    expect(await provider.forceRelease(key)).toBe(true);
+    expect(await scriptsIn(redis, async () => expect(await provider.forceRelease(key)).toBe(false))).toBe(1);
+  },
+);
+
+test("of two forced releases at once, one has ended the hold", async () => {
+  const { claim, provider } = open(redis.url);
+  const key = name();
+  await win(claim(key));
+  expect(await Promise.all([provider.forceRelease(key), provider.forceRelease(key)])).toEqual([true, false]);
+});
+
+test("waiters are shown in their order", async () => {
+  const { claim, provider } = open(redis.url);
+  const key = name();
+  await win(claim(key));
+  const waiters = [
+    { owner: "first", mode: "shared" },
+    { owner: "second", mode: "exclusive" },
+  ] as const;
+  for (const terms of waiters) await claim(key, terms).tryAcquire(soon());
+  expect((await provider.inspect(key)).waiters).toEqual(waiters);
+});
+
+test.each(["secret", "secret|12", "dlock-secret", "dlock-secret|12x", "dlock-secret|x12", "1234567|s"])(
+  "the value %s is shown as a hold of another library, and is not ended by force",
+  async (value) => {
+    const { provider } = open(redis.url);
+    const key = name();
+    await client.set(`dlock:${key}`, value);
+    const holder = { owner: "(another library)", mode: "exclusive", fencingToken: 0n };
+    expect((await provider.inspect(key)).holders).toEqual([holder]);
+    await expect(provider.forceRelease(key)).rejects.toMatchObject({
+      key,
+      noEffect: true,
+      message: expect.stringContaining(`"dlock:${key}"`),
+    });
+  },
+);
+
+test("of several holds, one that is over is not shown, and one with a spoiled token has the token 0", async () => {
+  const { provider } = open(redis.url);
+  const key = name();
+  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`);
+  const end = (Date.now() + 60_000) * 1_000;
+  await client.set(lock, "dlock2.|s", "PX", 60_000);
+  await client.zadd(holders, 1, "dlock2.over", end, "dlock2.a", end, "dlock2.b", end, "dlock2.c", end, "dlock2.d");
+  await client.hset(fences, { "dlock2.over": "11", "dlock2.a": "12|g", "dlock2.b": "13x", "dlock2.c": "x14" });
+  expect((await provider.inspect(key)).holders.map(({ fencingToken }) => fencingToken)).toEqual([12n, 0n, 0n, 0n]);
+  expect(await provider.forceRelease(key)).toBe(true);
+  expect(await client.exists(lock)).toBe(0);
+});
+
+test("readers of the first release are shown, and ended by force", async () => {
+  const { provider } = open(redis.url);
+  const key = name();
+  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, firstLayout);
+  await client.set(lock, "dlock1.|s", "PX", 60_000);
+  await client.zadd(holders, (Date.now() + 60_000) * 1_000, "dlock1.a:s.b:old");
+  await client.hset(fences, "dlock1.a:s.b:old", "12");
+  expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "old", mode: "shared", fencingToken: 12n }]);
+  expect(await provider.forceRelease(key)).toBe(true);
+});
+
+test("list finds the locks of its namespace among many other keys, whatever their names look like", async () => {
+  const namespace = `[${name()}]`;
+  const { claim, provider } = open(redis.url, { namespace });
+  const keys = ["a[1]", "a\\2", "b", ...Array.from({ length: 12 }, (_, place) => `c${place}`)].toSorted();
+  await Promise.all(keys.map((key) => win(claim(key))));
+  await client.mset(`${namespace}text`, "no lock", `${namespace}mark`, "xdlock2.");
+  await client.rpush(`${namespace}list`, "no lock");
+  await client.eval("for i = 1, 2500 do redis.call('SET', 'other' .. i, '') end", 0);
+  onTestFinished(async () => void (await client.flushall()));
+  expect(await listed(open(redis.url, { namespace }).provider, "*")).toEqual(keys);
+  expect(await listed(provider, "a[*]")).toEqual(["a[1]"]);
+  expect(await listed(provider, "*\\2")).toEqual(["a\\2"]);
+});
+
+test("list fails where the user may not read the locks: it does not say that there is none", async () => {
+  await client.acl("SETUSER", "blind", "reset", "on", ">secret", "~*", "&*", "+@all", "-getrange");
+  const { claim, provider } = open(redis.url.replace("//", "//blind:secret@"));
+  await win(claim(name()));
+  await expect(listed(provider, "*")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+});
+
+test("diagnose connects by itself, and a provider that has closed answers nothing", async () => {
+  const { provider } = open(redis.url);
+  expect(await provider.diagnose!()).toContainEqual(expect.objectContaining({ check: "version", level: "ok" }));
+  await provider.close();
+  await expect(provider.inspect(name())).rejects.toThrow("closed");
+});

@@ -1,0 +1,187 @@
+import type { Claim } from "@dlock/core/adapter";
+import { startRedis } from "@dlock/testbed";
+import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
+import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { scriptsIn, start, timeSkipper } from "../own-server.js";
+import { opener } from "../side.js";
+
+const redis = await startRedis({ appendonly: "no" });
+afterAll(() => redis.stop());
+const open = opener((close) => onTestFinished(close));
+const { client } = redis;
+
+const queueOf = (key: string, layout = presentLayout) => lockKeysOf(`dlock:${key}`, layout).queue;
+const queue = (key: string, layout = presentLayout) => client.zrange(queueOf(key, layout), "0", "-1");
+const refused = async (claim: Claim) => expect(await claim.tryAcquire(soon())).toBeUndefined();
+const turnOf = (claim: Claim) => claim.waitTurn!(new AbortController().signal);
+/** Without a reason, a claim asks again after 2 500 ms at the earliest. */
+const isPrompt = async (turn: Promise<void>) => !(await staysPending(turn, 2_000));
+
+/** Resolves with a lock that another process holds. */
+async function taken() {
+  const key = name();
+  const holder = open(redis.url).claim(key);
+  await win(holder);
+  return { key, holder };
+}
+
+test("a waiter has a place after its first attempt, and rests until it is told of the release", async () => {
+  const { key, holder } = await taken();
+  const { claim, notices } = open(redis.url);
+  const waiter = claim(key);
+  await refused(waiter);
+  expect(await queue(key)).toEqual([expect.stringMatching(/:test$/)]);
+  expect(await scriptsIn(redis, () => refused(waiter))).toBe(1);
+  const turn = turnOf(waiter);
+  expect(await staysPending(turn, 120)).toBe(true);
+  await holder.release();
+  expect(await isPrompt(turn)).toBe(true);
+  expect(notices).toEqual([]);
+});
+
+test("a waiter that gives up stops waiting, and leaves the queue", async () => {
+  const { key } = await taken();
+  const waiter = open(redis.url).claim(key);
+  await refused(waiter);
+  const turn = turnOf(waiter);
+  await waiter.release();
+  expect([await isPrompt(turn), await queue(key)]).toEqual([true, []]);
+});
+
+test("a waiter gets its old place again after the queue was lost, and the process checks its subscription", async () => {
+  const { key } = await taken();
+  const { claim } = open(redis.url);
+  const [first, second] = [claim(key), claim(key)];
+  for (const waiter of [first, second]) await refused(waiter);
+  const before = await queue(key);
+  expect(await redis.countCommands(() => refused(first))).not.toHaveProperty("publish");
+  await client.del(queueOf(key));
+  const counts = await redis.countCommands(() => refused(second).then(() => refused(first)));
+  expect(counts).toHaveProperty("publish");
+  expect(await queue(key)).toEqual(before);
+});
+
+test("a claim that does not wait takes no place, and opens no channel", async () => {
+  const { key } = await taken();
+  const { claim } = open(redis.url);
+  expect(await redis.countCommands(() => refused(claim(key, { join: false })))).not.toHaveProperty("subscribe");
+  await refused(claim(key));
+  await refused(claim(key, { join: false }));
+  expect(await queue(key)).toHaveLength(1);
+});
+
+test("with order none, a claim takes a place only behind others, as one that polls", async () => {
+  const { key } = await taken();
+  const [before, behind] = [
+    open(redis.url, { order: "none" }).claim(key),
+    open(redis.url, { order: "none" }).claim(key),
+  ];
+  expect(before.waitTurn).toBeUndefined();
+  expect(await redis.countCommands(() => refused(before))).not.toHaveProperty("subscribe");
+  expect(await queue(key)).toEqual([]);
+  await refused(open(redis.url).claim(key));
+  for (const claim of [before, behind]) await refused(claim);
+  expect((await queue(key)).map((member) => member.endsWith("~"))).toEqual([false, true, true]);
+});
+
+test("a waiter that may not subscribe polls, and its process hears why once", async () => {
+  await client.acl("SETUSER", "deaf", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe");
+  const { key } = await taken();
+  const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"));
+  const waiter = claim(key);
+  await refused(waiter);
+  expect([await isPrompt(turnOf(waiter)), await queue(key)]).toEqual([true, [expect.stringMatching(/~$/)]]);
+  expect(notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("+subscribe") }]);
+});
+
+test("waiters hear once that a holder may not publish, and what to grant", async () => {
+  // What the holder leaves there concerns other locks too.
+  const own = await start();
+  await own.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
+  const [mute, other] = [open(own.url.replace("//", "//mute:secret@")), open(own.url)];
+  await win(mute.claim("key", { ttl: 600_000 }));
+  expect(await own.client.pttl(lockKeysOf("dlock:key").silence)).toBeGreaterThan(500_000);
+  for (const waiter of [other.claim("key"), other.claim("key")]) await refused(waiter);
+  const message = expect.stringMatching(/ poll: (?:ERR|NOPERM|@user_script).*\+publish &dlock2\.\*$/);
+  expect([mute.notices, other.notices]).toMatchObject([[{ code: "NO_CHANNEL", message }], [{ message }]]);
+});
+
+test.each([
+  ["another library", "theirs", {}, {}, ["OTHER_LIBRARY"]],
+  ["another library", "theirs", {}, { join: false }, []],
+  ["another library", "theirs", { order: "none" }, {}, []],
+  ["a later layout", "dlock3.theirs|1", {}, {}, ["OTHER_LAYOUT"]],
+] as const)(
+  "behind %s (%s), a process with %j and a claim with %j hears %j",
+  async (_, value, options, terms, codes) => {
+    const key = name();
+    await client.set(`dlock:${key}`, value);
+    await refused(open(redis.url).claim(key));
+    const { claim, notices } = open(redis.url, options);
+    await refused(claim(key, terms));
+    expect(notices).toMatchObject(codes.map((code) => ({ code, key })));
+  },
+);
+
+describe("beside a process of the first release", () => {
+  const theirs = "dlock1.0123:abc:old|5";
+
+  test("a claim waits in the queue of that release, and leaves it again", async () => {
+    const { key, holder } = await taken();
+    const waiter = open(redis.url).claim(key);
+    await refused(waiter);
+    await client.set(`dlock:${key}`, theirs, "PX", 20_000);
+    await refused(waiter);
+    expect([await queue(key), await queue(key, firstLayout)]).toEqual([[], [expect.stringMatching(/^dlock1\./)]]);
+    await Promise.all([waiter.release(), holder.release()]);
+    expect(await queue(key, firstLayout)).toEqual([]);
+  });
+
+  test("claims begin in its layout for a minute, or until they meet the present one", async () => {
+    const own = await start();
+    const skip = timeSkipper();
+    const { claim } = open(own.url);
+    await own.client.set("dlock:old", theirs, "PX", 20_000);
+    await win(open(own.url).claim("new"));
+    const layoutAfter = async (met: string, ms: number) => {
+      await refused(claim(met, { join: false }));
+      skip(ms);
+      const key = name();
+      await win(claim(key));
+      return (await own.client.get(`dlock:${key}`))?.slice(0, 6);
+    };
+    expect(await layoutAfter("old", 30_000)).toBe("dlock1");
+    expect(await layoutAfter("new", 0)).toBe("dlock2");
+    expect(await layoutAfter("old", 60_000)).toBe("dlock2");
+  });
+
+  test("a holder hands over to a new claim in its own layout, and only releases for one that waits in the other", async () => {
+    const { claim } = open(redis.url);
+    const [key, other] = [name(), name()];
+    const holder = claim(key);
+    await win(holder);
+    await client.set(`dlock:${other}`, theirs, "PX", 20_000);
+    const moved = claim(key);
+    await refused(claim(other));
+    const fresh = claim(key);
+    expect(await holder.handOver!(fresh, soon())).toBeTypeOf("bigint");
+    const value = (await client.getset(`dlock:${key}`, theirs))!;
+    expect(value).toMatch(/^dlock2\./);
+    await client.pexpire(`dlock:${key}`, 20_000);
+    await refused(moved);
+    await client.set(`dlock:${key}`, value, "PX", 20_000);
+    expect(await fresh.handOver!(moved, soon())).toBeUndefined();
+    await win(moved, 10_000);
+  });
+});
+
+test("a provider that has closed leaves no connection", async () => {
+  const link = await redis.link();
+  const { claim, provider } = open(link.url, { replicas: 1, replicaTimeout: 1 });
+  await refused(claim((await taken()).key));
+  expect(link.connections).toBe(3);
+  await provider.close();
+  await until(() => link.connections === 0, 3_000);
+});
