@@ -37,20 +37,20 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     "a leader that is %s costs no hold and no place in the queue",
     async (how) => {
       const key = name();
-      const [holder, other] = [
-        await locksOf(open(ensemble.url, { sessionTimeout: 30_000 }).provider),
-        await locksOf(open(ensemble.url, { sessionTimeout: 30_000 }).provider),
-      ];
+      const side = () => open(ensemble.url, { sessionTimeout: 60_000 });
+      const sides = [side(), side()] as const;
+      const [holder, other] = [await locksOf(sides[0].provider), await locksOf(sides[1].provider)];
       const lock = await holder.acquire(key);
       const { seen, served } = wait(other, key);
+      await until(async () => (await holder.inspect(key)).waiters.length === 1);
       const leader = await ensemble.leader();
       if (how === "killed") await leader.server.kill();
       else await leader.server.pause();
       onTestFinished(() => (how === "killed" ? leader.server.restart({ keepData: true }) : leader.server.resume()));
       await ensemble.settle(ensemble.nodes.filter((node) => node !== leader));
-      // Until everybody has had to find another server.
-      await sleep(6_000);
-      lock.throwIfLost(5_000);
+      await until(() => sides.every(({ notices }) => notices.some(({ code }) => code === "RECONNECTED")));
+      lock.throwIfLost(30_000);
+      expect((await holder.inspect(key)).waiters).toHaveLength(1);
       expect(seen.lock).toBeUndefined();
       expect(await lock.release()).toBe(true);
       const { lock: next } = await served;
