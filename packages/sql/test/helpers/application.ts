@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
+import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { type Database, isSelected } from "@dlock/testbed";
 import createKnex from "knex";
@@ -44,7 +45,10 @@ async function onServer(name: ServerName): Promise<Application> {
 /** A knex on a URL of that database, which may be a link's or a pooler's; gone after the test. */
 export function knexFor(name: ServerName, url: string, settings: Partial<Knex.Config> = {}): Knex {
   const connection = name === "postgres" ? url : url.replace("mariadb:", "mysql:");
-  return disposed(createKnex({ client: name === "postgres" ? "pg" : "mysql2", connection, log: silent, ...settings }));
+  const knex = createKnex({ client: name === "postgres" ? "pg" : "mysql2", connection, log: silent, ...settings });
+  // knex stops listening to a connection before its socket is closed. mysql2 2.1 then throws if a link resets that socket.
+  knex.client.pool?.on("destroySuccess", (_: number, raw: { readonly stream?: Socket }) => raw.stream?.destroy());
+  return disposed(knex);
 }
 
 export function knexOnFile(filename: string, settings: Partial<Knex.Config> = {}): Knex {

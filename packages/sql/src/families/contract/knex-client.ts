@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import { LockConfigError } from "@dlock/core";
 
-/** A knex instance, with only what is used here: any copy of knex 3 will do. */
+/** A knex instance, with only what is used here: any copy of knex 0.95 or later will do. */
 export interface KnexLike {
   readonly client: unknown;
   readonly isTransaction?: boolean | undefined;
