@@ -140,13 +140,13 @@ if (process.env.npm_lifecycle_event === name)
 
 try {
   checkNode();
-  await getPnpm();
+  const pnpmFolder = await getPnpm();
   if (name === "pnpm") {
     process.exitCode = (await run("pnpm", args)).status;
   } else {
     // Set by .ci/run, whose commands run side by side: none may write what another one reads.
     if (process.env.DLOCK_PREPARED === undefined) {
-      await install();
+      await install(pnpmFolder);
       await build();
     }
     say(name);

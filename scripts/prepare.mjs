@@ -1,8 +1,11 @@
-import { readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 import { root, run } from "./run.mjs";
 
 const house = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+
+/** Names the folder of pnpm. npx needs three seconds to find it, also when it was fetched before. */
+const pnpmNote = join(root, "node_modules", ".cache", house.packageManager);
 
 /** One sentence that says what went wrong and what to do about it. */
 export class PreparationError extends Error {}
@@ -20,15 +23,27 @@ export function checkNode() {
   );
 }
 
-/** Puts pnpm, at the version pinned in package.json, and the tools of the house on the PATH of all that follows. */
+/** Puts pnpm, at the version pinned in package.json, and the tools of the house on the PATH of all that follows. Resolves with the folder of pnpm. */
 export async function getPnpm() {
+  const noted = existsSync(pnpmNote) ? readFileSync(pnpmNote, "utf8") : "";
+  const folder = hasPnpm(noted) ? noted : await fetchPnpm();
+  process.env.PATH = [join(root, "node_modules", ".bin"), folder, process.env.PATH].join(delimiter);
+  process.env.TURBO_TELEMETRY_DISABLED = "1";
+  return folder;
+}
+
+function hasPnpm(folder) {
+  return folder !== "" && existsSync(join(folder, "pnpm"));
+}
+
+/** Resolves with the folder into which npx has put pnpm. */
+async function fetchPnpm() {
   const pnpm = house.packageManager;
   say(`getting ${pnpm}`);
   const { status, output } = await npx(pnpm, ["node", "-p", "`PATH=${process.env.PATH}`"], { show: false });
-  const path = /^PATH=(.*)$/m.exec(output);
-  if (status !== 0 || path === null) throw new PreparationError(explain(`${pnpm} could not be fetched`, output));
-  process.env.PATH = [join(root, "node_modules", ".bin"), path[1]].join(delimiter);
-  process.env.TURBO_TELEMETRY_DISABLED = "1";
+  const folder = /^PATH=(.*)$/m.exec(output)?.[1].split(delimiter).find(hasPnpm);
+  if (status !== 0 || folder === undefined) throw new PreparationError(explain(`${pnpm} could not be fetched`, output));
+  return folder;
 }
 
 /** Runs a command with a package of the registry on its PATH; asks the network only for what was never fetched before. */
@@ -42,7 +57,8 @@ export function npx(spec, command, options = {}) {
   return run("npx", ["--yes", `--package=${spec}`, "--", ...command], { ...options, env });
 }
 
-export async function install() {
+/** Installs the dependencies, and notes the folder of pnpm beside them. */
+export async function install(pnpmFolder) {
   say("installing dependencies");
   // The lockfile is what was reviewed: asking the registry for the age of each package again would cost the offline run.
   const config = {
@@ -56,6 +72,8 @@ export async function install() {
     show: false,
   });
   if (status !== 0) throw new PreparationError(explain("the dependencies could not be installed", output));
+  mkdirSync(dirname(pnpmNote), { recursive: true });
+  writeFileSync(pnpmNote, pnpmFolder);
 }
 
 export async function build() {
