@@ -5,41 +5,37 @@ import { availableParallelism } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { update } from "../scripts/generated-file.mjs";
 import { root, run } from "../scripts/run.mjs";
-import { redisParts, writeChosenTests } from "./mutated-redis.mjs";
+import { writeChosenTests } from "./chosen-tests.mjs";
+import { coreParts } from "./mutated-core.mjs";
+import { redisParts } from "./mutated-redis.mjs";
 import { inWorkingCopy } from "./working-copy.mjs";
 
 /** What is mutated in each package, and the tests that have to notice it. */
-const subjects = {
-  "packages/core": {
-    sources: "src/{claims,holds,waiting}/*.ts",
-    tests: "test/{claims,holds,waiting,client,recipes,warnings}/*.test.ts",
-  },
-  "packages/redis": { sources: "src/lock/*.ts", parts: redisParts },
-};
+const subjects = { "packages/core": coreParts, "packages/redis": redisParts };
 /** The last one that runs on Node 20. It is large and seldom needed, so it is not in the lockfile. */
 const version = "9.6.1";
 const tools = join(root, "node_modules", ".cache", `dlock-stryker-${version}`);
 
-/** After new tests for Redis: the mutants that the last run on this machine has killed do not run again. */
+/** After new tests: the mutants that the last run on this machine has killed do not run again. */
 const onlySurvivors = process.argv.includes("--survivors");
 const files = process.argv.slice(2).filter((argument) => argument !== "--survivors");
-const odd = files.find((file) => !existsSync(file) || !Object.keys(subjects).some((home) => file.startsWith(home)));
-if (odd !== undefined) throw new Error(`${odd} is no source file in ${Object.keys(subjects).join(" or ")}`);
+const sourcesOf = (parts) => parts.flatMap(({ sources }) => sources);
+const odd = files.find((file) => !sourcesOf(Object.values(subjects).flat()).includes(file));
+if (odd !== undefined) throw new Error(`${odd} is no source that mutated-core.mjs or mutated-redis.mjs names`);
+const isChosen = (source) => files.length === 0 || files.includes(source);
 
 await fetchStryker();
 const found = {};
-for (const [home, { sources, tests, parts }] of Object.entries(subjects)) {
-  const chosen = files.length === 0 ? [`${home}/${sources}`] : files.filter((file) => file.startsWith(home));
-  if (chosen.length === 0) continue;
+for (const [home, parts] of Object.entries(subjects)) {
+  if (!sourcesOf(parts).some(isChosen)) continue;
   await inWorkingCopy((copy) => killPlanted(copy, home));
-  const report = parts
-    ? await mutateParts(home, parts)
-    : await inWorkingCopy((copy) => mutate(copy, home, chosen, `${home}/${tests}`));
-  for (const [file, outcome] of Object.entries(report)) {
-    const results = join(root, "chaos/results/mutants", basename(home), `${basename(file, ".ts")}.json`);
-    found[file] = summaryOf(outcome, existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : undefined);
-    mkdirSync(dirname(results), { recursive: true });
-    await update(results, () => JSON.stringify(found[file], null, 2));
+  for (const part of parts) {
+    for (const [file, outcome] of await mutatePart(home, part)) {
+      const results = join(root, "chaos/results/mutants", basename(home), `${basename(file, ".ts")}.json`);
+      found[file] = summaryOf(outcome, existsSync(results) ? JSON.parse(readFileSync(results, "utf8")) : undefined);
+      mkdirSync(dirname(results), { recursive: true });
+      await update(results, () => JSON.stringify(found[file], null, 2));
+    }
   }
 }
 const open = Object.entries(found).flatMap(([file, { survivors }]) =>
@@ -69,32 +65,25 @@ async function killPlanted(copy, home) {
     join(copy, test),
     `import { planted } from "${name}"; import { expect, test } from "vitest"; test("first", () => expect(planted(1)[0]).toBe(2));`,
   );
-  const { mutants } = (await mutate(copy, home, [source], test))[source];
+  const { mutants } = (await mutate(copy, home, [source], { tests: { [test]: "" } }))[source];
   const fates = ["n - 1", "n - 2"].map((code) => mutants.find(({ replacement }) => replacement === code)?.status);
   if (fates.join() !== "Killed,Survived") throw new Error(`the planted mutants were ${fates.join(" and ")}`);
   console.log(`dlock: in ${home} the planted mutant was killed, and the one without a test survived`);
 }
 
-/** Mutates each part with its own tests. They wait for servers, so more of them run at once than there are processors. */
-async function mutateParts(home, parts) {
-  const report = {};
-  for (const { sources, tests } of parts) {
-    const chosen = sources.filter((source) => files.length === 0 || files.includes(source));
-    const incrementalFile = join(tools, "reports", `${basename(home)}-${basename(sources[0], ".ts")}.json`);
-    const ranges = onlySurvivors ? chosen.flatMap((source) => survivorsOf(source, incrementalFile)) : chosen;
-    if (ranges.length === 0) continue;
-    // Stryker runs all that it is given, and takes the rest from its last report.
-    const own = {
-      incremental: true,
-      force: true,
-      incrementalFile,
-      concurrency: 2 * availableParallelism(),
-      timeoutMS: 30_000,
-    };
-    const outcomes = await inWorkingCopy((copy) => mutate(copy, home, ranges, Object.keys(tests), tests, own));
-    for (const source of chosen) report[source] = outcomes[source];
-  }
-  return report;
+/** Resolves with each chosen source of the part, and what Stryker reports about it. */
+async function mutatePart(home, part) {
+  const chosen = part.sources.filter(isChosen);
+  if (chosen.length === 0) return [];
+  // It stays, and also says which test killed each mutant.
+  const incrementalFile = join(tools, "reports", `${basename(home)}-${basename(part.sources[0], ".ts")}.json`);
+  const ranges = onlySurvivors ? chosen.flatMap((source) => survivorsOf(source, incrementalFile)) : chosen;
+  if (ranges.length === 0) return [];
+  // Stryker runs all that it is given, and takes the rest from its last report.
+  const options = { incremental: true, force: true, incrementalFile };
+  const report = await inWorkingCopy((copy) => mutate(copy, home, ranges, part, options));
+  // A file of types has no mutants.
+  return Object.entries(report).filter(([file]) => chosen.includes(file));
 }
 
 /** Returns the places of the mutants that the last report does not count as killed; the whole file if that report is about another text. */
@@ -107,17 +96,8 @@ function survivorsOf(file, report) {
 }
 
 /** Resolves with the source and the mutants of each file, as Stryker reports them. */
-async function mutate(copy, home, sources, tests, titles, own) {
-  const test = {
-    include: [tests].flat(),
-    isolate: false,
-    server: { deps: { external: ["/dist/"] } },
-    expect: { poll: { timeout: 20_000 } },
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-  };
-  writeFileSync(join(copy, "vitest.config.ts"), `export default ${JSON.stringify({ test })};`);
-  if (titles) writeChosenTests(copy, test, titles);
+async function mutate(copy, home, sources, part, options) {
+  writeChosenTests(copy, part);
   writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./scripts/bundle.mjs");`);
   const config = {
     plugins: [join(tools, "node_modules/@stryker-mutator/vitest-runner/dist/src/index.js")],
@@ -128,7 +108,9 @@ async function mutate(copy, home, sources, tests, titles, own) {
     mutate: sources,
     // The texts of messages are no promise.
     mutator: { excludedMutations: ["StringLiteral"] },
-    concurrency: availableParallelism(),
+    // Tests wait for servers, and some mutants make them wait for ever.
+    concurrency: 2 * availableParallelism(),
+    timeoutMS: 30_000,
     // Else all tests run for each mutant in code that also runs between two tests. Only mutants of constants are left out by this.
     ignoreStatic: true,
     inPlace: true,
@@ -137,7 +119,7 @@ async function mutate(copy, home, sources, tests, titles, own) {
     dryRunTimeoutMinutes: 20,
     reporters: ["json", "progress-append-only"],
     logLevel: "warn",
-    ...own,
+    ...options,
   };
   writeFileSync(join(copy, "stryker.config.json"), JSON.stringify(config));
   const { status } = await run(join(tools, "node_modules", ".bin", "stryker"), ["run"], { cwd: copy });
@@ -157,7 +139,9 @@ function summaryOf({ source, mutants }, before) {
       const same = before?.survivors.find((other) => other.code === code && other.mutant === mutant);
       return { line: start.line, code, mutant, reason: same?.reason ?? "" };
     });
-  const count = (...fates) => mutants.filter(({ status }) => fates.includes(status)).length;
   // A busy machine can make tests too slow as well, so those that hang or crash are counted apart.
-  return { killed: count("Killed"), hung: count("Timeout", "RuntimeError"), survivors };
+  const hangs = ({ status, statusReason }) =>
+    status === "Timeout" || status === "RuntimeError" || /^(?:Test|Hook) timed out/.test(statusReason);
+  const killed = mutants.filter((mutant) => mutant.status === "Killed" && !hangs(mutant));
+  return { killed: killed.length, hung: mutants.filter(hangs).length, survivors };
 }

@@ -1,9 +1,8 @@
 // Which tests have to notice a mutant in which sources of the Redis lock. Each file of tests starts a server for each mutant, so they are few.
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 
 /** `tests`: the files in the order in which they run, each with a pattern for the titles of the tests that count. */
 const part = (sources, tests) => ({
+  inOrder: true,
   sources: sources.map((name) => `packages/redis/src/lock/${name}.ts`),
   tests: Object.fromEntries(
     Object.entries(tests).map(([name, titles]) => [`packages/redis/test/${name}.test.ts`, titles]),
@@ -50,22 +49,3 @@ export const redisParts = [
     "redisson/layout": "a hash with one field",
   }),
 ];
-
-/** Writes the configuration of vitest for one part. Stryker sets the pattern for titles itself, so a hook skips the other tests. */
-export function writeChosenTests(copy, common, titles) {
-  const setup = `
-    import { beforeEach } from "vitest";
-    const titles = Object.entries(${JSON.stringify(titles)});
-    beforeEach(({ task, skip }) => skip(!titles.some(([file, title]) => task.file.name === file && task.name.match(title))));
-    // It is 1 in each process of Stryker. Without it, the id of the process chooses the ports.
-    delete process.env.VITEST_POOL_ID;`;
-  writeFileSync(join(copy, "chosen-tests.mjs"), setup);
-  // A test that waits for ever has to fail before Stryker gives up the whole process.
-  const test = { ...common, testTimeout: 10_000, hookTimeout: 10_000, setupFiles: ["chosen-tests.mjs"] };
-  const config = `
-    const test = ${JSON.stringify(test)};
-    const place = ({ moduleId }) => test.include.findIndex((file) => moduleId.endsWith(file));
-    class InOrder { sort(files) { return files.toSorted((one, other) => place(one) - place(other)); } }
-    export default { test: { ...test, sequence: { sequencer: InOrder } } };`;
-  writeFileSync(join(copy, "vitest.config.ts"), config);
-}
