@@ -4,10 +4,14 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
-import { expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, onTestFinished, test } from "vitest";
 import { faulty, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
+
+const opened: Locks[] = [];
+// Still in the time of the test: `close` waits for a silent backend.
+afterEach(() => Promise.all(opened.splice(0).map((locks) => locks.close())));
 
 type Where = Parameters<typeof createLocks>[0];
 
@@ -23,7 +27,7 @@ async function open(where: Where): Promise<{ readonly locks: Locks; readonly hea
   const start = performance.now();
   const warning = ({ code, message }: Heard) => void heard.push({ code, message, after: performance.now() - start });
   const locks = await createLocks(where, { on: { warning: warning as never } });
-  onTestFinished(() => locks.close());
+  opened.push(locks);
   return { locks, heard };
 }
 
