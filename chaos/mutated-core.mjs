@@ -8,7 +8,7 @@ const filesIn = (folder, ending) =>
     .filter((name) => name.endsWith(ending))
     .map((name) => `packages/core/${folder}/${name}`);
 
-/** Titles of tests that would cost a second for each mutant. Some start a process, in which no mutant is active. */
+/** Titles of tests that would cost too much for each mutant. Some start a process, in which no mutant is active. */
 const slow = [
   "a process that",
   "a holder that dies",
@@ -18,12 +18,29 @@ const slow = [
   ".*keeps none of those",
   "whose adapter is missing",
   "without a ttl it is half",
+  "has one holder at a time",
+  "the tenth createLocks",
+  "acquireAll looks ten times",
 ];
-const tests = ["api", "claims", "client", "holds", "recipes", "waiting", "warnings"]
-  .flatMap((folder) => filesIn(`test/${folder}`, ".test.ts"))
-  .map((file) => [file, `^(?!${slow.join("|")})`]);
+/** Titles of tests in real time, which a busy machine can fail: that would count as a kill. */
+const timed = ["callers whose answer came while", "a caller whose time was over"];
 
-export const coreParts = ["claims", "holds", "waiting"].map((folder) => ({
+/** `tests`: folders and files. */
+const part = (folder, tests) => ({
   sources: filesIn(`src/${folder}`, ".ts"),
-  tests: Object.fromEntries(tests),
-}));
+  tests: Object.fromEntries(
+    tests
+      .flatMap((name) =>
+        name.includes("/") ? `packages/core/test/${name}.test.ts` : filesIn(`test/${name}`, ".test.ts"),
+      )
+      .map((file) => [file, `^(?!${[...slow, ...timed].join("|")})`]),
+  ),
+});
+const common = ["api", "waiting", "warnings", "client/close", "client/force-release"];
+const holding = [...common, "claims", "client", "holds", "recipes"];
+
+export const coreParts = [
+  part("claims", [...holding, "combinators/proposal"]),
+  part("holds", holding),
+  part("waiting", [...common, "claims/tracked-claim", "client/growth", "client/late-task", "combinators/capacity"]),
+];

@@ -5,7 +5,7 @@ import { createLocks, type LockEventName } from "@dlock/core";
 import { observe } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { until, useOwnTime } from "../support.js";
+import { faulty, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -42,6 +42,18 @@ test("every step of a lock's life is an event with what it took", async () => {
     abandoned: { ...about, reason: { code: "LOCK_TIMEOUT" }, waited: expect.any(Number) },
     released: { ...about, heldFor: expect.any(Number), took: expect.any(Number) },
   });
+});
+
+test("the end of a hold says how long it was held, and how long its release took", async () => {
+  const on = { released: vi.fn(), lost: vi.fn() };
+  const locks = await createLocks(faulty({ release: (inner) => sleep(30).then(inner) }), { on });
+  await sleep(1_000);
+  await locks.withLock("k", () => sleep(200));
+  expect(on.released.mock.calls).toMatchObject([[{ heldFor: 230, took: 30 }]]);
+  const lock = await locks.acquire("k");
+  await sleep(200);
+  await locks.close();
+  expect(on.lost.mock.calls).toMatchObject([[{ heldFor: 200, reason: lock.signal.reason }]]);
 });
 
 test("events, holders and calls of a provider turn into JSON", async () => {

@@ -385,7 +385,103 @@ test("a KeepAlive renews a claim for a caller that holds one lock while it waits
   expect(keepAlive.signal.aborted).toBe(false);
   keepAlive.giveUp();
   keepAlive.lose("is over anyway");
+  keepAlive.loseByForce();
+  expect(() => keepAlive.throwIfLost()).toThrow("was given up");
   await claim.release();
   expect(lost).toEqual([]);
   expect(keepAlive.signal.aborted).toBe(false);
+});
+
+/** A KeepAlive without a listener, for a lease of 300 ms. */
+function keptAlive(renew: () => Promise<boolean>): KeepAlive {
+  const claim = { tryAcquire: never<bigint>, release: never<void>, renew };
+  return new KeepAlive(claim, { asked: new Instant() }, { key: "k", ttl: 300 });
+}
+
+test("a KeepAlive needs no listener", async () => {
+  let failures = 1;
+  const keepAlive = keptAlive(async () => failures-- <= 0 || Promise.reject(new Error("cut")));
+  await sleep(700);
+  await keepAlive.extend();
+  keepAlive.lose("is over");
+  expect(keepAlive.signal.aborted).toBe(true);
+});
+
+test("a KeepAlive remembers a renewal until its answer comes, and no longer", async () => {
+  const answers = [deferred<boolean>(), deferred<boolean>(), deferred<boolean>()];
+  let sent = 0;
+  const keepAlive = keptAlive(() => answers[sent++]?.promise ?? never());
+  await sleep(250);
+  const [first, second] = keepAlive.unanswered;
+  expect(first).toBeDefined();
+  answers[0]!.resolve(true);
+  await first;
+  expect(keepAlive.unanswered).toHaveLength(1);
+  expect(keepAlive.unanswered[0]).toBe(second);
+  keepAlive.giveUp();
+});
+
+test("the events of renewals say how long one took, and how long the hold lasts after one that failed", async () => {
+  let failures = 1;
+  const renew = async () => failures-- <= 0 || Promise.reject(new Error("cut"));
+  const on = { renewed: vi.fn(), renewFailed: vi.fn() };
+  await using locks = await createLocks(faulty({ renew: () => sleep(100).then(renew) }), { on });
+  await locks.acquire("k", { ttl: 3_000 });
+  await sleep(1_600);
+  expect(on.renewFailed.mock.calls).toMatchObject([[{ remaining: expect.closeTo(2_968 - 1_100, -1) }]]);
+  expect(on.renewed.mock.calls).toMatchObject([[{ took: 100 }]]);
+});
+
+test.each([
+  [999, /in time: its ttl is 999 milliseconds$/],
+  [1_000, /in time$/],
+])("a loss names the unit of a ttl below a second: %i", async (ttl, message) => {
+  const lock = await (await createLocks("memory:")).acquire("k", { ttl, autoRenew: false });
+  await sleep(ttl);
+  expect(() => lock.throwIfLost()).toThrow(message);
+});
+
+describe("a session", () => {
+  /** Locks over sessions that have these members. */
+  const sessions = (members: object) => {
+    const session = { lost: new AbortController().signal, certainUntil: () => monotonicNow() + 60_000, ...members };
+    return createLocks(faulty({ claim: (_, make) => Object.assign(make(), session) }, faulty({})));
+  };
+
+  test("without a heartbeat reports no renewal", async () => {
+    await using locks = await sessions({ renew: undefined });
+    const renewed = vi.fn();
+    locks.on("renewed", renewed);
+    await locks.withLock("k", { ttl: 300 }, () => sleep(1_000));
+    expect(renewed).not.toHaveBeenCalled();
+  });
+
+  test("that is not to be renewed ends at the shorter ttl of an extend", async () => {
+    await using locks = await sessions({});
+    const lock = await locks.acquire("k", { ttl: 5_000, autoRenew: false });
+    await sleep(100);
+    await lock.extend(500);
+    await sleep(500);
+    expect(lock.signal.aborted).toBe(true);
+  });
+
+  test("outlasts its maxHold by the shorter ttl of an extend, also of one that failed", async () => {
+    let failures = 1;
+    await using locks = await sessions({ renew: async () => failures-- <= 0 || Promise.reject(new Error("cut")) });
+    const lock = await locks.acquire("k", { ttl: 5_000, maxHold: 2_000 });
+    await sleep(100);
+    await expect(lock.extend(300)).rejects.toThrow("cut");
+    await sleep(2_100);
+    lock.throwIfLost();
+    await sleep(200);
+    expect(lock.signal.aborted).toBe(true);
+  });
+
+  test("that was revoked says so as soon as it is not certain, before its signal aborts", async () => {
+    let certain = Number.POSITIVE_INFINITY;
+    await using locks = await sessions({ revoked: true, certainUntil: () => certain });
+    const lock = await locks.acquire("k");
+    certain = Number.NEGATIVE_INFINITY;
+    expect(() => lock.throwIfLost()).toThrow(expect.objectContaining({ revoked: true }));
+  });
 });

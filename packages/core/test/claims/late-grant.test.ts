@@ -63,6 +63,23 @@ describe("a grant that is half over when its answer comes", () => {
     });
   }
 
+  test("is no grant when it is over before asking again fails, and that failure is the one reported", async () => {
+    const { provider } = slow([600, "yes"], [500, "error"]);
+    const backendFailed = vi.fn();
+    const acquiring = (await createLocks(provider, { on: { backendFailed } })).acquire("k", { ttl: 1_000 });
+    await vi.advanceTimersByTimeAsync(1_200);
+    await (await acquiring).release();
+    expect(backendFailed.mock.calls).toMatchObject([[{ error: { message: "cut" } }]]);
+  });
+
+  test("does not end a wait when the second answer is too late as well", async () => {
+    const { asked, provider } = slow([1_100, "yes"], [1_100, "yes"]);
+    const acquiring = (await createLocks(provider)).acquire("k", { ttl: 1_000 });
+    await vi.advanceTimersByTimeAsync(2_300);
+    await (await acquiring).release();
+    expect(asked).toHaveLength(3);
+  });
+
   test("is no grant when the server says then that it is not held any more", async () => {
     const { asked, inner, provider } = slow([600, "yes"], [0, "no"]);
     const trying = (await createLocks(provider)).tryAcquire("k", { ttl: 1_000 });

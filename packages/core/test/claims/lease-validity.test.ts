@@ -1,4 +1,4 @@
-import { createLocks, LockBackendError, type LocksOptions } from "@dlock/core";
+import { type AcquireOptions, createLocks, LockBackendError, type LocksOptions } from "@dlock/core";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { deferred, type Faults, faulty, left, useOwnTime } from "../support.js";
 
@@ -12,10 +12,7 @@ interface Sent {
 }
 
 /** A hold whose renewals reach the server at once, and are answered when a test says so. */
-async function held(
-  options: { readonly ttl: number; readonly autoRenew?: boolean; readonly maxHold?: number },
-  faults: Faults = {},
-) {
+async function held(options: AcquireOptions, faults: Faults = {}) {
   const since = performance.now();
   const sent: Sent[] = [];
   const told: string[] = [];
@@ -188,6 +185,25 @@ describe("an answer to a renewal", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
+  test("takes nothing away that a later extend has added beyond maxHold", async () => {
+    const { certain, lock, reach, sent } = await held({ ttl: 3_000, maxHold: 1_500 });
+    await reach(2_500);
+    const extending = lock.extend();
+    await reach(2_500);
+    await sent[1]!.answer(true);
+    await extending;
+    await sent[0]!.answer(true);
+    expect(Math.abs(certain() - end(2_500, 3_000))).toBeLessThan(3);
+  });
+
+  test("that is an error is not reported for a hold that was given up", async () => {
+    const { lock, reach, sent, told } = await held({ ttl: 3_000 });
+    await reach(1_100);
+    await lock.release();
+    await sent[0]!.fail(new Error("cut"));
+    expect(told).toEqual([]);
+  });
+
   test("is not waited for while others are to be sent, of which there are few, however silent the backend", async () => {
     for (const ttl of [20, 300, 3_000, 60_000]) {
       const { lock, reach, sent } = await held({ ttl });
@@ -204,6 +220,25 @@ describe("an answer to a renewal", () => {
     await sent[0]!.fail(new Error("cut"));
     await sent[1]!.answer(true);
     expect(Math.abs(certain() - end(2_000, 3_000))).toBeLessThan(3);
+  });
+});
+
+describe("the next renewal", () => {
+  test("comes a tenth of the ttl after one that failed", async () => {
+    const { reach, sent } = await held({ ttl: 3_000 });
+    await reach(1_000);
+    await sent[0]!.fail(new Error("cut"));
+    await reach(1_400);
+    expect(sent[1]?.at).toBeCloseTo(1_300, -1);
+  });
+
+  test.each([
+    ["at once after one that was waited for a third of the ttl", 10_000, 20_000],
+    ["a second after one that was waited for less than that", 500, 11_500],
+  ])("comes %s", async (_, backendTimeout, at) => {
+    const { reach, sent } = await held({ ttl: 30_000, backendTimeout });
+    await reach(at + 100);
+    expect(sent[1]?.at).toBeCloseTo(at, -1);
   });
 });
 
@@ -251,6 +286,27 @@ describe("when a shorter ttl was asked for", () => {
     expect(await lock.release()).toBe(true);
   });
 
+  test("and failed, it limits longer ones for ten seconds after its last failure, unless it had no effect", async () => {
+    const provenAt = async (at: number, noEffect: boolean) => {
+      let failing = false;
+      const error = new LockBackendError("cut", { noEffect });
+      const renew: Faults["renew"] = (inner) => (failing ? Promise.reject(error) : inner());
+      const { lock, reach } = await held({ ttl: 60_000 }, { renew });
+      for (const failsAt of [0, 2_000]) {
+        await reach(failsAt);
+        failing = true;
+        await expect(lock.extend(6_000)).rejects.toBe(error);
+        failing = false;
+      }
+      await reach(at);
+      await lock.extend(60_000);
+      return Math.round(lock.certainFor());
+    };
+    expect(await provenAt(11_900, false)).toBe(end(0, 6_000));
+    expect(await provenAt(12_100, false)).toBe(end(0, 60_000));
+    expect(await provenAt(2_100, true)).toBe(end(0, 60_000));
+  });
+
   test("and acknowledged, the late answer to an earlier and longer extend brings neither its end nor its ttl back", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 3_000, autoRenew: false });
     const longer = lock.extend(9_000).catch((error: unknown) => error);
@@ -269,6 +325,25 @@ describe("when a shorter ttl was asked for", () => {
 });
 
 describe("extend", () => {
+  test("waits no longer than backendTimeout", async () => {
+    const { lock, reach } = await held({ ttl: 30_000, backendTimeout: 200 });
+    const failed = vi.fn();
+    lock.extend().catch(failed);
+    await reach(201);
+    expect(failed).toHaveBeenCalledWith(expect.any(LockBackendError));
+  });
+
+  test("is followed by no renewal that became due meanwhile, when the hold was given up", async () => {
+    const { lock, reach, sent } = await held({ ttl: 3_000 });
+    await reach(900);
+    const extending = lock.extend().catch(() => {});
+    await reach(1_100);
+    await lock.release();
+    await sent[0]!.answer(true);
+    await extending;
+    expect(sent).toHaveLength(1);
+  });
+
   test("rejects within its limit, and its late answer counts all the same", async () => {
     for (const autoRenew of [true, false]) {
       const { certain, lock, reach, sent } = await held({ ttl: 3_000, autoRenew });

@@ -1,5 +1,5 @@
 import { createLocks, LockLostError } from "@dlock/core";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { deferred, faulty, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -19,6 +19,8 @@ describe("the machine's sleep", () => {
   let stepped: number;
   const now = Date.now;
 
+  // The first import compiles all sources, which takes long on a busy machine.
+  beforeAll(async () => void (await import("../../src/client/create-locks.js")), 300_000);
   beforeEach(() => {
     [slept, stepped] = [0, 0];
     vi.resetModules();

@@ -1,6 +1,6 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { deferred, faulty, never, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -115,4 +115,33 @@ test("an attempt that certainly did nothing leaves nothing to wait for", async (
   const since = performance.now();
   await locks.close();
   expect(performance.now() - since).toBeLessThan(50);
+});
+
+test("a release without an answer resolves with false when the lease is over, if that is before backendTimeout", async () => {
+  const locks = await createLocks(faulty({ release: never }));
+  const since = performance.now();
+  expect(await (await locks.acquire("k", { ttl: 1_000 })).release()).toBe(false);
+  expect(performance.now() - since).toBeLessThanOrEqual(1_000);
+});
+
+test.each([
+  ["is confirmed in the background", new Error("cut"), 2],
+  ["can never succeed", new LockBackendError("not permitted"), 1],
+])("a release that %s is not sent again", async (_, error, times) => {
+  const release = vi.fn(async () => {}).mockImplementationOnce(() => sleep(99).then(() => Promise.reject(error)));
+  const locks = await createLocks(faulty({ release }), { backendTimeout: 100 });
+  expect(await (await locks.acquire("k")).release()).toBe(false);
+  await sleep(60_000);
+  expect(release).toHaveBeenCalledTimes(times);
+});
+
+test("an attempt that is answered after the release needs no second release", async () => {
+  const release = vi.fn(async () => {});
+  const locks = await createLocks(faulty({ tryAcquire: () => sleep(100).then(() => undefined), release }));
+  const controller = new AbortController();
+  const call = locks.acquire("k", { signal: controller.signal });
+  controller.abort("gone");
+  await expect(call).rejects.toBe("gone");
+  await sleep(60_000);
+  expect(release).toHaveBeenCalledTimes(1);
 });

@@ -12,3 +12,10 @@ test("once the attempt with the latest deadline was answered, nobody waits for t
   attempts.end(latest);
   expect(await over).toBe(false);
 });
+
+test("attempts that can take effect no more are forgotten, however long a backend fails", () => {
+  const attempts = new UnansweredAttempts();
+  for (let now = 1_000; now < 100_000; now += 1_000) attempts.begin(now, now + 900);
+  // The last but one still counts, because the server's clock may be behind.
+  expect(attempts.size).toBe(2);
+});

@@ -189,3 +189,10 @@ test("a lock that ended for another reason than maxHold is taken again", async (
   await busy?.release();
   (await all)?.throwIfLost();
 });
+
+test("the release of a set resolves with false when one of its locks was lost", async () => {
+  const locks = await createLocks("memory:");
+  const set = await locks.acquireAll(["a", "b"]);
+  await locks.forceRelease("a", { any: true, grace: 0 });
+  expect(await set.release()).toBe(false);
+});

@@ -145,3 +145,11 @@ test("a backend that is silent does not hold up close for ever", async () => {
   await using locks = await createLocks(faulty({ release: () => never() }), { backendTimeout: 50 });
   await locks.acquire("k");
 });
+
+test("close ends the hold of a reader, also after another reader of the key has left", async () => {
+  const locks = await createLocks("memory:");
+  const [first, second] = await Promise.all([1, 2].map(() => locks.acquire("k", { mode: "shared" })));
+  await first!.release();
+  await locks.close();
+  expect(second!.signal.aborted).toBe(true);
+});

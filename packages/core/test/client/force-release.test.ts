@@ -1,6 +1,7 @@
 import { createLocks, type LockProvider } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { sleep } from "../support.js";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"] }));
 afterEach(() => void vi.useRealTimers());
@@ -28,6 +29,30 @@ test("a holder that hangs keeps others out for half of its ttl after it was told
   expect((await operator.inspect("k")).holders).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(1_500);
   expect(await forced).toMatchObject({ ended: [{ owner: "web:1", fencingToken }], certain: true });
+});
+
+test("a holder that releases when it is told leaves at once, but only after it has signed the receipt", async () => {
+  const { provider, operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
+  const forced = operator.forceRelease("k", { fencingToken });
+  await vi.advanceTimersByTimeAsync(1);
+  const inspect = provider.inspect!.bind(provider);
+  Object.assign(provider, { inspect: (key: string) => sleep(100).then(() => inspect(key)) });
+  await expect(lock.extend()).rejects.toMatchObject({ revoked: true });
+  await lock.release();
+  await vi.advanceTimersByTimeAsync(50);
+  expect((await inspect("k")).holders).toHaveLength(1);
+  await vi.advanceTimersByTimeAsync(100);
+  expect((await inspect("k")).holders).toEqual([]);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(await forced).toMatchObject({ certain: true });
+});
+
+test("a holder looks for no receipt when its hold is lost for another reason", async () => {
+  const { provider, holder } = await held();
+  const inspect = vi.fn();
+  Object.assign(provider, { inspect });
+  await holder.close();
+  expect(inspect).not.toHaveBeenCalled();
 });
 
 test("a hold that something else ends during the wait is over, but the result is not certain", async () => {

@@ -334,3 +334,32 @@ test("a lock set counts a hold that expireIn gave up as lost", async () => {
   expect(set.signal.aborted).toBe(false);
   expect(await set.release()).toBe(true);
 });
+
+test("the claim of a lease that was left to time is released when that is over, however old the process is", async () => {
+  const release = vi.fn(async () => {});
+  const locks = await createLocks(faulty({ release }));
+  await sleep(100_000);
+  await (await locks.acquire("k")).expireIn(1_000);
+  await sleep(1_000);
+  expect(release).not.toHaveBeenCalled();
+  await sleep(20);
+  expect(release).toHaveBeenCalledOnce();
+});
+
+test("of the times that several sections ask for, the latest counts", async () => {
+  const store = memoryStore();
+  const locks = await createLocks(memoryProvider({ store }));
+  await locks.withLock("k", async (outer) => {
+    await (await locks.acquire("k", { reentrant: true })).expireIn(5_000);
+    await outer.expireIn(1_000);
+  });
+  expect(store.inspect("k").holders[0]?.expiresIn).toBeCloseTo(5_000, -1);
+});
+
+test("the event of expireIn(0) is that of a release", async () => {
+  const released = vi.fn();
+  const locks = await createLocks("memory:", { on: { released } });
+  await (await locks.acquire("k")).expireIn(0);
+  expect(released).toHaveBeenCalledOnce();
+  expect(released.mock.calls[0]![0]).not.toHaveProperty("expiresIn");
+});

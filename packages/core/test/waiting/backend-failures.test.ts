@@ -195,6 +195,15 @@ test("a hold without renewal that a session grants late has most of its ttl left
   }
 });
 
+test("a hold without renewal that a session grants within half of the ttl counts from the request", async () => {
+  const slow = faulty({ tryAcquire: (inner) => sleep(300).then(inner) });
+  const session = { lost: new AbortController().signal, certainUntil: () => performance.now() + 10_000 };
+  await using locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), session) }, slow));
+  await sleep(1_000);
+  const lock = await locks.acquire("k", { ttl: 1_000, autoRenew: false });
+  expect(lock.certainFor()).toBeLessThan(700);
+});
+
 test("a provider that throws where nobody expects it still ends the call", async () => {
   let calls = 0;
   const provider = faulty({

@@ -129,3 +129,20 @@ test.each([90, 0])(
     await second.release();
   },
 );
+
+test("a quick release shows that the backend is quick, although its first answer was slow", async () => {
+  let asked = 0;
+  const locks = await createLocks(
+    faulty({ tryAcquire: (inner) => (asked++ === 0 ? sleep(500).then(inner) : never()) }),
+  );
+  await locks.withLock("k", () => {});
+  expect(await failure(locks.acquire("k", { waitTimeout: 200 }))).toBeInstanceOf(LockBackendError);
+});
+
+test("the error names no holder of this process who has released the lock", async () => {
+  const inner = memoryProvider();
+  const [locks, elsewhere] = [await createLocks(faulty({}, inner)), await createLocks(inner)];
+  await locks.withLock("k", { owner: "importer:7" }, () => {});
+  await using _held = await elsewhere.acquire("k");
+  expect(await failure(locks.acquire("k", { waitTimeout: 40 }))).toMatchObject({ holder: undefined });
+});

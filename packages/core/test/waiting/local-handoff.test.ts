@@ -1,8 +1,8 @@
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type Lock, type Locks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -13,6 +13,7 @@ type Answer = (inner: () => Promise<boolean>) => Promise<boolean>;
 /** A backend that counts what it is asked, and answers `raise` and `renew` as the test says. */
 function counting(raise: Answer = (inner) => inner(), renew: Answer = (inner) => inner()) {
   const calls = { tryAcquire: 0, renew: 0, raise: 0 };
+  const floors: bigint[] = [];
   const store = memoryStore();
   const provider = faulty(
     {
@@ -21,15 +22,16 @@ function counting(raise: Answer = (inner) => inner(), renew: Answer = (inner) =>
         return {
           waitTurn: (signal) => claim.waitTurn!(signal),
           release: () => claim.release(),
+          downgrade: () => claim.downgrade!(),
           tryAcquire: (deadline) => (calls.tryAcquire++, claim.tryAcquire(deadline)),
           renew: (ttl) => (calls.renew++, renew(() => claim.renew(ttl))),
-          raise: (floor) => (calls.raise++, raise(() => claim.raise!(floor))),
+          raise: (floor) => (calls.raise++, floors.push(floor), raise(() => claim.raise!(floor))),
         };
       },
     },
     memoryProvider({ store }),
   );
-  return { calls, provider, store };
+  return { calls, floors, provider, store };
 }
 
 /** Lets `count` callers take the lock at the same time. Resolves with their tokens in the order of their holds. */
@@ -60,6 +62,24 @@ test("callers of one process hand the lock on, each with a larger token, and ask
   const next = await locks.acquire("k");
   expect(next.fencingToken).toBeGreaterThan(tokens[3] as bigint);
   await next.release();
+});
+
+test("every token that is handed on was reserved, also by a backend that takes its time", async () => {
+  const { floors, provider } = counting((inner) => sleep(20).then(inner));
+  const tokens = await tokensOf(await createLocks(provider), 4);
+  expect(floors).toEqual([tokens[3]]);
+});
+
+test.each([
+  ["half of the ttl", { ttl: 1_000 }, 500],
+  ["backendTimeout", { backendTimeout: 200 }, 200],
+])("a release waits for the reservation of tokens no longer than %s", async (_, options, ms) => {
+  const locks = await createLocks(counting(never).provider, options);
+  const lock = await locks.acquire("k", { handoff });
+  const since = performance.now();
+  const next = locks.withLock("k", { handoff }, () => performance.now() - since);
+  expect(await lock.release()).toBe(true);
+  expect(await next).toBe(ms);
 });
 
 test("another process that waits gets the lock after that many hand-offs", async () => {
@@ -140,6 +160,24 @@ test("a lease that may be shorter than the next caller asked for is not handed o
   expect(calls.tryAcquire).toBe(asked + 1);
 });
 
+test.each<[string, (lock: Lock) => unknown]>([
+  ["was given a shorter ttl", (lock) => lock.extend(500)],
+  ["was given a longer ttl", (lock) => lock.extend(9_000)],
+  ["was downgraded", (lock) => lock.downgrade()],
+  ["is being renewed", (lock) => (lock.extend().catch(() => {}), sleep(1))],
+])("a lease that %s is not handed on", async (_, change) => {
+  const { calls, provider } = counting(undefined, (inner) => sleep(20).then(inner));
+  const locks = await createLocks(provider, { ttl: 2_000 });
+  const lock = await locks.acquire("k", { handoff });
+  const next = locks.acquire("k", { handoff });
+  await sleep(10);
+  const asked = calls.tryAcquire;
+  await change(lock);
+  expect(await lock.release()).toBe(true);
+  await (await next).release();
+  expect(calls.tryAcquire).toBe(asked + 1);
+});
+
 test("close() waits for a release that hands the lock on, and nothing is reported lost", async () => {
   const { calls, provider } = counting((inner) => sleep(20).then(inner));
   await using locks = await createLocks(provider);
@@ -153,6 +191,40 @@ test("close() waits for a release that hands the lock on, and nothing is reporte
   expect(await next).toMatchObject({ code: "LOCK_CLOSED" });
   expect({ released: await released, lost }).toEqual({ released: true, lost: [] });
   expect(await provider.inspect!("k")).toMatchObject({ holders: [], waiters: [] });
+});
+
+test.each([
+  ["holder", {}, { handoff }],
+  ["waiter", { handoff }, {}],
+])("no tokens are reserved where the %s has not asked for hand-offs", async (_, first, second) => {
+  const { calls, provider } = counting();
+  const locks = await createLocks(provider);
+  const lock = await locks.acquire("k", first);
+  const next = locks.withLock("k", second, () => {});
+  await lock.release();
+  await next;
+  expect(calls.raise).toBe(0);
+});
+
+test("a release does not wait for tokens that were reserved for a waiter who has left", async () => {
+  const locks = await createLocks(counting(never).provider);
+  const lock = await locks.acquire("k", { handoff });
+  await expect(locks.acquire("k", { handoff, waitTimeout: 10 })).rejects.toThrow();
+  const since = performance.now();
+  await lock.release();
+  expect(performance.now()).toBe(since);
+});
+
+test("a hold that is revoked while its release waits for tokens is not handed on, and is given up at once", async () => {
+  const provider = memoryProvider();
+  const raise = () => sleep(200).then(() => true);
+  const slow = faulty({ claim: (_, make) => Object.assign(make(), { raise }) }, provider);
+  const locks = await createLocks({ ...slow, revoke: (key, token) => provider.revoke!(key, token) });
+  const lock = await locks.acquire("k", { handoff });
+  const next = locks.withLock("k", { handoff, waitTimeout: 1_000 }, () => "held");
+  const released = lock.release();
+  await locks.forceRelease("k", { any: true });
+  expect([await released, await next]).toEqual([false, "held"]);
 });
 
 test("a caller with other options who came first is not overtaken", async () => {

@@ -1,7 +1,7 @@
 import { createLocks, type Locks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { faulty, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -123,4 +123,29 @@ test("a hold hands its lock over to the claim that waits here, in the request th
   expect((await elsewhere.inspect("k")).waiters).toHaveLength(1);
   await winner.release();
   await (await next).release();
+});
+
+test("a hand-over that fails without effect is followed by a release", async () => {
+  const handOver = () => Promise.reject(new Error("cut"));
+  const locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { handOver }) }));
+  const held = await locks.acquire("k");
+  const next = locks.acquire("k", { waitTimeout: 1_000 });
+  await sleep(10);
+  expect(await held.release()).toBe(true);
+  await (await next).release();
+});
+
+test.each([
+  ["a writer hands its lock over, also after another waiter has left", {}, 1],
+  ["a reader hands nothing over", shared, 0],
+])("%s", async (_, options, times) => {
+  const handOver = vi.fn(() => Promise.reject(new Error("cut")));
+  const locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { handOver }) }));
+  const held = await locks.acquire("k", options);
+  const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
+  const next = locks.withLock("k", () => {});
+  await expect(hasty).rejects.toThrow();
+  await held.release();
+  await next;
+  expect(handOver).toHaveBeenCalledTimes(times);
 });

@@ -1,6 +1,6 @@
 import { createLocks, type Lock } from "@dlock/core";
 import { expect, test } from "vitest";
-import { deferred, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, sessionProvider, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -238,4 +238,35 @@ test("reentrant: who waits to share a hold alone is refused when the hold was do
   go.resolve();
   await first;
   expect(await second).toMatchObject({ code: "LOCK_REENTRY" });
+});
+
+test("reentrant: a hold that ends with its process is shared too", async () => {
+  const locks = await createLocks(sessionProvider());
+  expect(await locks.withLock("k", () => locks.withLock("k", { reentrant: true }, () => "inner"))).toBe("inner");
+});
+
+test("reentrant: a share that was given up is certain for no time, and one of a lost hold is released with false", async () => {
+  const locks = await createLocks("memory:");
+  const section = locks.withLock("k", { ttl: 1_000, autoRenew: false }, async () => {
+    const first = await locks.acquire("k", again);
+    await first.release();
+    expect(first.certainFor()).toBe(0);
+    const second = await locks.acquire("k", { reentrant: true });
+    await sleep(1_000);
+    expect(await second.release()).toBe(false);
+  });
+  await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
+});
+
+test("reentrant: a call is told at once when the hold is lost as it begins to wait", async () => {
+  const session = new AbortController();
+  const provider = faulty({ claim: (_, make) => Object.assign(make(), { lost: session.signal }) });
+  const locks = await createLocks(provider, { on: { contended: () => session.abort() } });
+  let outcome: unknown;
+  const section = locks.withLock("k", async () => {
+    await locks.acquire("k", again);
+    outcome = await locks.acquire("k", again).catch((error: unknown) => error);
+  });
+  await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
+  expect(outcome).toMatchObject({ code: "LOCK_LOST" });
 });

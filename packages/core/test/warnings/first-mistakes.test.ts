@@ -47,6 +47,14 @@ test.each([
   expect(heard).toEqual([{ code: "NO_ANSWER", message: expect.stringContaining(message), after: 1_000 }]);
 });
 
+test("the second of silence counts from the first call, also when that call has ended and a later one waits", async () => {
+  const { locks, heard } = await open(faulty({ tryAcquire: never }));
+  const first = locks.acquire("a", { waitTimeout: 700 });
+  await sleep(500);
+  await Promise.allSettled([first, locks.acquire("b", { waitTimeout: 2_000 })]);
+  expect(heard).toMatchObject([{ code: "NO_ANSWER", after: 1_000 }]);
+});
+
 test("a backend that answered before is only slow, and one that refuses for good is told by the error", async () => {
   let answers = true;
   const slow = await open(faulty({ tryAcquire: (inner) => (answers ? inner() : never()) }));

@@ -1,0 +1,103 @@
+import { LockBackendError, type Locks } from "@dlock/core";
+import type { Claim } from "@dlock/core/adapter";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
+
+/** Says whether the one timer by which core keeps a process alive does that now. */
+let keepsAlive = false;
+let createLocks: typeof import("@dlock/core").createLocks;
+
+// A copy of core of its own, because other tests leave calls behind that never end.
+beforeAll(async () => {
+  const timer = { ref: () => (keepsAlive = true), unref: () => (keepsAlive = false) };
+  vi.resetModules();
+  vi.doMock("node:timers", async (original) => ({ ...(await original<object>()), setInterval: () => timer }));
+  ({ createLocks } = (await import("../../src/client/create-locks.js")) as never);
+}, 300_000);
+afterAll(() => {
+  vi.doUnmock("node:timers");
+  vi.resetModules();
+});
+
+/** Locks whose claims have these members in place of their own. */
+function locksWith(members: Partial<Claim>, faults: Faults = {}): Promise<Locks> {
+  return createLocks(faulty({ claim: (_, make) => Object.assign(make(), members) }, faulty(faults)), { ttl: 30_000 });
+}
+
+/** Expects that the process lives on while the call is under way, and no longer. */
+async function expectAliveDuring(call: Promise<unknown>): Promise<void> {
+  const settled = call.catch(() => {});
+  await sleep(50);
+  expect(keepsAlive).toBe(true);
+  await settled;
+  await sleep(50);
+  expect(keepsAlive).toBe(false);
+}
+
+const slowly = () => sleep(100).then(() => true);
+
+test("a call keeps the process alive until it has its answer", async () => {
+  const faults: Faults = { tryAcquire: (inner) => sleep(100).then(inner), release: (inner) => sleep(100).then(inner) };
+  const locks = await locksWith({ renew: slowly, downgrade: slowly }, faults);
+  const acquiring = locks.acquire("k");
+  await expectAliveDuring(acquiring);
+  const lock = await acquiring;
+  await expectAliveDuring(lock.extend());
+  await expectAliveDuring(lock.downgrade());
+  await expectAliveDuring(lock.release());
+  await expectAliveDuring((await locks.acquire("k")).expireIn(1_000));
+});
+
+test("a release that gets no answer keeps it alive for its backendTimeout, and not while it is tried again", async () => {
+  const locks = await locksWith({ release: never });
+  await expectAliveDuring((await locks.acquire("k", { backendTimeout: 100 })).release());
+});
+
+test("a hold does not keep it alive, neither between its renewals nor during one", async () => {
+  const locks = await locksWith({ renew: never });
+  await locks.acquire("k");
+  for (const ms of [5_000, 10_000]) {
+    await sleep(ms);
+    expect(keepsAlive).toBe(false);
+  }
+});
+
+test("a lease that is left to its time does not keep it alive", async () => {
+  const locks = await locksWith({});
+  await (await locks.acquire("k")).expireIn(60_000);
+  expect(keepsAlive).toBe(false);
+});
+
+test("a claim that is given up keeps it alive for a second, however long the backend is silent", async () => {
+  const locks = await locksWith({ tryAcquire: never, release: never });
+  await expect(locks.acquire("k", { waitTimeout: 100, backendTimeout: 5_000 })).rejects.toThrow();
+  await sleep(900);
+  expect(keepsAlive).toBe(true);
+  for (const ms of [200, 5_000]) {
+    await sleep(ms);
+    expect(keepsAlive).toBe(false);
+  }
+});
+
+test("an attempt that may still take effect does not keep it alive", async () => {
+  const locks = await locksWith({ tryAcquire: () => Promise.reject(new LockBackendError("the answer was lost")) });
+  await expect(locks.tryAcquire("k")).rejects.toThrow();
+  await sleep(50);
+  expect(keepsAlive).toBe(false);
+});
+
+test("tokens that are being reserved for a waiter who has left do not keep it alive", async () => {
+  const locks = await locksWith({ raise: never });
+  const handoff = { local: 1 };
+  await locks.acquire("k", { handoff });
+  await expectAliveDuring(locks.acquire("k", { handoff, waitTimeout: 100 }));
+});
+
+test("a hold that was revoked does not keep it alive while its section hangs", async () => {
+  const locks = await locksWith({ renew: async () => false, revoked: true });
+  await expect((await locks.acquire("k")).extend()).rejects.toMatchObject({ revoked: true });
+  await sleep(50);
+  expect(keepsAlive).toBe(false);
+});

@@ -1,0 +1,55 @@
+import { createLocks, type Locks } from "@dlock/core";
+import { memoryProvider } from "@dlock/core/memory";
+import { expect, test } from "vitest";
+import { request, sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
+
+/** Locks of which this process can hold two, unless their keys begin with "free". Another process holds `busy` for five seconds. */
+async function twoAtMost(...busy: readonly string[]): Promise<Locks> {
+  const capacity = { most: 2 };
+  const provider = memoryProvider();
+  for (const key of busy) await provider.claim({ ...request, key, id: key, ttl: 5_000 }).tryAcquire(Infinity);
+  const capacityFor = (key: string) => (key.startsWith("free") ? undefined : capacity);
+  return createLocks(Object.assign(provider, { capacityFor }));
+}
+
+/** Waits for `inner` in the section of `outer`. */
+const nested = (locks: Locks, outer: string, inner: string, options = {}) =>
+  locks.withLock(outer, () => locks.withLock(inner, options, () => "done"));
+
+test("when every lock that the process can hold waits for a further one, one wait fails after a second", async () => {
+  const locks = await twoAtMost("x", "y");
+  // It takes no place.
+  await locks.acquire("free");
+  const since = performance.now();
+  const [first, second] = [nested(locks, "a", "x"), nested(locks, "b", "y")];
+  await expect(first).rejects.toMatchObject({ code: "LOCK_BACKEND", key: "x", noEffect: true });
+  expect(performance.now() - since).toBe(1_000);
+  expect(await second).toBe("done");
+});
+
+test("the locks that acquireAll has so far wait for its next one", async () => {
+  const locks = await twoAtMost("x", "y");
+  const [first, second] = [locks.acquireAll(["a", "x"]), locks.acquireAll(["b", "y"])];
+  await expect(first).rejects.toMatchObject({ code: "LOCK_BACKEND", key: "x" });
+  await (await second).release();
+});
+
+test.each<[string, (locks: Locks) => Promise<unknown>]>([
+  ["there is room for a further lock", async () => {}],
+  ["another section waits for nothing", (locks) => locks.withLock("b", () => sleep(2_000))],
+  ["another section waits with a deadline", (locks) => nested(locks, "b", "y", { waitTimeout: 9_000 })],
+  ["another section waits for a lock that takes no place", (locks) => nested(locks, "b", "free")],
+])("no wait fails while %s", async (_, other) => {
+  const locks = await twoAtMost("x", "y", "free");
+  const [outcome] = await Promise.all([nested(locks, "a", "x"), other(locks)]);
+  expect(outcome).toBe("done");
+});
+
+test("a caller who holds nothing is not the one who fails", async () => {
+  const locks = await twoAtMost("x", "y", "z");
+  const outside = locks.withLock("z", () => "done");
+  await Promise.allSettled([nested(locks, "a", "x"), nested(locks, "b", "y")]);
+  expect(await outside).toBe("done");
+});
