@@ -37,5 +37,8 @@ describe("in a cluster", async () => {
   });
   // They have keys with single braces, which Redisson cannot lock in a cluster, and which are refused there.
   const withBraces = ["input/keys", "input/bare-keys", "text/held-at-once", "text/shown", "text/prefixes"];
-  conformance(test.concurrent, harness, (id) => portion(2, 8)(id) && !withBraces.includes(id));
+  // Redis 6.2 has no sharded channels, so waiters poll there.
+  const [sharded] = (await redis.nodes[0]!.client.call("COMMAND", "INFO", "SSUBSCRIBE")) as unknown[];
+  const leftOut = sharded === null ? [...withBraces, "wake-ups/push"] : withBraces;
+  conformance(test.concurrent, harness, (id) => portion(2, 8)(id) && !leftOut.includes(id));
 });

@@ -26,9 +26,14 @@ export const listing: readonly Law[] = [
       for (const claim of claims) await context.acquireWithin(claim);
       const found = await list(`${own}*`);
       assert.deepEqual(named(found), keys);
+      // Each member of a quorum notes the beginning by its own clock, and two calls may be answered by different members.
+      const times = {
+        expiresIn: undefined,
+        ...(context.harness.guarantees.exclusion === "quorum" && { since: undefined }),
+      };
       for (const [index, status] of found.entries()) {
         const shown = await there.provider.inspect?.(keys[index] ?? "");
-        assert.deepEqual(withoutTimes(status), shown && withoutTimes(shown));
+        assert.deepEqual(without(times, status), shown && without(times, shown));
       }
       for (const text of special.filter((one) => one !== "*"))
         assert.deepEqual(named(await list(own + text)), [own + text]);
@@ -41,7 +46,7 @@ export const listing: readonly Law[] = [
 
 const named = (found: readonly LockStatus[]): readonly string[] => found.map(({ key }) => key);
 
-const withoutTimes = ({ holders, ...status }: LockStatus): object => ({
+const without = (times: object, { holders, ...status }: LockStatus): object => ({
   ...status,
-  holders: holders.map((holder) => ({ ...holder, expiresIn: undefined })),
+  holders: holders.map((holder) => ({ ...holder, ...times })),
 });
