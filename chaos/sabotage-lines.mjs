@@ -26,8 +26,9 @@ export const lines = [
         "this.#end = leaseEnd(new Instant().at, restart.ttl);",
       ],
     ],
-    backend: "redis",
-    nemesis: "late-then-frozen",
+    // The short cell `late-then-frozen` meets it only in some runs.
+    test: "packages/core/test/claims/lease-validity.test.ts",
+    title: "proves the hold from the time at which that one was sent",
   },
   {
     name: "re-check after a wake-up",
@@ -74,15 +75,17 @@ export const lines = [
         "new NodeChecks(async (paths) => Promise.all(paths.map(async (path) => (await this.exists(path)) ? 0 : -101)), (paths) =>",
       ],
     ],
-    backend: "zookeeper",
-    nemesis: "follower-cut-off",
+    // The short cell `follower-cut-off` meets it only in some runs.
+    test: "packages/zookeeper/test/provider/ensemble.test.ts",
+    title: "a holder whose follower is cut off from the leader is told before",
   },
   {
     name: "a quorum behind the server that greets",
     file: "packages/zookeeper/src/client/connection/connection.ts",
     edits: [['if (id !== 0n) await this.#calls.send(check(["/"]));\n', "if (id !== 0n) this.#stepped(since);\n"]],
-    backend: "zookeeper",
-    nemesis: "two-leaders",
+    // The short cell `two-leaders` meets it only in some runs.
+    test: "packages/zookeeper/test/session/session-ensemble.test.ts",
+    title: "the greeting of a leader without a quorum proves nothing",
   },
   {
     name: "tokens after a restore from a backup",
@@ -123,8 +126,9 @@ export const lines = [
     name: "no local time",
     file: "packages/sql/src/families/mysql/time-zone.ts",
     edits: [['export const utc = "+00:00";', 'export const utc = "SYSTEM";']],
-    backend: "mariadb",
-    nemesis: "summer-time-ends,summer-time-begins",
+    // The short cell `summer-time-ends,summer-time-begins` meets it only in some runs.
+    test: "packages/sql/test/version/changed-clock.test.ts",
+    title: "'mariadb' in a zone with summer time",
   },
   {
     name: "what a late answer proves",
@@ -133,7 +137,7 @@ export const lines = [
     backend: "redis",
     nemesis: "answers-slow",
   },
-  // From here on: what no fault meets, for no worker does what it is about. It is held by tests.
+  // From here on: what no fault meets, for no worker does what it is about.
   {
     name: "nothing is sent before a connection is verified",
     file: "packages/redis/src/client/command-connections.ts",
@@ -262,8 +266,8 @@ export const lines = [
     name: "no once where a hold ends with its process",
     file: "packages/core/src/holds/hold-registry.ts",
     edits: [["if (alive !== undefined && !isLease(claim))", "if (false)"]],
-    test: "packages/core/test/recipes/once.test.ts",
-    title: "a key whose hold would end with its process is refused",
+    test: "packages/core/test/released/once-in-process.test.ts",
+    title: "where a hold ends with its process",
   },
   {
     name: "a shorter request bounds what answers prove",

@@ -26,7 +26,8 @@ export async function rolesEnvironment(workers: number): Promise<Environment> {
     ...common,
     name: "postgres-roles",
     entries: Array.from({ length: workers }, (_, n) => ({ url: urlOf(roles[n % roles.length]) })),
-    directEntry: { url: database.url },
+    // The monitor comes first. As a role without a schema it would make the table in `public`, where every worker finds it.
+    directEntry: { url: urlOf(roles[0]) },
     faults: [],
     residue: async () => [
       ...(await database.sessions()).map(({ application, statement }) => `${application} ${statement}`),
