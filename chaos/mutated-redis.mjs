@@ -15,7 +15,9 @@ export const redisParts = [
     "lock/attempts": all,
     "lock/waiters": all,
     "released/rights": all,
+    "lock/hand-over": "never asked",
     "lock/tokens": all,
+    "notifications/push": "a shorter time",
   }),
   part(["redis-claim"], {
     "lock/attempts": all,
@@ -25,12 +27,13 @@ export const redisParts = [
     "lock/inspection": "by their token",
   }),
   part(["lease", "renewals"], { "lock/renewals": "^(?!who waits)", "lock/notices": "by a renewal" }),
-  part(["queue-place"], { "lock/waiters": all, "lock/attempts": "leaves its place" }),
+  part(["queue-place"], { "lock/waiters": all, "lock/attempts": "leaves its place|subscribes anew" }),
   part(["deployment"], {
     "lock/waiters": all,
     "released/rights": all,
     "lock/notices": all,
-    "lock/attempts": "free lock|taken back|for good",
+    "lock/attempts": "free lock|taken back|for good|mistaken",
+    "redisson/layout": "a hash with one field",
   }),
   part(["lease-provider", "lock-names", "lock-status"], {
     "lock/inspection": all,

@@ -154,7 +154,6 @@ export class Acquisition {
     reply: TryReply | Unacknowledged,
     { mode, deadline, repeats, wasUncalled, askedAt }: Request,
   ): Promise<FencingToken | undefined> {
-    const { connections, settings } = this.#deployment;
     const { keys, layout } = this.standing;
     if ("fence" in reply) {
       const token = this.tokenOf(reply.fence);
@@ -162,7 +161,7 @@ export class Acquisition {
       if (reply.fence === this.#won) return token;
       return this.#withdraw(reply.fence, "refusal" in reply ? reply.refusal : undefined);
     }
-    connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
+    this.#deployment.connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
     if (this.#released.aborted) return undefined;
     if (reply.outcome === "late") {
       if (monotonicNow() < deadline && repeats < mostRepeats) return this.ask(deadline, repeats + 1);
@@ -174,7 +173,7 @@ export class Acquisition {
         this.#deployment.wentTo(layout.neighbour);
       }
       if (repeats < mostRepeats) return this.ask(deadline, repeats + 1);
-    } else if (this.#request.join && settings.order === "fifo" && mode === "once") {
+    } else if (this.#request.join && mode === "once") {
       // Whoever waits no longer than it takes to subscribe learns in time that the lock is held.
       const reportAt = deadline - reportMargin;
       await this.#unlessReleased(this.#deployment.channelIn(layout).open(reportAt));

@@ -14,7 +14,7 @@ export function retryDelay({ pttl, rank, polling, silence, foreign, unconfirmed 
   if (polling || (silence !== "" && rank >= 0)) return pollAfter(Math.min(1_000, 20 * (rank + 1)));
   // Nobody notifies the first in the queue when another library releases the lock.
   if (foreign && rank === 0) return pollAfter(20);
-  if (unconfirmed || rank === 0) return Math.min(expiry, longest);
+  if (unconfirmed) return Math.min(expiry, longest);
   // Those before it may have died.
   return rank < 0 ? 50 + Math.random() * 50 : Math.min(expiry + rank * patience, longest);
 }

@@ -3,6 +3,7 @@ import { SpoiledLink, startRedis } from "@dlock/testbed";
 import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { flagBits } from "../../src/lock/scripts/try-reply.js";
 import { scriptsIn, start } from "../own-server.js";
 import { opener } from "../side.js";
 
@@ -58,6 +59,20 @@ test("after an attempt whose answer was lost, every release is sent: that attemp
   expect(await scriptsIn(redis, () => claim.release())).toBe(1);
 });
 
+test("a release that finds nothing is sent again: the only attempt has failed, and may still come", async () => {
+  const link = await redis.link();
+  const { claim, provider } = open(link.url);
+  await provider.connect();
+  const lost = claim(name());
+  link.freeze("requests");
+  const attempt = lost.tryAcquire(soon());
+  link.cut();
+  await expect(attempt).rejects.toMatchObject({ noEffect: false });
+  link.heal();
+  await lost.release();
+  expect(await scriptsIn(redis, () => lost.release())).toBe(1);
+});
+
 test("an attempt that gets no answer is rejected at its deadline, and may have taken effect", async () => {
   const link = await redis.link();
   const { claim, provider } = open(link.url);
@@ -75,6 +90,9 @@ test("a claim that was released renews, downgrades and raises nothing, although 
   link.cut();
   await expect(holder.release()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   expect(await Promise.all([holder.renew(60_000), holder.downgrade?.(), holder.raise?.(1n)])).not.toContain(true);
+  link.heal();
+  await holder.release();
+  expect(await held(key)).toBeNull();
 });
 
 test("a hold that was downgraded is renewed beside other readers, and raises tokens as far as they go", async () => {
@@ -94,6 +112,16 @@ test("a hold is gone when a value of another type has its name, and its release 
   await client.multi().del(`dlock:${key}`).rpush(`dlock:${key}`, "theirs").exec();
   expect([await holder.renew(20_000), await holder.downgrade?.()]).toEqual([false, false]);
   await expect(holder.release()).rejects.toThrow("is a list");
+});
+
+test("the answer to a proposed token corrects what is known of the server's clock", async () => {
+  const server = await start({}, { clock: true });
+  const { claim } = open(server.url);
+  const proposed = await win(claim("key"));
+  server.server.clock?.move(-60_000);
+  const other = claim("other");
+  await other.tryAcquire(soon(), proposed);
+  expect(other.tokenClock).toBeLessThan(Number(proposed) - 30_000_000);
 });
 
 describe("a request that the server finds late", () => {
@@ -119,10 +147,23 @@ test("a claim that is always sent to the other layout goes three times, and then
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   let refusals = 0;
-  const elsewhere = () => (refusals++, ":32\r\n$0\r\n\r\n");
+  const elsewhere = () => (refusals++, `:${flagBits.elsewhere}\r\n$0\r\n\r\n`);
   const { claim } = open(await changing((answer) => answer.replace(/:1\r\n\$0\r\n\r\n$/, elsewhere)));
   expect(await claim(key).tryAcquire(soon())).toBeUndefined();
   expect(refusals).toBe(4);
+});
+
+test("a process subscribes anew when the server counts no listener for a claim that waits", async () => {
+  const key = name();
+  await client.set(`dlock:${key}`, "theirs");
+  let flags = flagBits.foreign;
+  const waiter = open(await changing((answer) => answer.replace(/:1(?=\r\n\$0\r\n\r\n$)/, `:${flags}`))).claim(key);
+  await waiter.tryAcquire(soon());
+  const subscriptions = async () => (await redis.info("commandstats"))["cmdstat_subscribe"];
+  const before = await subscriptions();
+  flags += flagBits.polling;
+  await waiter.tryAcquire(soon());
+  await until(async () => (await subscriptions()) !== before, 8_000);
 });
 
 describe("while the server cannot be reached", () => {
@@ -139,7 +180,7 @@ describe("while the server cannot be reached", () => {
     for (let outage = 0; outage < 2; outage++) {
       await expect(waiter.tryAcquire(soon(20_000))).rejects.toMatchObject(unreachable);
       const attempt = waiter.tryAcquire(soon(20_000));
-      await expect(provider.connect()).rejects.toMatchObject(unreachable);
+      for (let more = 0; more < 2; more++) await expect(provider.connect()).rejects.toMatchObject(unreachable);
       link.heal();
       expect(await attempt).toBeTypeOf("bigint");
       link.cut();
@@ -210,6 +251,14 @@ describe("a hold that no replica acknowledges", () => {
     await client.del(`dlock:${key}`);
     await expect(waiter.tryAcquire(soon())).rejects.toMatchObject(tooFew);
     expect([before.length, await queue(key)]).toEqual([1, before]);
+  });
+
+  test("is not mistaken for a request that came late", async () => {
+    const server = await start({ hz: "100" }, { clock: true });
+    const { claim, provider } = open(server.url, replication);
+    await provider.connect();
+    server.server.clock?.move(60_000);
+    await expect(claim(name()).tryAcquire(soon())).rejects.toMatchObject(tooFew);
   });
 
   test("is refused for good where the user may not ask them", async () => {

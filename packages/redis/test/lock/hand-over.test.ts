@@ -6,6 +6,7 @@ import { name, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { releaseScript } from "../../src/lock/scripts/release.js";
+import { scriptsIn } from "../own-server.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -53,7 +54,7 @@ test.each(["waits in the queue", "never asked"])(
     await holder.release();
     expect(await next.tryAcquire(soon())).toBe(token);
     expect(await next.renew(60_000)).toBe(true);
-    await next.release();
+    expect(await scriptsIn(redis, () => next.release())).toBe(1);
     expect(await held(key)).toBeNull();
   },
 );
@@ -196,6 +197,32 @@ test("a request that arrives after its deadline is only a release: the next clai
   );
   expect(reply).toBe(1);
   await turn;
+});
+
+test("a holder only releases for a claim that cannot take over, and while an attempt of its own is under way", async () => {
+  const { claim, provider } = open(redis.url);
+  const key = name();
+  const released = claim(key);
+  await released.release();
+  const ofAnotherKind = { tryAcquire: async () => undefined, release: async () => {} } as unknown as Claim;
+  for (const next of [claim(key, { mode: "shared" }), released, ofAnotherKind, undefined]) {
+    const holder = claim(key);
+    await win(holder);
+    const attempt = next ?? holder.tryAcquire(soon());
+    expect(await handOver(holder, next ?? claim(key))).toBeUndefined();
+    await attempt;
+    expect((await provider.inspect(key)).holders).toEqual([]);
+  }
+});
+
+test("a hand-over that is only a release is given up at the deadline too", async () => {
+  const link = await redis.link();
+  const { claim } = open(link.url);
+  const key = name();
+  const holder = claim(key);
+  await win(holder);
+  link.freeze();
+  await expect(handOver(holder, claim(key, { mode: "shared" }), soon(20))).rejects.toMatchObject({ retryable: true });
 });
 
 test("a server that lost its scripts hands over all the same", async () => {

@@ -2,9 +2,10 @@ import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
 import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { firstLayout } from "../../src/client/keys/layout.js";
+import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
-import { scriptsIn } from "../own-server.js";
+import { lockStatusOf } from "../../src/lock/lock-status.js";
+import { scriptsIn, start } from "../own-server.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis({ appendonly: "no" });
@@ -39,6 +40,7 @@ test.each(kinds)(
 
     await provider.revoke!(key, tokens[0]!);
     expect(await Promise.all(claims.map((one) => one.renew(20_000)))).toEqual([false, true].slice(0, count));
+    expect(claims.map(({ revoked }) => revoked)).toEqual([true, false].slice(0, count));
     await provider.evict!(key, tokens[0]!);
     expect((await provider.inspect(key)).holders).toHaveLength(count - 1);
     await win(claim(key, terms));
@@ -96,14 +98,25 @@ test("of several holds, one that is over is not shown, and one with a spoiled to
   expect(await client.exists(lock)).toBe(0);
 });
 
-test("readers of the first release are shown, and ended by force", async () => {
-  const { provider } = open(redis.url);
+test("a lease in its last millisecond has an end, and a reader whose time is over just now is not shown", () => {
+  const seen = { pttl: 0, queue: [], fences: new Map(), ends: new Map([["dlock2.a", "0"]]) };
+  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
+    { expiresIn: 0 },
+  ]);
+  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.|s" }).holders).toEqual([]);
+});
+
+test("readers of the first release are shown, also while a claim meets them, and are ended by force", async () => {
+  const { claim, provider } = open(redis.url);
   const key = name();
   const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, firstLayout);
   await client.set(lock, "dlock1.|s", "PX", 60_000);
   await client.zadd(holders, (Date.now() + 60_000) * 1_000, "dlock1.a:s.b:old");
   await client.hset(fences, "dlock1.a:s.b:old", "12");
-  expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "old", mode: "shared", fencingToken: 12n }]);
+  const shown = { holders: [{ owner: "old", mode: "shared", fencingToken: 12n }] };
+  expect(await provider.inspect(key)).toMatchObject(shown);
+  const meeting = claim(key, { join: false }).tryAcquire(soon());
+  expect(await Promise.all([provider.inspect(key), meeting])).toMatchObject([shown, undefined]);
   expect(await provider.forceRelease(key)).toBe(true);
 });
 
@@ -121,11 +134,16 @@ test("list finds the locks of its namespace among many other keys, whatever thei
   expect(await listed(provider, "*\\2")).toEqual(["a\\2"]);
 });
 
-test("list fails where the user may not read the locks: it does not say that there is none", async () => {
-  await client.acl("SETUSER", "blind", "reset", "on", ">secret", "~*", "&*", "+@all", "-getrange");
-  const { claim, provider } = open(redis.url.replace("//", "//blind:secret@"));
-  await win(claim(name()));
+test("list fails where it cannot read the locks, whatever name the error quotes", async () => {
+  const { claim, provider } = open((await start({ "rename-command": ["GETRANGE", ""] })).url);
+  await win(claim("ASK"));
   await expect(listed(provider, "*")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+});
+
+test("inspect names the key that has a value of another type", async () => {
+  const key = name();
+  await client.rpush(`dlock:${key}`, "no lock");
+  await expect(open(redis.url).provider.inspect(key)).rejects.toMatchObject({ key, retryable: false });
 });
 
 test("diagnose connects by itself, and a provider that has closed answers nothing", async () => {

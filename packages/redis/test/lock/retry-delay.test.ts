@@ -21,6 +21,7 @@ test.each([
   ["it is the first behind another library", { foreign: true, rank: 0 }, 20, 40],
   ["it is the second behind another library", { foreign: true, rank: 1 }, 1_251, 1_251],
   ["a grant is not confirmed", { unconfirmed: true, rank: 3 }, 1_001, 1_001],
+  ["it is far back in the queue", { rank: 500 }, 2_500, 5_000],
   ["the lease ends now", { pttl: 0, rank: 0 }, 1, 1],
   ["the lock has no end", { pttl: -1, rank: 0 }, 2_500, 5_000],
 ])("a claim asks again in time where %s", (_, said, least, most) => {

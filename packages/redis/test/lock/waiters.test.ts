@@ -1,5 +1,5 @@
 import type { Claim } from "@dlock/core/adapter";
-import { startRedis } from "@dlock/testbed";
+import { SpoiledLink, startRedis } from "@dlock/testbed";
 import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
@@ -41,6 +41,45 @@ test("a waiter has a place after its first attempt, and rests until it is told o
   expect(notices).toEqual([]);
 });
 
+test("a message that overtakes the refusal is not lost", async () => {
+  const { key, holder } = await taken();
+  let delay = 0;
+  const mangle = (chunk: Buffer) => ({ chunk, delay: chunk.toString().startsWith("*6\r\n:") ? delay : 0 });
+  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  onTestFinished(() => link.close());
+  const { claim } = open(`redis://127.0.0.1:${link.port}`);
+  await refused(claim((await taken()).key));
+  delay = 150;
+  const waiter = claim(key);
+  const attempt = refused(waiter);
+  await until(async () => (await queue(key)).length === 1);
+  await Promise.all([holder.release(), attempt]);
+  expect(await isPrompt(turnOf(waiter))).toBe(true);
+});
+
+test("a claim that has waited and held gives back a late grant; one that never waited is not remembered", async () => {
+  const { key, holder } = await taken();
+  const { claim } = open(redis.url);
+  const [waiter, other] = [claim(key), name()];
+  await refused(waiter);
+  await holder.release();
+  const grants = [];
+  for (const [lock, one] of [
+    [`dlock:${other}`, claim(other)],
+    [`dlock:${key}`, waiter],
+  ] as const) {
+    await win(one);
+    grants.push({ lock, value: (await client.get(lock))! });
+    await one.release();
+  }
+  for (const { lock, value } of grants) {
+    await client.set(lock, `${value}|g`, "PX", 60_000);
+    await client.publish(value.split(":")[0]!, `0 ${value.split("|")[0]} ${lock}`);
+  }
+  await until(async () => (await client.exists(`dlock:${key}`)) === 0, 8_000);
+  expect(await client.exists(`dlock:${other}`)).toBe(1);
+});
+
 test("a waiter that gives up stops waiting, and leaves the queue", async () => {
   const { key } = await taken();
   const waiter = open(redis.url).claim(key);
@@ -63,6 +102,19 @@ test("a waiter gets its old place again after the queue was lost, and the proces
   expect(await queue(key)).toEqual(before);
 });
 
+test("a process checks its subscription after a new connect: the address may lead to another server", async () => {
+  const own = await start();
+  const { claim, provider } = open(own.url);
+  await own.client.set("dlock:key", "theirs");
+  await refused(claim("key"));
+  await own.client.config("RESETSTAT");
+  await own.client.client("KILL", "TYPE", "normal");
+  await until(async () => {
+    await provider.connect();
+    return "cmdstat_publish" in (await own.info("commandstats"));
+  }, 8_000);
+});
+
 test("a claim that does not wait takes no place, and opens no channel", async () => {
   const { key } = await taken();
   const { claim } = open(redis.url);
@@ -73,11 +125,11 @@ test("a claim that does not wait takes no place, and opens no channel", async ()
 });
 
 test("with order none, a claim takes a place only behind others, as one that polls", async () => {
+  // The script cannot find out by itself that nobody listens.
+  await client.acl("SETUSER", "barges", "reset", "on", ">secret", "~*", "&*", "+@all", "-pubsub");
   const { key } = await taken();
-  const [before, behind] = [
-    open(redis.url, { order: "none" }).claim(key),
-    open(redis.url, { order: "none" }).claim(key),
-  ];
+  const barging = open(redis.url.replace("//", "//barges:secret@"), { order: "none" });
+  const [before, behind] = [barging.claim(key), barging.claim(key)];
   expect(before.waitTurn).toBeUndefined();
   expect(await redis.countCommands(() => refused(before))).not.toHaveProperty("subscribe");
   expect(await queue(key)).toEqual([]);
@@ -87,7 +139,7 @@ test("with order none, a claim takes a place only behind others, as one that pol
 });
 
 test("a waiter that may not subscribe polls, and its process hears why once", async () => {
-  await client.acl("SETUSER", "deaf", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe");
+  await client.acl("SETUSER", "deaf", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe", "-pubsub");
   const { key } = await taken();
   const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"));
   const waiter = claim(key);
@@ -118,7 +170,9 @@ test.each([
   async (_, value, options, terms, codes) => {
     const key = name();
     await client.set(`dlock:${key}`, value);
-    await refused(open(redis.url).claim(key));
+    const first = open(redis.url);
+    await refused(first.claim(key));
+    expect(first.notices).toHaveLength(1);
     const { claim, notices } = open(redis.url, options);
     await refused(claim(key, terms));
     expect(notices).toMatchObject(codes.map((code) => ({ code, key })));
@@ -129,13 +183,14 @@ describe("beside a process of the first release", () => {
   const theirs = "dlock1.0123:abc:old|5";
 
   test("a claim waits in the queue of that release, and leaves it again", async () => {
-    const { key, holder } = await taken();
+    const { key } = await taken();
     const waiter = open(redis.url).claim(key);
     await refused(waiter);
     await client.set(`dlock:${key}`, theirs, "PX", 20_000);
     await refused(waiter);
     expect([await queue(key), await queue(key, firstLayout)]).toEqual([[], [expect.stringMatching(/^dlock1\./)]]);
-    await Promise.all([waiter.release(), holder.release()]);
+    // A late request may still take a place in the layout that it has left.
+    expect(await scriptsIn(redis, () => waiter.release())).toBe(2);
     expect(await queue(key, firstLayout)).toEqual([]);
   });
 
@@ -157,13 +212,13 @@ describe("beside a process of the first release", () => {
     expect(await layoutAfter("old", 60_000)).toBe("dlock2");
   });
 
-  test("a holder hands over to a new claim in its own layout, and only releases for one that waits in the other", async () => {
+  test("a holder hands over to a new claim in its own layout, and only releases for one that has asked in the other", async () => {
     const { claim } = open(redis.url);
     const [key, other] = [name(), name()];
     const holder = claim(key);
     await win(holder);
     await client.set(`dlock:${other}`, theirs, "PX", 20_000);
-    const moved = claim(key);
+    const moved = claim(key, { join: false });
     await refused(claim(other));
     const fresh = claim(key);
     expect(await holder.handOver!(fresh, soon())).toBeTypeOf("bigint");

@@ -65,3 +65,11 @@ test("an error that is not about the keys of this release does not lead to those
   });
   expect(notices).toEqual([]);
 });
+
+test("a claim that was made before the rights were known follows, and rights that are taken away are an error", async () => {
+  await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...firstRights);
+  const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
+  for (const one of [claim(name()), claim(name())]) await win(one);
+  await redis.client.acl("SETUSER", "shrinks", "resetkeys");
+  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("NOPERM");
+});
