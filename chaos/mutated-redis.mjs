@@ -43,11 +43,12 @@ export const redisParts = [
   part(["script-error"], {
     "lock/attempts": "another type|three times|no answer",
     "released/rights": "not about the keys",
+    "lock/renewals": "refuses to renew|trouble that passes",
     "redisson/layout": "a counter that is no number",
     "lock/poison": '^"inf" grants|^a list grants|^alone, never, is|of another type',
   }),
   part(["open-provider", "redis-provider"], {
-    "servers/options": "unknown ones|what is no client|is never used|key prefix|prefix as the namespace",
+    "servers/options": "unknown ones|which library|what is no client|is never used|key prefix|prefix as the namespace",
     "laws/laws": "guarantees and offers",
     "redisson/layout": "a hash with one field",
   }),

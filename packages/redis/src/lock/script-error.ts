@@ -23,7 +23,7 @@ export function scriptError(
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
   if (code === brokenCounterError) return counterError(key, keys.fence, found, error);
   if (code === endlessHoldError) return endlessHold(key, keys.lock, error);
-  if (code === undefined && errorCodeOf(error) === "WRONGTYPE") return companionTypeError(key, keys, error);
+  if (errorCodeOf(error) === "WRONGTYPE") return companionTypeError(key, keys, error);
   if (code !== otherTypeError) return toLockError(error, key);
   const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${found} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });

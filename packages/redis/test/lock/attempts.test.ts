@@ -111,7 +111,8 @@ test("a hold is gone when a value of another type has its name, and its release 
   await win(holder);
   await client.multi().del(`dlock:${key}`).rpush(`dlock:${key}`, "theirs").exec();
   expect([await holder.renew(20_000), await holder.downgrade?.()]).toEqual([false, false]);
-  await expect(holder.release()).rejects.toThrow("is a list");
+  const refusal = { key, retryable: false, noEffect: true, message: expect.stringContaining("is a list") };
+  await expect(holder.release()).rejects.toMatchObject(refusal);
 });
 
 test("the answer to a proposed token corrects what is known of the server's clock", async () => {
@@ -258,7 +259,7 @@ describe("a hold that no replica acknowledges", () => {
     const { claim, provider } = open(server.url, replication);
     await provider.connect();
     server.server.clock?.move(60_000);
-    await expect(claim(name()).tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    await expect(claim(name(), { join: false }).tryAcquire(soon())).rejects.toMatchObject(tooFew);
   });
 
   test("is refused for good where the user may not ask them", async () => {

@@ -72,7 +72,7 @@ function expectDiagnosis(error: unknown, lock: string, counter: string): void {
   expect(error).toMatchObject({ code: "LOCK_BACKEND", key: lock, retryable: false, noEffect: true });
   const { message } = error as Error;
   expect(message).toContain(`"${counter.replace("\0", String.raw`\x00`)}" in redis`);
-  expect(message).toMatch(/To repair it, SET it to the largest token/);
+  expect(message).toMatch(/To repair it, SET it to the largest token.* DEL .* is enough/);
 }
 
 async function failureOf(call: Promise<unknown>): Promise<unknown> {
@@ -83,7 +83,7 @@ async function failureOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 describe.each(places)("on %s, a counter of tokens that is", (_, url, side) => {
-  test.each(poisons)("%s grants nothing to anybody, says so, and stays as it is", async (_text, poison) => {
+  test.each(poisons)("%s grants nothing to anybody, says so, and stays as it is", async (text, poison) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
     const counter = keys.fence;
@@ -106,6 +106,9 @@ describe.each(places)("on %s, a counter of tokens that is", (_, url, side) => {
     onTestFinished(() => locks.close());
     expectDiagnosis(await failureOf(locks.acquire(lock)), lock, counter);
     expectDiagnosis(await failureOf(locks.tryAcquire(lock)), lock, counter);
+    await expect(locks.tryAcquire(lock)).rejects.toThrow(
+      text.startsWith("a ") ? /, is a \w+ instead/ : ", is text that",
+    );
     expect(await locks.inspect(lock)).toMatchObject({ holders: [], waiters: [] });
     expect(await side.exists(keys.lock)).toBe(0);
     expect(await dumpOf(side, counter)).toEqual(before);

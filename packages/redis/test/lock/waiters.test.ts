@@ -108,7 +108,7 @@ test("a process checks its subscription after a new connect: the address may lea
   await own.client.set("dlock:key", "theirs");
   await refused(claim("key"));
   await own.client.config("RESETSTAT");
-  await own.client.client("KILL", "TYPE", "normal");
+  await own.client.call("CLIENT", "KILL", "TYPE", "normal");
   await until(async () => {
     await provider.connect();
     return "cmdstat_publish" in (await own.info("commandstats"));

@@ -180,8 +180,14 @@ describe("options that cannot work are refused by name", () => {
     expect(caught(() => createProvider({ url: "redis://h", tls: "yes" }, { emit }))).toMatchObject({ field: "tls" });
     for (const nothing of [undefined, null])
       expect(caught(() => redisProvider(nothing as never))).toMatchObject({ field: "where" });
+    expect(caught(() => redisProvider({ url: "redis://h" }, null as never))).toBeInstanceOf(LockConfigError);
     expect(caught(() => redisProvider({ url: "redis://h?order=none" }))).toBeInstanceOf(LockConfigError);
   });
+});
+
+test("a provider says that waiters poll without a queue, and which library a lent client is of", () => {
+  const { guarantees, driver } = open(createClient({ url: redis.url }), { order: "none" }).provider;
+  expect([guarantees.waiting, driver]).toEqual(["poll", "node-redis"]);
 });
 
 test("a client in the place of a URL, and what is no client, is refused by one sentence that says what to write", () => {
