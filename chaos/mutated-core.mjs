@@ -42,5 +42,12 @@ const holding = [...common, "claims", "client", "holds", "recipes"];
 export const coreParts = [
   part("claims", [...holding, "combinators/proposal"]),
   part("holds", holding),
-  part("waiting", [...common, "claims/tracked-claim", "client/growth", "client/late-task", "combinators/capacity"]),
+  part("waiting", [
+    ...common,
+    "claims/tracked-claim",
+    "client/growth",
+    "client/late-task",
+    "combinators/capacity",
+    "holds/process-life",
+  ]),
 ];

@@ -5,7 +5,8 @@ import { createLocks, type LockEventName } from "@dlock/core";
 import { observe } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { faulty, sleep, until, useOwnTime } from "../support.js";
+import { WaiterGroup } from "../../src/waiting/waiter-group.js";
+import { faulty, request, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -195,4 +196,47 @@ test("a grave warning that nobody listens to is one of the process, once for eac
   ]);
   const page = "https://github.com/dlock/dlock/blob/main/docs/errors.md";
   expect(details).toEqual([`${page}#self_deadlock`, "https://example.com", `${page}#eviction`]);
+});
+
+test("the end of a wait says how long it took", async () => {
+  const on = { acquired: vi.fn(), abandoned: vi.fn() };
+  const locks = await createLocks("memory:", { on });
+  await sleep(1_000);
+  const calls = [
+    locks.withLock("k", () => sleep(200)),
+    locks.acquire("k", { waitTimeout: 50 }),
+    locks.withLock("k", () => {}),
+  ];
+  await Promise.allSettled(calls);
+  expect(on.acquired.mock.calls).toMatchObject([[{ waited: 0 }], [{ waited: 200 }]]);
+  expect(on.abandoned.mock.calls).toMatchObject([[{ waited: 50 }]]);
+});
+
+test("each call that has to wait is contended once, as soon as that is known", async () => {
+  const contended = vi.fn();
+  const locks = await createLocks("memory:", { on: { contended } });
+  const section = () => locks.withLock("k", () => sleep(100));
+  const calls = [section(), section(), section(), section(), section()];
+  await sleep(10);
+  expect(contended).toHaveBeenCalledTimes(4);
+  calls.push(section());
+  expect(contended).toHaveBeenCalledTimes(5);
+  await Promise.all(calls);
+  expect(contended).toHaveBeenCalledTimes(5);
+});
+
+test("the very first call of a process is contended too", () => {
+  const group = new WaiterGroup(request as never, "");
+  const waiter = { order: 0, deadline: 1, reportContended: vi.fn() };
+  group.join(waiter as never, undefined as never);
+  group.reportContended(undefined as never);
+  expect(waiter.reportContended).toHaveBeenCalledOnce();
+});
+
+test("readers of a free lock, and a call that shares the hold around it, are not contended", async () => {
+  const contended = vi.fn();
+  const locks = await createLocks("memory:", { on: { contended } });
+  await Promise.all([1, 2, 3].map(() => locks.withLock("k", { mode: "shared" }, () => {})));
+  await locks.withLock("k", () => locks.withLock("k", { reentrant: true }, () => {}));
+  expect(contended).not.toHaveBeenCalled();
 });

@@ -153,3 +153,27 @@ test("close ends the hold of a reader, also after another reader of the key has 
   await locks.close();
   expect(second!.signal.aborted).toBe(true);
 });
+
+test("with a grace, a waiter is refused at once, and a single try has that long for its answer", async () => {
+  const provider = faulty({ tryAcquire: (inner, _, { key }) => (key === "quick" ? sleep(50).then(inner) : never()) });
+  const locks = await createLocks(provider, { backendTimeout: 1_000 });
+  const since = performance.now();
+  const calls = [locks.acquire("waits"), locks.tryWithLock("quick", () => {}), locks.tryAcquire("silent")];
+  const outcomes = calls.map((call) =>
+    call.then(
+      () => "done",
+      ({ code }) => `${code} after ${performance.now() - since}`,
+    ),
+  );
+  await locks.close({ grace: 200 });
+  expect(await Promise.all(outcomes)).toEqual(["LOCK_CLOSED after 0", "done", "LOCK_CLOSED after 200"]);
+});
+
+test("a wait that was cancelled just before close keeps its own reason", async () => {
+  const locks = await createLocks("memory:");
+  const controller = new AbortController();
+  const call = locks.acquire("k", { signal: controller.signal }).catch((reason: unknown) => reason);
+  controller.abort("gone");
+  await locks.close();
+  expect(await call).toBe("gone");
+});

@@ -100,6 +100,13 @@ test("a holder of the same locks is told at once, and close does not leave its h
   expect(await forced).toMatchObject({ code: "LOCK_CLOSED" });
 });
 
+test("of two readers of the same locks, only the one with the token is told", async () => {
+  const { holder } = await held();
+  const readers = [await holder.acquire("r", { mode: "shared" }), await holder.acquire("r", { mode: "shared" })];
+  await holder.forceRelease("r", { fencingToken: readers[1]!.fencingToken, grace: 0 });
+  expect(readers.map(({ signal }) => signal.aborted)).toEqual([false, true]);
+});
+
 test("where nothing can take a lock away, the call rejects after the grace, and the holder stays asked", async () => {
   const { operator, lock, fencingToken } = await held("inspect", "revoke");
   await expect(operator.forceRelease("k", { fencingToken, grace: 0 })).rejects.toThrow(/"web:1" has not given "k" up/);

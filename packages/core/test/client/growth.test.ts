@@ -113,3 +113,13 @@ test("of all routes that fit a key, the most specific one decides, whatever thei
     }
   }
 });
+
+test("the hundred are owners: each has places for all its readers, and one that leaves makes room for one other", async () => {
+  await using locks = await createLocks("memory:");
+  await locks.acquire("k");
+  const owners = Array.from({ length: 110 }, (_, owner) => owner).toSpliced(100, 0, 0);
+  for (const owner of owners)
+    locks.acquire("k", { mode: "shared", owner: `${owner}`, waitTimeout: owner === 0 ? 100 : 500 }).catch(() => {});
+  const placesAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters.length);
+  expect([await placesAfter(50), await placesAfter(100)]).toEqual([101, 100]);
+});

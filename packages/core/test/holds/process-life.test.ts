@@ -101,3 +101,9 @@ test("a hold that was revoked does not keep it alive while its section hangs", a
   await sleep(50);
   expect(keepsAlive).toBe(false);
 });
+
+test("a wait inside a section leaves nothing that keeps it alive, where the number of locks is limited", async () => {
+  const locks = await createLocks({ ...faulty({}), capacityFor: () => ({ most: 2 }) });
+  await locks.withLock("outer", () => locks.withLock("inner", () => {}));
+  expect(keepsAlive).toBe(false);
+});

@@ -2,7 +2,7 @@ import { createLocks, LockBackendError, type LockProvider, LockTimeoutError } fr
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, never, request, sleep, stall, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, request, sleep, stall, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -315,4 +315,111 @@ test("a backend is asked with a deadline that comes, also if it may be silent fo
   await (await locks.acquire("k")).release();
   await (await locks.tryAcquire("k", { backendTimeout: Number.POSITIVE_INFINITY }))?.release();
   expect(deadlines.map(Number.isFinite)).toEqual([true, true]);
+});
+
+test.each([
+  ["an error that will not pass", () => Promise.reject(new Error("a bug")), 1_000],
+  ["its backendTimeout", never<undefined>, 1_000],
+  [
+    "it was cancelled",
+    () => sleep(50).then(() => Promise.reject(new LockBackendError("cut", { retryable: true }))),
+    10,
+  ],
+])("a single try does not ask again after %s", async (_, answer, cancelAt) => {
+  const tryAcquire = vi.fn(answer);
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(), cancelAt);
+  const locks = await createLocks(faulty({ tryAcquire }), { backendTimeout: 100 });
+  await expect(locks.tryAcquire("k", { signal: controller.signal })).rejects.toThrow();
+  await sleep(200);
+  expect(tryAcquire).toHaveBeenCalledOnce();
+});
+
+test("a single try releases nothing after a refusal, and once when it is cancelled", async () => {
+  const release = vi.fn(async () => {});
+  const refused = new LockBackendError("refused", { noEffect: true });
+  const tryAcquire = vi
+    .fn(() => sleep(10).then<undefined>(() => Promise.reject(refused)))
+    .mockResolvedValueOnce(undefined);
+  const locks = await createLocks(faulty({ tryAcquire, release }));
+  expect(await locks.tryAcquire("k")).toBeUndefined();
+  expect(release).not.toHaveBeenCalled();
+  const controller = new AbortController();
+  const call = locks.tryAcquire("k", { signal: controller.signal });
+  controller.abort("gone");
+  await expect(call).rejects.toBe("gone");
+  await sleep(100);
+  expect(release).toHaveBeenCalledOnce();
+});
+
+test("an error that will not pass ends all waits with the same options, although only one attempt had it", async () => {
+  let failures = 1;
+  const provider = faulty({ tryAcquire: (inner) => (failures-- > 0 ? Promise.reject(new Error("a bug")) : inner()) });
+  const locks = await createLocks(provider);
+  const outcomes = await Promise.allSettled([1, 2, 3].map(() => locks.withLock("k", () => {})));
+  expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
+});
+
+test.each(["claim", "renew"])(
+  "a provider that throws at %s ends a call that waits behind another, and keeps nothing",
+  async (step) => {
+    const bug = () => {
+      throw new TypeError("a bug");
+    };
+    const provider = faulty({
+      claim: ({ owner }, make) => {
+        if (owner !== "second") return make();
+        return step === "claim" ? bug() : Object.defineProperty(make(), "renew", { get: bug });
+      },
+    });
+    const locks = await createLocks(provider);
+    const first = locks.withLock("k", () => sleep(10));
+    await expect(locks.acquire("k", { owner: "second", waitTimeout: 100 })).rejects.toMatchObject({
+      cause: { message: "a bug" },
+    });
+    await first;
+    await sleep(10);
+    expect((await locks.inspect("k")).holders).toEqual([]);
+  },
+);
+
+test("a wait ends after its own backendTimeout when the question of a more patient call is the one without an answer", async () => {
+  const provider = faulty({
+    tryAcquire: (_, __, { owner }) => (owner === "hasty" ? sleep(60).then(() => undefined) : never()),
+    waitTurn: never,
+  });
+  const locks = await createLocks(provider);
+  const since = performance.now();
+  const hasty = locks.acquire("k", { owner: "hasty", backendTimeout: 100 });
+  await sleep(50);
+  locks.acquire("k", { backendTimeout: 1_000 }).catch(() => {});
+  await expect(hasty).rejects.toBeInstanceOf(LockBackendError);
+  expect(performance.now() - since).toBeLessThan(160);
+});
+
+test("a claim does not ask when the silence about another one has just ended its wait", async () => {
+  const turn = deferred();
+  const asked: string[] = [];
+  const provider = faulty({
+    tryAcquire: async (_, __, { owner }) => (asked.push(owner) <= 2 ? undefined : (stall(200), never())),
+    waitTurn: () => turn.promise,
+  });
+  const locks = await createLocks(provider, { backendTimeout: 100 });
+  const calls = Promise.allSettled(["a", "b"].map((owner) => locks.acquire("k", { owner })));
+  await sleep(10);
+  turn.resolve();
+  await calls;
+  expect(asked).toEqual(["a", "b", "a"]);
+});
+
+test("a silent wait for the turn is the backend's fault, also if it is not the first that waits", async () => {
+  await sleep(1_000);
+  const silentSince = performance.now();
+  const busy = { tryAcquire: async () => undefined, waitTurn: never };
+  const provider = faulty({
+    claim: ({ owner }, make) => Object.assign(make(), busy, owner === "b" && { silentSince }),
+  });
+  const locks = await createLocks(provider);
+  const outcomes = await Promise.allSettled(["a", "b"].map((owner) => locks.acquire("k", { owner, waitTimeout: 300 })));
+  expect(outcomes).toMatchObject([{ reason: { code: "LOCK_BACKEND" } }, { reason: { code: "LOCK_BACKEND" } }]);
 });

@@ -146,3 +146,32 @@ test("the error names no holder of this process who has released the lock", asyn
   await using _held = await elsewhere.acquire("k");
   expect(await failure(locks.acquire("k", { waitTimeout: 40 }))).toMatchObject({ holder: undefined });
 });
+
+test("a silent backend is not to blame either when it was asked after the time was over", async () => {
+  const locks = await createLocks(
+    faulty({ claim: (_, make) => Object.assign(make(), { tryAcquire: never }, stall(20)) }),
+  );
+  expect(await failure(locks.acquire("k", { waitTimeout: 1 }))).toBeInstanceOf(LockTimeoutError);
+});
+
+test("a failure that comes after the time was over is blamed by none of the waiters", async () => {
+  const locks = await createLocks(
+    faulty({
+      tryAcquire: (inner, _, { key }) =>
+        key === "k" ? sleep(1).then(() => (stall(60), Promise.reject(refused))) : inner(),
+    }),
+  );
+  await locks.withLock("quick", () => {});
+  const errors = await Promise.all([1, 2, 3].map(() => failure(locks.acquire("k", { waitTimeout: 40 }))));
+  for (const error of errors) expect(error).toBeInstanceOf(LockTimeoutError);
+});
+
+test("a failure is blamed however short the wait, but only until the backend answers again", async () => {
+  let failures = 0;
+  const tryAcquire = () => (failures-- > 0 ? Promise.reject(refused) : sleep(40).then(() => undefined));
+  const locks = await createLocks(faulty({ tryAcquire, waitTurn: () => sleep(1) }));
+  await locks.tryAcquire("k");
+  failures = 1;
+  const errors = await Promise.all([30, 110].map((waitTimeout) => failure(locks.acquire("k", { waitTimeout }))));
+  expect(errors).toMatchObject([{ code: "LOCK_BACKEND", cause: refused }, { code: "LOCK_TIMEOUT" }]);
+});

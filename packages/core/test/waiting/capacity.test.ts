@@ -1,7 +1,7 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { request, sleep, useOwnTime } from "../support.js";
+import { request, sleep, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -49,7 +49,17 @@ test.each<[string, (locks: Locks) => Promise<unknown>]>([
 
 test("a caller who holds nothing is not the one who fails", async () => {
   const locks = await twoAtMost("x", "y", "z");
-  const outside = locks.withLock("z", () => "done");
+  // The lock of another backend does not count.
+  const outside = (await createLocks("memory:")).withLock("a", () => locks.withLock("z", () => "done"));
   await Promise.allSettled([nested(locks, "a", "x"), nested(locks, "b", "y")]);
   expect(await outside).toBe("done");
+});
+
+test("a call takes no lock when its signal is that of a lock around it which has just ended", async () => {
+  const capacityFor = (key: string) => (key === "inner" && stall(2_000), { most: 2 });
+  const locks = await createLocks(Object.assign(memoryProvider(), { capacityFor }));
+  const section = locks.withLock("outer", { ttl: 1_000 }, ({ signal }) => locks.acquire("inner", { signal }));
+  await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
+  await sleep(10);
+  expect((await locks.inspect("inner")).holders).toEqual([]);
 });

@@ -1,6 +1,7 @@
+import { getEventListeners } from "node:events";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
-import { expect, test } from "vitest";
-import { faulty, never, sleep, useOwnTime } from "../support.js";
+import { expect, test, vi } from "vitest";
+import { faulty, never, sleep, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -81,4 +82,36 @@ test("a call that is cancelled under its first attempt leaves no hold, and the k
   await sleep(50);
   expect(await locks.inspect("k")).toMatchObject({ holders: [], waiters: [] });
   expect(await locks.withLock("k", { waitTimeout: 100 }, () => "held")).toBe("held");
+});
+
+test("a claim whose session is over from the beginning is not asked", async () => {
+  const tryAcquire = vi.fn(never);
+  const dead = { lost: AbortSignal.abort(), tryAcquire };
+  const provider = faulty({
+    claim: (_, make) => (provider.claims.length === 1 ? Object.assign(make(), dead) : make()),
+  });
+  await inTime((await createLocks(provider)).withLock("k", () => {}));
+  expect(tryAcquire).not.toHaveBeenCalled();
+});
+
+test("a claim that is not used, because the provider caused another call, leaves no listener on its session", async () => {
+  const lost = new AbortController().signal;
+  let inner: Promise<unknown> | undefined;
+  const provider = faulty({
+    claim: (_, make) => {
+      if (provider.claims.length === 1) inner = locks.withLock("k", () => {});
+      return Object.assign(make(), { lost });
+    },
+  });
+  const locks: Locks = await createLocks(provider);
+  await locks.withLock("k", () => {});
+  await inner;
+  expect(getEventListeners(lost, "abort")).toEqual([]);
+});
+
+test("a first answer that a blocked event loop read too late is not the backend's fault", async () => {
+  const provider = faulty({ tryAcquire: (inner, _, { key }) => inner().finally(() => key === "k" && stall(600)) });
+  const locks = await createLocks(provider);
+  await locks.withLock("quick", () => {});
+  await expect(locks.acquire("k", { waitTimeout: 300 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
 });

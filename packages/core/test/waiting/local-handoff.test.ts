@@ -227,6 +227,14 @@ test("a hold that is revoked while its release waits for tokens is not handed on
   expect([await released, await next]).toEqual([false, "held"]);
 });
 
+test("a claim is not handed on to a caller with another owner", async () => {
+  const locks = await createLocks(counting().provider);
+  const lock = await locks.acquire("k", { handoff });
+  const next = locks.withLock("k", { handoff, owner: "other" }, () => locks.inspect("k"));
+  await lock.release();
+  expect((await next).holders).toMatchObject([{ owner: "other" }]);
+});
+
 test("a caller with other options who came first is not overtaken", async () => {
   const { provider } = counting();
   const locks = await createLocks(provider);

@@ -2,7 +2,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -136,16 +136,38 @@ test("a hand-over that fails without effect is followed by a release", async () 
 });
 
 test.each([
-  ["a writer hands its lock over, also after another waiter has left", {}, 1],
-  ["a reader hands nothing over", shared, 0],
-])("%s", async (_, options, times) => {
+  ["a writer hands its lock over, also after another waiter has left", {}, {}, 1],
+  ["a reader hands nothing over", shared, {}, 0],
+  ["nothing is handed over to a reader", {}, shared, 0],
+])("%s", async (_, options, nextOptions, times) => {
   const handOver = vi.fn(() => Promise.reject(new Error("cut")));
   const locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { handOver }) }));
   const held = await locks.acquire("k", options);
   const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
-  const next = locks.withLock("k", () => {});
+  const next = locks.withLock("k", nextOptions, () => {});
   await expect(hasty).rejects.toThrow();
   await held.release();
   await next;
   expect(handOver).toHaveBeenCalledTimes(times);
+});
+
+test.each(["comes", "is lost"])("a waiter needs no wake-up after a hand-over whose answer %s", async (answer) => {
+  const provider = faulty({
+    claim: (_, make) => {
+      const claim = make();
+      const handOver = async (next: LeaseClaim, deadline: number) => {
+        await claim.release();
+        const token = await next.tryAcquire(deadline);
+        return answer === "comes" ? token : Promise.reject(new Error("cut"));
+      };
+      return Object.assign(claim, { handOver, waitTurn: never });
+    },
+  });
+  const locks = await createLocks(provider);
+  expect(
+    await run(locks, [
+      ["a", {}],
+      ["b", { waitTimeout: 1_000 }],
+    ]),
+  ).toBe("a+ a- b+ b-");
 });

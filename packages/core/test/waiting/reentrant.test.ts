@@ -1,5 +1,5 @@
 import { createLocks, type Lock } from "@dlock/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { deferred, faulty, sessionProvider, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -237,7 +237,7 @@ test("reentrant: who waits to share a hold alone is refused when the hold was do
   });
   go.resolve();
   await first;
-  expect(await second).toMatchObject({ code: "LOCK_REENTRY" });
+  expect(await second).toMatchObject({ code: "LOCK_REENTRY", message: expect.stringContaining("is held shared") });
 });
 
 test("reentrant: a hold that ends with its process is shared too", async () => {
@@ -269,4 +269,38 @@ test("reentrant: a call is told at once when the hold is lost as it begins to wa
   });
   await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
   expect(outcome).toMatchObject({ code: "LOCK_LOST" });
+});
+
+test("reentrant: a wait for a share that ends within two ttl is no deadlock", async () => {
+  const warning = vi.fn();
+  const locks = await createLocks("memory:", { ttl: 1_000, on: { warning } });
+  await locks.withLock("k", () => Promise.all([1, 2].map(() => locks.withLock("k", again, () => sleep(1_900)))));
+  expect(warning).not.toHaveBeenCalled();
+});
+
+test.each([0, 1])(
+  "reentrant: a waiter hears of a loss while the share before it is kept, after %i others have left",
+  async (others) => {
+    const locks = await createLocks("memory:");
+    const section = locks.withLock("k", { ttl: 1_000, autoRenew: false }, async () => {
+      await locks.acquire("k", again);
+      if (others > 0) locks.acquire("k", { ...again, waitTimeout: 10 }).catch(() => {});
+      await locks.acquire("k", { ...again, waitTimeout: 1_500 });
+    });
+    await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
+  },
+);
+
+test("reentrant: nobody gets a share of a hold that was revoked", async () => {
+  const locks = await createLocks("memory:");
+  let outcome: unknown;
+  const section = locks.withLock("k", async () => {
+    const first = await locks.acquire("k", again);
+    const second = locks.acquire("k", again).catch((error: unknown) => error);
+    await locks.forceRelease("k", { any: true, grace: 0 });
+    await first.release();
+    outcome = await second;
+  });
+  await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
+  expect(outcome).toMatchObject({ code: "LOCK_LOST", revoked: true });
 });

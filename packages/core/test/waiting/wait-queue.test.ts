@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
-import { createLocks, LockTimeoutError } from "@dlock/core";
+import { createLocks, LockBackendError, LockTimeoutError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { faulty, runProgram, sleep, stall, until, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -215,4 +215,68 @@ test("a process that waits with a deadline stays alive until the wait ends", asy
     await Promise.all([locks.acquire("k", { waitTimeout: 1_000 }).catch(report), locks.tryAcquire("k", { backendTimeout: 60 }).catch(report)]);`;
   // On a busy machine, a new process takes tens of ms to ask its first question, and a wait that ended before says nothing of the backend.
   expect(await runProgram(program)).toBe("LOCK_BACKEND\nLOCK_BACKEND\n");
+});
+
+test.each(["a grant", "an error"])("%s for a claim that was given up reaches no other waiter", async (answer) => {
+  const provider = faulty({
+    tryAcquire: async (inner, _, asked) => {
+      if (asked === provider.claims[0]) return sleep(200).then(inner);
+      const token = await inner();
+      await sleep(50);
+      return answer === "a grant" ? token : Promise.reject(new Error("cut"));
+    },
+  });
+  const locks = await createLocks(provider);
+  const first = locks.acquire("k", { limit: 2 });
+  await expect(locks.acquire("k", { limit: 2, waitTimeout: 10 })).rejects.toThrow();
+  const { fencingToken } = await first;
+  expect((await locks.inspect("k")).holders).toMatchObject([{ fencingToken }]);
+});
+
+test("a grant that comes too late for its caller makes no hold", async () => {
+  const lost = vi.fn();
+  const locks = await createLocks(faulty({ tryAcquire: (inner) => inner().finally(() => stall(60)) }), {
+    on: { lost },
+  });
+  await expect(locks.acquire("k", { waitTimeout: 30 })).rejects.toThrow();
+  await locks.close();
+  expect(lost).not.toHaveBeenCalled();
+});
+
+test("a claim does not wait for its turn when a listener has ended the last wait", async () => {
+  const controller = new AbortController();
+  const waitTurn = vi.fn(async () => {});
+  const provider = faulty({ tryAcquire: async () => undefined, waitTurn });
+  const locks = await createLocks(provider, { on: { contended: () => controller.abort("gone") } });
+  await expect(locks.acquire("k", { signal: controller.signal })).rejects.toBe("gone");
+  expect(waitTurn).not.toHaveBeenCalled();
+});
+
+test.each([
+  ["between two polls", async () => undefined],
+  ["with an error", () => Promise.reject(new LockBackendError("refused", { noEffect: true }))],
+])("a wait that ends %s leaves no timer", async (_, tryAcquire) => {
+  const locks = await createLocks(faulty({ tryAcquire, waitTurn: "left out" }));
+  await expect(locks.acquire("k", { waitTimeout: 2 })).rejects.toThrow();
+  await sleep(0);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+test("later attempts are asked for no longer than anybody would want them", async () => {
+  const deadlines = new Set<number>();
+  const provider = faulty({ tryAcquire: async (_, deadline) => void deadlines.add(deadline), waitTurn: "left out" });
+  const since = performance.now();
+  await expect((await createLocks(provider)).acquire("k", { waitTimeout: 6_000 })).rejects.toThrow();
+  expect([...deadlines]).toEqual([since + 6_000]);
+});
+
+test("a provider that leaves its listeners behind gets no signal more than ten times, or Node would warn", async () => {
+  const waits: unknown[] = [];
+  const provider = faulty({
+    tryAcquire: async () => undefined,
+    waitTurn: (_, signal) => (waits.push(signal), sleep(10)),
+  });
+  await expect((await createLocks(provider)).acquire("k", { waitTimeout: 305 })).rejects.toThrow();
+  expect(waits.length).toBeGreaterThan(20);
+  for (const signal of waits) expect(waits.filter((other) => other === signal).length).toBeLessThanOrEqual(10);
 });

@@ -137,3 +137,15 @@ test("a call that nobody awaits ends with its key when the locks are closed", as
   void locks.close();
   await expect(call).rejects.toThrow('closed before "report" was acquired: await each call before close()');
 });
+
+test("each forgotten release() is told, also after a wait in vain, and where the backend is polled", async () => {
+  const { locks, heard } = await open(faulty({ waitTurn: "left out" }));
+  const first = await locks.acquire("k");
+  await expect(locks.acquire("k", { waitTimeout: 100 })).rejects.toThrow();
+  const calls = [locks.acquire("k"), locks.acquire("k", { waitTimeout: 9_000 })];
+  await sleep(2_000);
+  expect(heard).toMatchObject([{ code: "SELF_DEADLOCK", after: 1_100 }]);
+  await first.release();
+  await Promise.allSettled(calls);
+  expect(heard).toHaveLength(2);
+});
