@@ -17,7 +17,6 @@ export const redisParts = [
     "released/rights": all,
     "lock/hand-over": "never asked",
     "lock/tokens": all,
-    "notifications/push": "a shorter time",
   }),
   part(["redis-claim"], {
     "lock/attempts": all,

@@ -154,6 +154,14 @@ test("a claim that is always sent to the other layout goes three times, and then
   expect(refusals).toBe(4);
 });
 
+test("while the subscription is not answered, an attempt says before its deadline that the lock is held", async () => {
+  const key = name();
+  await client.set(`dlock:${key}`, "theirs");
+  const { claim, provider } = open(await changing((answer) => (answer.includes("\r\nsubscribe\r\n") ? "" : answer)));
+  await provider.connect();
+  expect(await claim(key).tryAcquire(soon(900))).toBeUndefined();
+});
+
 test("a process subscribes anew when the server counts no listener for a claim that waits", async () => {
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
