@@ -407,6 +407,9 @@ test("a claim does not ask when the silence about another one has just ended its
   const locks = await createLocks(provider, { backendTimeout: 100 });
   const calls = Promise.allSettled(["a", "b"].map((owner) => locks.acquire("k", { owner })));
   await sleep(10);
+  // It needs no question of its own.
+  locks.acquire("k", { owner: "a" }).catch(() => {});
+  await sleep(10);
   turn.resolve();
   await calls;
   expect(asked).toEqual(["a", "b", "a"]);

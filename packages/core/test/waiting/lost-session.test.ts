@@ -35,17 +35,27 @@ test("waiters keep their order when their sessions end, and the failure is one t
   expect(backendFailed.mock.calls[0]).toMatchObject([{ error: { key: "k", retryable: true } }]);
 });
 
-test("calls may come and go before the next claim is made, and what the old one heard says nothing about them", async () => {
+test("calls may come and go before the next claim is made", async () => {
   const { backend, expire, locks } = await withSessions();
   const read = (waitTimeout: number) => locks.withLock("k", { mode: "shared", waitTimeout }, () => "read");
   const calls = [read(11), read(1_000)];
   await sleep(10);
   backend.state = "free";
   expire();
-  const contended = vi.fn();
-  locks.on("contended", contended);
   const outcomes = await Promise.allSettled([...calls, read(1_000)]);
   expect(outcomes).toMatchObject([{ status: "rejected" }, { value: "read" }, { value: "read" }]);
+});
+
+test("what a claim heard before its session ended makes no later call contended", async () => {
+  const { backend, expire, locks } = await withSessions();
+  const read = () => locks.withLock("k", { mode: "shared" }, () => {});
+  const first = read();
+  await sleep(10);
+  backend.state = "free";
+  expire();
+  const contended = vi.fn();
+  locks.on("contended", contended);
+  await Promise.all([first, read()]);
   expect(contended).not.toHaveBeenCalled();
 });
 

@@ -73,10 +73,13 @@ test("a backend that answered before is only slow, and one that refuses for good
   expect([...slow.heard, ...wrong.heard]).toEqual([]);
 });
 
+/** No other test leaves a hold of this key behind, which could have the same token and cause a second warning. */
+const forgotten = "forgotten";
+
 test("a forgotten release() is told after a second, and not again", async () => {
   const { locks, heard } = await open("memory:");
-  await locks.acquire("k", { owner: "importer" });
-  await expect(locks.acquire("k", { waitTimeout: 100_000 })).rejects.toThrow();
+  await locks.acquire(forgotten, { owner: "importer" });
+  await expect(locks.acquire(forgotten, { waitTimeout: 100_000 })).rejects.toThrow();
   expect(heard).toEqual([
     {
       code: "SELF_DEADLOCK",
@@ -90,8 +93,8 @@ test("callers of a server wait for each other, and are told only after two ttl",
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   const { locks, heard } = await open("memory:");
-  await locks.acquire("k");
-  await expect(locks.acquire("k", { waitTimeout: 100_000 })).rejects.toThrow();
+  await locks.acquire(forgotten);
+  await expect(locks.acquire(forgotten, { waitTimeout: 100_000 })).rejects.toThrow();
   expect(heard).toMatchObject([{ code: "SELF_DEADLOCK", after: 60_000 }]);
 });
 
@@ -140,9 +143,9 @@ test("a call that nobody awaits ends with its key when the locks are closed", as
 
 test("each forgotten release() is told, also after a wait in vain, and where the backend is polled", async () => {
   const { locks, heard } = await open(faulty({ waitTurn: "left out" }));
-  const first = await locks.acquire("k");
-  await expect(locks.acquire("k", { waitTimeout: 100 })).rejects.toThrow();
-  const calls = [locks.acquire("k"), locks.acquire("k", { waitTimeout: 9_000 })];
+  const first = await locks.acquire(forgotten);
+  await expect(locks.acquire(forgotten, { waitTimeout: 100 })).rejects.toThrow();
+  const calls = [locks.acquire(forgotten), locks.acquire(forgotten, { waitTimeout: 9_000 })];
   await sleep(2_000);
   expect(heard).toMatchObject([{ code: "SELF_DEADLOCK", after: 1_100 }]);
   await first.release();
