@@ -3,7 +3,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { paced, sleep, until } from "@dlock/testbed/kit";
+import { paced, sleep, soon, staysPending, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
   application,
@@ -211,6 +211,18 @@ describe.each(servers)("strategy version on $name", (server) => {
       expect(await lock.release()).toBe(true);
     }),
   );
+
+  test("a holder that asks again while its row is locked is not refused: it gets its token afterwards, or an error", async () => {
+    const [provider, key] = [provide(database.url), newKey()];
+    const holder = claim(provider, key, 60_000);
+    const token = await ask(holder);
+    const end = await lockRow(server, key);
+    await expect(holder.tryAcquire(soon(200))).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    const again = ask(holder);
+    expect(await staysPending(again, 100)).toBe(true);
+    await end();
+    expect(await again).toBe(token);
+  });
 
   test("a renewal that waits for a locked row rejects in time, and no ghost of it is left in the server", async () => {
     const provider = provide(database.url);

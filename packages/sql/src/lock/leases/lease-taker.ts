@@ -1,4 +1,4 @@
-import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
+import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { Bindings } from "../../families/contract/database.js";
 import type { RunStatement, TakeBindings, Turn } from "../../families/contract/statements/leases.js";
 import { corruptRow } from "../../families/tables/corrupt-row.js";
@@ -6,6 +6,9 @@ import { checkLimit } from "./holder-group.js";
 import type { LeaseStatement } from "./lease-batch.js";
 import type { Taken } from "./leases.js";
 import type { PreparedTable } from "./prepared-table.js";
+
+/** ms after which a holder asks again for its own row. */
+const lockedRowPause = 20;
 
 /** The attempt of a claim to take a lease alone. */
 export interface Attempt {
@@ -37,6 +40,11 @@ export function leaseTaker(table: PreparedTable): LeaseStatement<Attempt, Taken>
     // process's clock too.
     if (clock !== undefined && clock >= deadline) return take(run, attempt, until);
     if (corrupt !== undefined) throw corruptRow(table.name, attempt.request.key, corrupt);
+    if (holder === attempt.request.id) {
+      // The claim holds, and its row was skipped because another statement has locked it. A refusal would be wrong.
+      await delay(lockedRowPause, { background: false });
+      return take(run, attempt, until);
+    }
     if (holder !== undefined) checkLimit(attempt.request, holder);
     return { token, holder };
   }
