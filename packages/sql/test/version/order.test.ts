@@ -43,6 +43,17 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     },
   );
 
+  test("a waiter has its place under its key, also if JSON would escape that", async () => {
+    const [key, table] = [`${newKey()} "a" \\ é 🔑`, newTable()];
+    const [holder, waiter] = [claim(open({ table }), key), claim(open({ table }), key)];
+    await ask(holder);
+    const winning = win(waiter);
+    const beside = `SELECT 1 FROM ${table}_holders AS place JOIN ${table} AS lease ON place.${column} = lease.${column}`;
+    await until(async () => (await database.query(beside).catch(() => [])).length === 1, 5_000);
+    await holder.release();
+    await winning;
+  });
+
   test("a newcomer does not take a free lease that somebody waits for, unless it only tries or has no queue", async () => {
     const key = newKey();
     const { holder } = await withSilentWaiter(key);

@@ -85,7 +85,12 @@ export class HolderRows {
     limits: CallLimits,
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
-    const entering = requests.map(({ id, owner }, place): EnteringClaim => ({ claim: id, owner, place }));
+    const { textInJson = String } = this.#statements;
+    const entering = requests.map(({ id, owner }, place): EnteringClaim => ({
+      claim: id,
+      owner: textInJson(owner),
+      place,
+    }));
     const room = mode === "shared" ? unlimited : limit;
     const bindings = {
       ...this.#bindingsOf(requests),

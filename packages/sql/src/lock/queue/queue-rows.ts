@@ -53,8 +53,9 @@ export class QueueRows {
 
   /** Writes the places, or restarts their time. */
   async enter(places: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
-    const json = JSON.stringify(places.map(({ key, claim, ticket }) => ({ key, claim, ticket })));
-    await this.#query(this.#statements.enter, { places: json, process: this.#process }, limits);
+    const { enter, textInJson = String } = this.#statements;
+    const json = JSON.stringify(places.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
+    await this.#query(enter, { places: json, process: this.#process }, limits);
   }
 
   /** Resolves with the view of each key that has a lease. */

@@ -16,6 +16,8 @@ export interface HolderStatements {
   readonly index?: string;
   /** Units of the time in the table that are one millisecond. */
   readonly perMs: bigint;
+  /** Returns a label as it stands in `:entering`; default: the label itself. */
+  readonly textInJson?: (text: string) => string;
   /** Inserts a free lease, unless the key has one. */
   readonly insertLease: string;
   /**

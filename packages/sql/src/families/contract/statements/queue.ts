@@ -6,6 +6,8 @@ import { groupColumn as group } from "./holders.js";
  * Exclusion depends on none of this, and earlier releases ignore it.
  */
 export interface QueueStatements {
+  /** Returns a key as it stands in `:places`; default: the key itself. */
+  readonly textInJson?: (text: string) => string;
   /**
    * Writes the `:places`, which are `EnteringPlace`s as JSON, or restarts their time. `:process` stands in place of an owner. A ticket from
    * a clock that was ahead becomes the present time, or everybody who comes would stand before it.

@@ -11,6 +11,7 @@ import {
 import { place as queued } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
+import { hexColumn, textInJson } from "./json-text.js";
 import { dayAgo, notLate, now, tableExists, today, ttl } from "./leases.js";
 
 /**
@@ -44,8 +45,8 @@ STRAIGHT_JOIN ${holders} AS mine FORCE INDEX (PRIMARY) ON mine.\`key\` = lease.\
   );
   // Until it joins, a claim has its place for a token. Another attempt of the claim may have joined already.
   const placeAll = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-SELECT :key, id, '${nobody}', label, place, ${now} FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
-  id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', label TEXT CHARACTER SET utf8mb4 PATH '$.owner', place INT PATH '$.place'
+SELECT :key, id, '${nobody}', CONVERT(UNHEX(label) USING utf8mb4), place, ${now} FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
+  id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ${hexColumn("label", "owner")}, place INT PATH '$.place'
 )) AS wanted ON DUPLICATE KEY UPDATE ${anew.join(", ")}`;
   // The place that the claim had in the queue becomes this row: else its deletion could come between this statement and the next.
   const place = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires) VALUES (:key, :claim, '${nobody}', '', 0, ${now})
@@ -86,6 +87,7 @@ WHERE lease.claim = :claim AND lease.expires > ${now}`;
   WHERE found.table_schema = :schema AND found.table_name = '${holderTable(name)}' AND found.column_name = '${oldGroupColumn}') AS old`,
     ),
     perMs: 1_000n,
+    textInJson,
     insertLease: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day) VALUES (:key, '', '', 0, 0, ${today})
 ON DUPLICATE KEY UPDATE version = version`,
     look: `SELECT lease.\`key\`, lease.claim, CAST(lease.version AS CHAR) AS version, CAST(lease.expires AS CHAR) AS expires,

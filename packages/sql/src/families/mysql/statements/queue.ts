@@ -7,7 +7,7 @@ import {
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { storedKeyLength } from "../../tables/stored-key.js";
+import { hexColumn, textInJson } from "./json-text.js";
 import { now } from "./leases.js";
 
 /** The queues of leases on MySQL and MariaDB. */
@@ -15,11 +15,11 @@ export function mysqlQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
   return {
     ...commonQueueStatements({ leases, holders, key: "`key`", now }),
+    textInJson,
     enter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-SELECT name, id, '${place}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
+SELECT UNHEX(name), id, '${place}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
 FROM JSON_TABLE(:places, '$[*]' COLUMNS (
-  name VARCHAR(${storedKeyLength}) CHARACTER SET utf8mb4 PATH '$.key', id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim',
-  ticket BIGINT PATH '$.ticket'
+  ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ticket BIGINT PATH '$.ticket'
 )) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${place}', VALUES(expires), expires),
   token = IF(${group} = '${place}', LEAST(token, ${now}), token)`,
     mark: `UPDATE (
