@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import type { StartedRedis } from "@dlock/testbed";
-import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { name, paced, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { waitedFor, locksAt, start } from "../own-server.js";
 import { opener } from "../side.js";
@@ -37,18 +37,21 @@ async function address() {
   return { url: link.url, before, after, move };
 }
 
-test("who waits for a shorter time than it takes to subscribe learns that the lock is held", async () => {
-  const redis = await start();
-  const link = await redis.link();
-  const [holder, waiter] = [await locksAt(redis.url), await locksAt(link.url)];
-  const key = name();
-  const held = await holder.acquire(key);
-  await (await waiter.acquire(name())).release();
-  link.delay(100);
-  // Two requests and their answers. To subscribe, three more are needed.
-  await expect(waiter.acquire(key, { waitTimeout: 600 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-  await held.release();
-});
+test(
+  "who waits for a shorter time than it takes to subscribe learns that the lock is held",
+  paced(async (pace) => {
+    const redis = await start();
+    const link = await redis.link();
+    const [holder, waiter] = [await locksAt(redis.url), await locksAt(link.url)];
+    const key = name();
+    const held = await holder.acquire(key);
+    await (await waiter.acquire(name())).release();
+    link.delay(pace * 100);
+    // Two requests and their answers. To subscribe, three more are needed.
+    await expect(waiter.acquire(key, { waitTimeout: pace * 600 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    await held.release();
+  }),
+);
 
 describe("the message that a lock is free", () => {
   test("follows an address that leads to another server, while the old one lives on", async () => {
