@@ -91,7 +91,7 @@ function survivorsOf(file, report) {
   const last = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")).files[file] : undefined;
   if (last?.source !== readFileSync(file, "utf8")) return [file];
   return last.mutants
-    .filter(({ status }) => status !== "Killed" && status !== "Ignored")
+    .filter((mutant) => hangs(mutant) || (mutant.status !== "Killed" && mutant.status !== "Ignored"))
     .map(({ location: { start, end } }) => `${file}:${start.line}:${start.column - 1}-${end.line}:${end.column - 1}`);
 }
 
@@ -127,6 +127,11 @@ async function mutate(copy, home, sources, part, options) {
   return JSON.parse(readFileSync(join(copy, "reports/mutation/mutation.json"), "utf8")).files;
 }
 
+/** A busy machine can make tests too slow as well, so the mutants that hang or crash are counted apart. */
+function hangs({ status, statusReason }) {
+  return status === "Timeout" || status === "RuntimeError" || /^(?:Test|Hook) timed out/.test(statusReason);
+}
+
 /** A survivor keeps its reason as long as its line of code stays the same, wherever that moves. */
 function summaryOf({ source, mutants }, before) {
   const lines = source.split("\n");
@@ -139,9 +144,6 @@ function summaryOf({ source, mutants }, before) {
       const same = before?.survivors.find((other) => other.code === code && other.mutant === mutant);
       return { line: start.line, code, mutant, reason: same?.reason ?? "" };
     });
-  // A busy machine can make tests too slow as well, so those that hang or crash are counted apart.
-  const hangs = ({ status, statusReason }) =>
-    status === "Timeout" || status === "RuntimeError" || /^(?:Test|Hook) timed out/.test(statusReason);
   const killed = mutants.filter((mutant) => mutant.status === "Killed" && !hangs(mutant));
   return { killed: killed.length, hung: mutants.filter(hangs).length, survivors };
 }
