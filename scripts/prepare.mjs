@@ -72,8 +72,12 @@ export async function install(pnpmFolder) {
     show: false,
   });
   if (status !== 0) throw new PreparationError(explain("the dependencies could not be installed", output));
-  mkdirSync(dirname(pnpmNote), { recursive: true });
-  writeFileSync(pnpmNote, pnpmFolder);
+  try {
+    mkdirSync(dirname(pnpmNote), { recursive: true });
+    writeFileSync(pnpmNote, pnpmFolder);
+  } catch {
+    // The note only saves time.
+  }
 }
 
 export async function build() {

@@ -7,7 +7,7 @@ import { families } from "../../client/families.js";
 import { sqliteRows } from "../../families/sqlite/rows.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/** The application's own knex, or a transaction of it, with only what is used here. Any copy of knex 3 has them. */
+/** The application's own knex, or a transaction of it, with only what is used here. Any copy of knex 0.95 or later has them. */
 export interface ApplicationKnex {
   (table: string): unknown;
   raw(sql: string, bindings: readonly unknown[]): unknown;
