@@ -32,6 +32,12 @@ export const promised = [
     runs: ["10.11.5", "11.4.5"],
     unavailable: "before 10.11, after 11.4",
   },
-  { name: "ZooKeeper", backend: "zookeeper", promise: "3.5 and later", runs: ["3.5.5", "newest"] },
+  {
+    name: "ZooKeeper",
+    backend: "zookeeper",
+    // Its new leader commits nothing, also for ZooKeeper's own client.
+    promise: "3.5 and later; 3.5.5 hangs after a failover",
+    runs: ["3.5.10", "newest"],
+  },
   { name: "SQLite", promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13", byOtherTests: "libsql 0.5.29" },
 ];
