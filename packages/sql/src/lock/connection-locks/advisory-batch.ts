@@ -1,8 +1,7 @@
-// Not `process.nextTick`, which fake timers replace.
-import { nextTick } from "node:process";
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { storedKey } from "../../families/tables/stored-key.js";
+import { turnEnd } from "../turn-end.js";
 import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 
@@ -10,7 +9,7 @@ import type { TokenTable } from "./token-table.js";
 const mostTogether = 128;
 
 /** A lock to take or to free. */
-interface Step extends LockStep {
+interface Step extends Omit<LockStep, "signal"> {
   readonly takes: boolean;
   /** Gets the row about a lock to take. */
   readonly resolve: (row: Row | undefined) => void;
@@ -33,9 +32,9 @@ export class AdvisoryBatch {
   }
 
   /** Takes or frees a lock. Resolves with the row about a lock to take. */
-  add(step: LockStep, takes: boolean): Promise<Row | undefined> {
+  add({ session, wanted, deadline }: LockStep, takes: boolean): Promise<Row | undefined> {
     return new Promise((resolve, reject) => {
-      this.#steps.push({ ...step, takes, resolve, reject });
+      this.#steps.push({ session, wanted, deadline, takes, resolve, reject });
       if (this.#busy) return;
       this.#busy = true;
       void this.#runAll();
@@ -80,8 +79,4 @@ export class AdvisoryBatch {
       if (steps.length === 1 || (step.takes && isRetryable(error))) step.reject(error);
       else await this.#run([step], true);
   }
-}
-
-function turnEnd(): Promise<void> {
-  return new Promise((resolve) => nextTick(resolve));
 }

@@ -4,6 +4,7 @@ import type { Bindings, CallLimits, Database } from "../../families/contract/dat
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, tokenIn } from "../../families/tables/corrupt-row.js";
 import { nameOfCut } from "../../families/tables/stored-key.js";
+import { turnEnd } from "../turn-end.js";
 import { textOf } from "./column-text.js";
 import { isGroup } from "./holder-group.js";
 import { LeaseBatch } from "./lease-batch.js";
@@ -29,6 +30,8 @@ export class LeaseTable implements Leases {
   readonly #takes: LeaseBatch<Attempt, Taken>;
   readonly #renewals: LeaseBatch<OwnLease, boolean>;
   readonly #releases: LeaseBatch<OwnLease, boolean>;
+  /** The releases that are under way, by key. They never reject. */
+  readonly #releasing = new Map<string, Promise<unknown>>();
   #released = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string) {
@@ -40,7 +43,12 @@ export class LeaseTable implements Leases {
     this.#releases = new LeaseBatch(leaseUpdate(this.table, giveUp, giveUpAll));
   }
 
-  take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {
+  async take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {
+    if (request.join) {
+      // The next waiter of this process asks as soon as the one before it holds. If it overtook that one's release, it would have to queue.
+      await turnEnd();
+      await this.#releasing.get(request.key);
+    }
     return this.#takes.ask({ request, turn }, limits);
   }
 
@@ -54,8 +62,10 @@ export class LeaseTable implements Leases {
 
   async giveUp({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
     const lease = { key: this.stored(key), claim: id };
-    if (!(await this.#releases.ask(lease, limits)))
-      await this.#wrote(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
+    const releasing = this.#releases.ask(lease, limits);
+    const forget = (): boolean => this.#releasing.delete(key);
+    this.#releasing.set(key, releasing.then(forget, forget));
+    if (!(await releasing)) await this.#wrote(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
     await this.released();
   }
 
