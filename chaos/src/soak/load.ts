@@ -17,6 +17,8 @@ export interface LoadConfig extends PlanTerms {
 
 const config = JSON.parse(process.argv[2] ?? "") as LoadConfig;
 const random = new Random(1);
+/** ms between two attempts of a caller, at most. With much less, all setups together need more than two processors. */
+const longestPause = 2_000;
 /** One signal for the whole process, as applications have it. A listener that stays on it shows in the heap. */
 const { signal } = new AbortController();
 const leaked: unknown[] = [];
@@ -36,7 +38,7 @@ async function work(locks: Locks): Promise<never> {
       // Timeouts and cut links belong to the load.
       if (!(error instanceof LockTimeoutError || error instanceof LockBackendError)) throw error;
     }
-    await sleep(random.between(0, 200));
+    await sleep(random.between(0, longestPause));
   }
 }
 

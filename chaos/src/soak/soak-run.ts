@@ -17,7 +17,8 @@ const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"]
 /** Keeps a backend busy for a time, and cuts a link now and then. Yields the samples. Throws if the load ends or does not answer. */
 export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
   const { entries, directEntry, clientLinks, ttl, timeScale = ttl, localHandoffs } = environment;
-  const keys = keysFor((await guaranteesOf(environment)).modes, 2);
+  // Only exclusive locks are handed on.
+  const keys = keysFor(localHandoffs === undefined ? (await guaranteesOf(environment)).modes : [], 2);
   const leaksOn = isControl ? directEntry : undefined;
   const config: LoadConfig = { entries, keys, ttl, timeScale, localHandoffs, leaksOn };
   const load = fork(new URL("load.js", import.meta.url), [JSON.stringify(config)], { execArgv });

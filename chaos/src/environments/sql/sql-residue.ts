@@ -3,6 +3,9 @@ import type { Census } from "../environment.js";
 
 type Ask = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
+/** The row in which `advisory` and `for-update` count tokens names the last claim, and has no end. */
+const notFree = "claim <> '' and expires > 0";
+
 /**
  * Resolves with rows that still name a client. These are leases that were not released, even expired ones, because every key was taken and
  * released once more after all workers had ended; and shared holders and waiters that have not expired. `now` is an expression for the time
@@ -11,11 +14,7 @@ type Ask = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]
 export async function sqlResidue(ask: Ask, tables: string, now: string): Promise<readonly string[]> {
   const names = (await ask(tables)).map(({ name }) => String(name));
   const looks = names.map(async (name) => {
-    const due = name.endsWith("_leases")
-      ? "claim <> '' and expires > 0"
-      : name.endsWith("_holders")
-        ? `expires > ${now}`
-        : "";
+    const due = name.endsWith("_leases") ? notFree : name.endsWith("_holders") ? `expires > ${now}` : "";
     if (due === "") return [];
     const rows = await ask(`select claim, owner, expires - ${now} as remaining from ${name} where ${due}`);
     return rows.map(
@@ -29,9 +28,7 @@ export async function sqlResidue(ask: Ask, tables: string, now: string): Promise
 export async function storedRows(ask: Ask, tables: string): Promise<number> {
   const names = (await ask(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
   const counts = await Promise.all(
-    names.map((name) =>
-      ask(`select count(*) as n from ${name}${name.endsWith("_leases") ? " where claim <> ''" : ""}`),
-    ),
+    names.map((name) => ask(`select count(*) as n from ${name}${name.endsWith("_leases") ? ` where ${notFree}` : ""}`)),
   );
   return counts.reduce((sum, [row]) => sum + Number(row?.["n"]), 0);
 }
