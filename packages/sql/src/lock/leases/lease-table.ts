@@ -1,5 +1,5 @@
 import { type FencingToken, type HolderStatus, type LockBackendError } from "@dlock/core";
-import { type ClaimRequest, keepProcessAlive, tokenTime } from "@dlock/core/adapter";
+import { type ClaimRequest, delay, keepProcessAlive, monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database } from "../../families/contract/database.js";
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, tokenIn } from "../../families/tables/corrupt-row.js";
@@ -16,6 +16,8 @@ import { isRevokedId, revokedId } from "./revoked-claim.js";
 
 /** Releases between two sweeps. A sweep deletes more rows than that many acquisitions can have added. */
 const sweepEvery = 100;
+/** ms that a waiter gives a release of its own process, at most: the answer may never come. */
+const releaseTime = 50;
 
 /** The last time that a lease was taken. */
 export interface LastAcquisition {
@@ -30,7 +32,7 @@ export class LeaseTable implements Leases {
   readonly #takes: LeaseBatch<Attempt, Taken>;
   readonly #renewals: LeaseBatch<OwnLease, boolean>;
   readonly #releases: LeaseBatch<OwnLease, boolean>;
-  /** The releases that are under way, by key. They never reject. */
+  /** The last release of each key, while it is under way. Never rejects. */
   readonly #releasing = new Map<string, Promise<unknown>>();
   #released = 0;
 
@@ -44,10 +46,11 @@ export class LeaseTable implements Leases {
   }
 
   async take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {
-    if (request.join) {
+    if (turn === turns.newcomer) {
       // The next waiter of this process asks as soon as the one before it holds. If it overtook that one's release, it would have to queue.
       await turnEnd();
-      await this.#releasing.get(request.key);
+      const releasing = this.#releasing.get(request.key);
+      if (releasing) await Promise.race([releasing, timeForRelease(limits)]);
     }
     return this.#takes.ask({ request, turn }, limits);
   }
@@ -63,8 +66,9 @@ export class LeaseTable implements Leases {
   async giveUp({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
     const lease = { key: this.stored(key), claim: id };
     const releasing = this.#releases.ask(lease, limits);
-    const forget = (): boolean => this.#releasing.delete(key);
-    this.#releasing.set(key, releasing.then(forget, forget));
+    const forget = (): boolean => this.#releasing.get(key) === over && this.#releasing.delete(key);
+    const over: Promise<unknown> = releasing.then(forget, forget);
+    this.#releasing.set(key, over);
     if (!(await releasing)) await this.#wrote(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
     await this.released();
   }
@@ -173,4 +177,8 @@ export class LeaseTable implements Leases {
   async #wrote(sql: string, bindings: Bindings, limits: CallLimits): Promise<boolean> {
     return (await this.table.query(sql, bindings, limits)).affected === 1;
   }
+}
+
+function timeForRelease({ deadline, signal }: CallLimits): Promise<void> {
+  return delay(Math.min(releaseTime, (deadline - monotonicNow()) / 2), { signal, background: true });
 }

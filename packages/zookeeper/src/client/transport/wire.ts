@@ -1,5 +1,4 @@
 import { connect, type Socket } from "node:net";
-// Not the global one: under fake timers a request has to leave as well.
 import { nextTick } from "node:process";
 import type { ConnectionOptions } from "node:tls";
 import { FrameSplitter } from "../frames/frame-splitter.js";
@@ -11,6 +10,9 @@ import { openTlsSocket } from "./tls-socket.js";
 const batchSize = 2_048;
 /** ms for which a closing socket waits for the server. */
 const longestFarewell = 30_000;
+
+// Bound at load: fake timers replace it, and CommonJS looks for it at each call.
+const afterStep = nextTick;
 
 /** Hears what happens to a wire. */
 interface WireListener {
@@ -57,7 +59,7 @@ export class Wire {
     const socket = this.#socket;
     if (socket.writableCorked === 0) {
       socket.cork();
-      nextTick(() => socket.uncork());
+      afterStep(() => socket.uncork());
     }
     socket.write(request);
     if (socket.writableLength > batchSize) socket.uncork();

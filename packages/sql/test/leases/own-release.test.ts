@@ -1,0 +1,59 @@
+import { now, until } from "@dlock/testbed/kit";
+import { afterEach, expect, test, vi } from "vitest";
+import type { Database } from "../../src/families/contract/database.js";
+import { turns } from "../../src/families/contract/statements/leases.js";
+import { postgresLeases } from "../../src/families/postgres/statements/leases.js";
+import { LeaseTable } from "../../src/lock/leases/lease-table.js";
+
+const holder = {
+  key: "key",
+  id: "holder",
+  owner: "test",
+  ttl: 1_000,
+  mode: "exclusive",
+  limit: 1,
+  join: true,
+} as const;
+const statements = postgresLeases("t");
+
+afterEach(() => void vi.useRealTimers());
+
+/** A holder releases in the turn of the event loop in which the next waiter asks. The test answers the release. */
+async function handOver() {
+  const sent: string[] = [];
+  let answer = () => {};
+  const answered = new Promise<void>((resolve) => (answer = resolve));
+  const database: Database = {
+    place: "a test",
+    isMissingTable: () => false,
+    isForeignTable: () => false,
+    close: async () => {},
+    query: async (sql, bindings) => {
+      if ("claim" in bindings)
+        sent.push(`${sql === statements.giveUp ? "release" : "take"} ${String(bindings["claim"])}`);
+      if (sql === statements.giveUp) await answered;
+      return { rows: [{ layout: "1", token: "7", clock: String(now() * 1_000) }], affected: 1 };
+    },
+  };
+  const table = new LeaseTable(database, statements, "t");
+  const limits = { deadline: now() + 60_000 };
+  await table.take(holder, limits);
+  const taken = table.take({ ...holder, id: "waiter" }, limits, turns.newcomer);
+  void table.giveUp(holder, limits);
+  return { sent, answer, taken };
+}
+
+test("a waiter asks when the release of its own process is answered", async () => {
+  // The time that it gives the release never ends.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  const { sent, answer, taken } = await handOver();
+  await new Promise(setImmediate);
+  expect(sent).toEqual(["take holder", "release holder"]);
+  answer();
+  expect(await taken).toEqual({ token: 7n });
+});
+
+test("a waiter asks all the same when that answer does not come", async () => {
+  const { sent } = await handOver();
+  await until(() => sent.includes("take waiter"), 5_000);
+});
