@@ -14,97 +14,107 @@ const places = servers.flatMap((server) =>
 const roundTrip = 360;
 const ttl = 1_000;
 
-describe.each(places)("over a slow link, strategy $strategy on $name", ({ database, postgres, strategy }) => {
-  async function slow(
-    onTestFinished: TestContext["onTestFinished"],
-    options: SqlOptions = {},
-  ): Promise<{ readonly locks: Locks; readonly link: UrlLink }> {
-    const link = await database.link();
-    const provider = sqlProvider({ url: link.url }, { strategy, ...options });
-    const locks = await createLocks(provider, { backendTimeout: 60_000 });
-    onTestFinished(async () => {
-      link.heal();
-      await locks.close();
-      await provider.close();
-      await link.close();
-    });
-    return { link, locks };
-  }
+/**
+ * As `paced`, with a pace of at least 2. Where a renewal waits for the answer to the one before it, a hold has only a fifth of its ttl to
+ * spare, and other tests stop this process or the server for 200 ms now and then.
+ */
+const unhurried = (run: (pace: number, context: TestContext) => Promise<void>) =>
+  paced((pace, context: TestContext) => run(Math.max(2, pace), context));
 
-  const holds: readonly SqlOptions[] = strategy === "version" ? [{}, { connections: 1 }] : [{}];
-  for (const options of holds) {
-    test.concurrent(
-      `a hold lives on, although no answer comes within a third of its ttl: ${JSON.stringify(options)}`,
-      paced(async (pace, { onTestFinished }: TestContext) => {
-        const { link, locks } = await slow(onTestFinished, options);
-        const told: string[] = [];
-        for (const event of ["renewFailed", "lost"] as const) locks.on(event, () => told.push(event));
-        const lock = await locks.acquire(newKey(), { ttl: pace * ttl });
+describe.concurrent.each(places)(
+  "over a slow link, strategy $strategy on $name",
+  ({ database, postgres, strategy }) => {
+    async function slow(
+      onTestFinished: TestContext["onTestFinished"],
+      options: SqlOptions = {},
+    ): Promise<{ readonly locks: Locks; readonly link: UrlLink }> {
+      const link = await database.link();
+      const provider = sqlProvider({ url: link.url }, { strategy, ...options });
+      const locks = await createLocks(provider, { backendTimeout: 60_000 });
+      onTestFinished(async () => {
+        link.heal();
+        await locks.close();
+        await provider.close();
+        await link.close();
+      });
+      return { link, locks };
+    }
+
+    const holds: readonly SqlOptions[] = strategy === "version" ? [{}, { connections: 1 }] : [{}];
+    for (const options of holds) {
+      test(
+        `a hold lives on, although no answer comes within a third of its ttl: ${JSON.stringify(options)}`,
+        unhurried(async (pace, { onTestFinished }) => {
+          const { link, locks } = await slow(onTestFinished, options);
+          const told: string[] = [];
+          for (const event of ["renewFailed", "lost"] as const) locks.on(event, () => told.push(event));
+          const lock = await locks.acquire(newKey(), { ttl: pace * ttl });
+          link.delay((pace * roundTrip) / 2);
+          await sleep(5 * lock.ttl);
+          lock.throwIfLost();
+          expect(told).toContain("renewFailed");
+          expect(told).not.toContain("lost");
+          link.heal();
+          expect(await lock.release()).toBe(true);
+        }),
+      );
+    }
+
+    test.runIf(strategy === "version")(
+      "so does the first reader, for whom the tables are made",
+      unhurried(async (pace, { onTestFinished }) => {
+        const { link, locks } = await slow(onTestFinished, { table: `leases_${crypto.randomUUID().slice(0, 8)}` });
+        const lock = await locks.acquire(newKey(), { ttl: pace * ttl, mode: "shared" });
         link.delay((pace * roundTrip) / 2);
-        await sleep(5 * lock.ttl);
+        await sleep(3 * lock.ttl);
         lock.throwIfLost();
-        expect(told).toContain("renewFailed");
-        expect(told).not.toContain("lost");
         link.heal();
         expect(await lock.release()).toBe(true);
       }),
     );
-  }
 
-  test.runIf(strategy === "version").concurrent(
-    "so does the first reader, for whom the tables are made",
-    paced(async (pace, { onTestFinished }: TestContext) => {
-      const { link, locks } = await slow(onTestFinished, { table: `leases_${crypto.randomUUID().slice(0, 8)}` });
-      const lock = await locks.acquire(newKey(), { ttl: pace * ttl, mode: "shared" });
-      link.delay((pace * roundTrip) / 2);
-      await sleep(3 * lock.ttl);
-      lock.throwIfLost();
-      link.heal();
-      expect(await lock.release()).toBe(true);
-    }),
-  );
+    test(
+      "the first lock, for which the connection is made, has most of its ttl left",
+      paced(async (pace, { onTestFinished }: TestContext) => {
+        for (const call of ["tryAcquire", "acquire"] as const) {
+          const { link, locks } = await slow(onTestFinished);
+          await locks.withLock(newKey(), async () => {});
+          const other = await slow(onTestFinished);
+          // Many round trips have to fit into the time that a database has for its answer.
+          other.link.delay(Math.min(pace, 3) * 60);
+          const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
+          expect(lock).toBeDefined();
+          lock!.throwIfLost(lock!.ttl / 2);
+          await sleep(2 * lock!.ttl);
+          lock!.throwIfLost();
+          expect(await lock!.release()).toBe(true);
+          link.heal();
+        }
+      }),
+    );
 
-  test.concurrent(
-    "the first lock, for which the connection is made, has most of its ttl left",
-    paced(async (pace, { onTestFinished }: TestContext) => {
-      for (const call of ["tryAcquire", "acquire"] as const) {
+    // for-update and the names of MySQL have none. Of MySQL's rows it is two statements, which are prepared at their first use: on the
+    // one connection that is open at first, too many round trips of a third of the ttl each.
+    test.skipIf(strategy === "for-update" || !postgres)(
+      "a downgrade whose answer comes late costs no hold (skipped on for-update, which has none, and on MySQL, where it takes several round trips)",
+      unhurried(async (pace, { onTestFinished }) => {
         const { link, locks } = await slow(onTestFinished);
-        await locks.withLock(newKey(), async () => {});
-        const other = await slow(onTestFinished);
-        // Many round trips have to fit into the time that a database has for its answer.
-        other.link.delay(Math.min(pace, 3) * 60);
-        const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
-        expect(lock).toBeDefined();
-        lock!.throwIfLost(lock!.ttl / 2);
-        await sleep(2 * lock!.ttl);
-        lock!.throwIfLost();
-        expect(await lock!.release()).toBe(true);
+        const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
+        await others.withLock(newKey(), { mode: "shared" }, async () => {});
+        const lock = await locks.acquire(key, { ttl: pace * ttl });
+        link.delay((pace * roundTrip) / 2);
+        await lock.downgrade().catch(() => {});
+        await sleep(3 * lock.ttl);
+        lock.throwIfLost();
+        const reader = await others.tryAcquire(key, { mode: "shared" });
+        expect(reader).toBeDefined();
+        await reader!.release();
         link.heal();
-      }
-    }),
-  );
-
-  // for-update and the names of MySQL have none. Of MySQL's rows it is two statements, which are prepared at their first use: on the
-  // one connection that is open at first, too many round trips of a third of the ttl each.
-  test.skipIf(strategy === "for-update" || !postgres)(
-    "a downgrade whose answer comes late costs no hold (skipped on for-update, which has none, and on MySQL, where it takes several round trips)",
-    paced(async (pace, { onTestFinished }: TestContext) => {
-      const { link, locks } = await slow(onTestFinished);
-      const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
-      await others.withLock(newKey(), { mode: "shared" }, async () => {});
-      const lock = await locks.acquire(key, { ttl: pace * ttl });
-      link.delay((pace * roundTrip) / 2);
-      await lock.downgrade().catch(() => {});
-      await sleep(3 * lock.ttl);
-      lock.throwIfLost();
-      const reader = await others.tryAcquire(key, { mode: "shared" });
-      expect(reader).toBeDefined();
-      await reader!.release();
-      link.heal();
-      expect(await lock.release()).toBe(true);
-    }),
-  );
-});
+        expect(await lock.release()).toBe(true);
+      }),
+    );
+  },
+);
 
 describe.each(servers.filter(({ postgres }) => postgres))("on $name", ({ database }) => {
   // Only where the server's processes are on this machine.
