@@ -13,18 +13,18 @@ export function fairness(run: ObservedRun): readonly Violation[] {
   if (run.guarantees.order !== "fifo") return [];
   const listening = listeningSince(run.holds);
   const calm = run.holds.filter(
-    (hold) =>
-      hold.alone &&
-      (hold.resolved !== undefined || endOf(hold) >= (listening.get(hold.proc) ?? 0)) &&
-      !during(run.incidents, hold.invoked, endOf(hold), run.recovery),
+    (hold) => hold.alone && !during(run.incidents, hold.invoked, endOf(hold), run.recovery),
   );
+  const check = (waiter: Hold, holds: readonly Hold[], most: number): readonly Violation[] =>
+    waiter.waits === undefined
+      ? []
+      : overtaken(waiter, Math.max(waiter.waits, listening.get(waiter.proc) ?? 0), holds, most);
   const { localHandoffs } = run;
-  if (localHandoffs === undefined)
-    return byKey(calm).flatMap((holds) => holds.flatMap((one) => overtaken(one, holds, 0)));
+  if (localHandoffs === undefined) return byKey(calm).flatMap((holds) => holds.flatMap((one) => check(one, holds, 0)));
   // A process that hands the lock on may have it, and a place in the queue before the waiter: each is good for so many holds more.
   const most = 2 * (localHandoffs + 1);
   return byKey(run.holds).flatMap((holds) =>
-    holds.filter((hold) => calm.includes(hold)).flatMap((one) => overtaken(one, holds, most)),
+    holds.filter((hold) => calm.includes(hold)).flatMap((one) => check(one, holds, most)),
   );
 }
 
@@ -36,10 +36,9 @@ function listeningSince(holds: readonly Hold[]): ReadonlyMap<string, number> {
   return since;
 }
 
-/** `most`: the number of times that one process may overtake the waiter. */
-function overtaken(waiter: Hold, holds: readonly Hold[], most: number): readonly Violation[] {
-  const { id, key, waits } = waiter;
-  if (waits === undefined) return [];
+/** `waits`: since when the waiter has its place. `most`: the number of times that one process may overtake it. */
+function overtaken(waiter: Hold, waits: number, holds: readonly Hold[], most: number): readonly Violation[] {
+  const { id, key } = waiter;
   const past = holds.filter(
     (hold) => hold.invoked > waits && Number(hold.granted) < endOf(waiter) && conflict(hold, waiter),
   );

@@ -4,11 +4,17 @@ import { fault, stay, story, runOf } from "../history/story.js";
 import { second, asks } from "./example-holds.js";
 
 describe("fairness", () => {
-  const waiter = story(
+  /** An earlier attempt of the same process, which waited. */
+  const listener = [
+    ...stay({ hold: "a0", token: 1, from: -1_000, until: -900, releaseStarted: -950 }),
+    ...story([-1_001, "a", { op: "wait", hold: "a0", key: "k" }]),
+  ];
+  const first = story(
     asks(100, 10_000),
     [110, "a", { op: "wait", hold: "a1", key: "k" }],
     [900, "a", { op: "acquire", phase: "ok", hold: "a1", key: "k", token: "9" }],
   );
+  const waiter = [...listener, ...first];
   const overtaking = [...waiter, ...stay({ ...second, releaseStarted: 400 })];
 
   const leaver = (waitTimeout: number) =>
@@ -17,11 +23,6 @@ describe("fairness", () => {
       [110, "a", { op: "wait", hold: "a1", key: "k" }],
       [900, "a", { op: "acquire", phase: "fail", hold: "a1", key: "k", why: "late" }],
     );
-  /** An earlier attempt of the same process, which waited. */
-  const listener = [
-    ...stay({ hold: "a0", token: 1, from: -1_000, until: -900, releaseStarted: -950 }),
-    ...story([-1_001, "a", { op: "wait", hold: "a0", key: "k" }]),
-  ];
 
   test("is broken by who came later and was first", () => expect(fairness(runOf(overtaking))).toHaveLength(1));
 
@@ -37,9 +38,10 @@ describe("fairness", () => {
     expect(fairness(runOf([...listener, ...leaver(200), ...next]))).toEqual([]);
   });
 
-  test("does not count who left before its process could be told that a lock is free", () => {
+  test("does not count a waiter before its process could be told that a lock is free", () => {
     const next = stay({ ...second, from: 320, releaseStarted: 400 });
     expect(fairness(runOf([...leaver(300), ...next]))).toEqual([]);
+    expect(fairness(runOf([...first, ...next]))).toEqual([]);
   });
 
   test("does not count who came before", () => {
