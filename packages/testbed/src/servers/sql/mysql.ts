@@ -86,7 +86,9 @@ async function start(
   const { answersMysql, MysqlAdmin } = await loadAdmin();
   const [port, password] = [await freePort(), randomUUID()];
   const url = `${flavour}://dlock:${password}@${loopback}:${port}/dlock`;
-  const options = Object.entries({ ...defaults, ...flavours[flavour].config, ...config, port: String(port) });
+  // Without a certificate, MariaDB 11.4 and later make one at each start, which takes seconds.
+  const plain = flavour === "mariadb" && config["ssl-cert"] === undefined ? { ssl: "OFF" } : {};
+  const options = Object.entries({ ...defaults, ...flavours[flavour].config, ...plain, ...config, port: String(port) });
   const program = {
     software: software(flavour),
     args: ["--defaults-file=my.cnf", ...options.map(([name, value]) => `--${name}=${value}`)],
