@@ -20,6 +20,8 @@ export interface Fault {
   readonly keepsSessions?: true;
   /** True if no hold that is renewed may be lost, because every request is answered well within a ttl. */
   readonly sparesHolds?: true;
+  /** Time in ms for which a waiter that dies meanwhile may delay the others, where that is longer than the environment says. */
+  readonly deadWaiter?: number;
   /** True if its effect is over at once. */
   readonly brief?: true;
   /** True if it must sometimes last longer than a ttl to do harm, however long that is. */

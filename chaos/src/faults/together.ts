@@ -36,11 +36,11 @@ export function together(one: Fault, other: Fault): Fault {
 
 const traits = ["forgets", "losesTokens", "movesClock", "endsConnections", "keepsSessions", "outlasts"] as const;
 
-/** Returns the traits that any of the faults has. */
+/** Returns the traits that any of the faults has, and the longest delay. */
 function traitsOf(faults: readonly Fault[]): Omit<Fault, "name" | "strike"> {
-  return Object.fromEntries(
-    traits.filter((trait) => faults.some((fault) => fault[trait])).map((trait) => [trait, true]),
-  );
+  const had = traits.filter((trait) => faults.some((fault) => fault[trait]));
+  const deadWaiter = Math.max(...faults.map((fault) => fault.deadWaiter ?? 0));
+  return { ...Object.fromEntries(had.map((trait) => [trait, true])), ...(deadWaiter > 0 && { deadWaiter }) };
 }
 
 /** With these traits the guarantees announce what happens to holds and tokens. */

@@ -36,7 +36,8 @@ type Trait = "forgets" | "losesTokens" | "movesClock" | "endsConnections" | "kee
 
 /** Runs workers and a nemesis on one backend for a time. Resolves with the history and what the checkers found in it. */
 export async function campaign(options: CampaignOptions): Promise<Outcome> {
-  const { environment, faults, folder, seed, defect } = options;
+  const { faults, folder, seed, defect } = options;
+  const environment = withBoundsOf(faults, options.environment);
   const random = new Random(seed);
   mkdirSync(folder, { recursive: true });
   const guarantees = await guaranteesOf(environment);
@@ -103,4 +104,10 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   };
   const run = observedRun(readHistory(folder), judgedBy);
   return { run, violations: [...checkers.flatMap((check) => check(run)), ...after] };
+}
+
+/** Returns the environment with the times that hold under these faults. What a dead waiter costs more, recovery takes longer. */
+function withBoundsOf(faults: readonly Fault[], environment: Environment): Environment {
+  const deadWaiter = Math.max(environment.deadWaiter, ...faults.map((fault) => fault.deadWaiter ?? 0));
+  return { ...environment, deadWaiter, recovery: environment.recovery + deadWaiter - environment.deadWaiter };
 }

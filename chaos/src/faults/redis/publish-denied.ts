@@ -7,6 +7,8 @@ export function publishDenied(servers: readonly Administrator[], user: string): 
   return {
     name: "publish-denied",
     sparesHolds: true,
+    // A grant that cannot be announced waits for the next poll of its waiter.
+    deadWaiter: 5_200,
     async strike() {
       const before = await refusals(servers, "publish");
       await change("-publish");
