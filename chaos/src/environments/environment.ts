@@ -14,6 +14,8 @@ export interface Environment extends FaultSite {
   readonly timeScale?: number;
   /** The callers of one process hand a lock on among themselves so many times; default: they do not. */
   readonly localHandoffs?: number;
+  /** True if waiters are not served in order here, whatever the guarantees of this build say. */
+  readonly unordered?: true;
   /** Time in ms after the end of a fault within which every key must be available again, unless it is held for so long. */
   readonly recovery: number;
   /** Time in ms for which a dead waiter may delay the waiters behind it. */

@@ -20,7 +20,9 @@ export function withReleases(open: OpenEnvironment): OpenEnvironment {
       const entries = environment.entries.map((entry, n) => (releases[n] ? entryFor(releases[n], entry) : entry));
       // The fence counters of the first release on Redis stay by design, as those of today do.
       const residue = async () => (await environment.residue()).filter((what) => !what.endsWith("}:dlock:fence"));
-      return { ...environment, name: `${environment.name}-released`, entries, only, residue };
+      // The first release hands a lock on within its own queue, in which `8d56bfed` never stands.
+      const order = environment.name === "redis" && { unordered: true as const };
+      return { ...environment, ...order, name: `${environment.name}-released`, entries, only, residue };
     } catch (error) {
       await environment.stop();
       throw error;

@@ -90,7 +90,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   const { ttl, recovery, deadWaiter } = environment;
   const having = (trait: Trait): readonly string[] => faults.filter((fault) => fault[trait]).map(({ name }) => name);
   const judgedBy = {
-    guarantees,
+    guarantees: environment.unordered ? { ...guarantees, order: "none" as const } : guarantees,
     ttl,
     recovery,
     deadWaiter,
