@@ -1,7 +1,7 @@
 import { byKey, type Hold } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
-import { type Stall, stallsOf } from "../history/stalls.js";
+import { stalledBetween, stallsOf } from "../history/stalls.js";
 
 /** The time that one key needed after one fault. */
 export interface Recovery {
@@ -48,10 +48,6 @@ export function recovery(run: ObservedRun): readonly Violation[] {
       holds: [],
       announced: false,
     }));
-}
-
-function stalledBetween(stalls: readonly Stall[], from: number, to: number): number {
-  return stalls.reduce((sum, stall) => sum + Math.max(0, Math.min(stall.to, to) - Math.max(stall.from, from)), 0);
 }
 
 /** Returns the ms until the next fault that took effect. A fault that found no target changes nothing. */

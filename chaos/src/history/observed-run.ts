@@ -2,6 +2,7 @@ import type { Guarantees } from "@dlock/core";
 import type { Event } from "./event.js";
 import { type Held, heldOf, type Hold, holdsOf } from "./hold.js";
 import { type Incident, incidentsOf } from "./incident.js";
+import { stalledBetween, stallsOf } from "./stalls.js";
 
 /** A history, prepared for the checkers. */
 export interface ObservedRun extends RunConditions {
@@ -59,10 +60,16 @@ export function observedRun(events: readonly Event[], terms: RunConditions): Obs
 const noticeDelay = 100;
 
 /** Returns true if the holder lost its connection, and the next one got the lock shortly before the holder heard of that. */
-export function wasCutOff(run: ObservedRun, { granted, lossToldAt, releaseStarted }: Held, next: number): boolean {
+export function wasCutOff(
+  run: ObservedRun,
+  { proc, granted, lossToldAt, releaseStarted }: Held,
+  next: number,
+): boolean {
   const { incidents, cutting, guarantees } = run;
   const over = Math.min(lossToldAt ?? Number.POSITIVE_INFINITY, releaseStarted ?? Number.POSITIVE_INFINITY);
-  if (guarantees.alive !== "connection" || over > next + noticeDelay) return false;
+  if (guarantees.alive !== "connection") return false;
+  // A process that stands still hears nothing.
+  if (over - stalledBetween(stallsOf(run).get(proc) ?? [], next, over) > next + noticeDelay) return false;
   return incidents.some(({ fault, begun, healed }) => cutting.includes(fault) && begun <= next && healed >= granted);
 }
 

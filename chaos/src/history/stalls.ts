@@ -35,3 +35,8 @@ export function stallsOf({ events }: { readonly events: readonly Event[] }): Rea
   }
   return stalls;
 }
+
+/** Returns the ms between two times that these stalls take. */
+export function stalledBetween(stalls: readonly Stall[], from: number, to: number): number {
+  return stalls.reduce((sum, stall) => sum + Math.max(0, Math.min(stall.to, to) - Math.max(stall.from, from)), 0);
+}

@@ -50,15 +50,18 @@ describe("overlap", () => {
 });
 
 test("a lock that lived by a connection that was cut may pass on while the news travels, and no longer", () => {
-  const judge = (toldAt: number, alive: "connection" | "lease", cut = "link-cut") => {
+  const judge = (toldAt: number, alive: "connection" | "lease", cut = "link-cut", stall = 0) => {
     const loser = { hold: "a1", token: 1, from: 100, until: 800, lossToldAt: toldAt };
     const events = [...stay(loser), ...stay(second), ...fault(cut, 280, 290)];
+    if (stall > 0) events.push(...story([320 + stall, "a", { op: "stall", from: 320 }]));
     const guarantees = { order: "none", fencing: "always", alive } as const;
     const judged = runOf(events, { guarantees, cutting: ["link-cut"] });
     return [...overlap(judged), ...lossNotice(judged)].map(({ announced }) => announced);
   };
   expect(judge(390, "connection")).toEqual([true, true]);
   expect(judge(410, "connection")).toEqual([false, false]);
+  expect(judge(450, "connection", "link-cut", 60)).toEqual([true, true]);
+  expect(judge(450, "connection", "link-cut", 40)).toEqual([false, false]);
   expect(judge(390, "lease")).toEqual([false, false]);
   expect(judge(390, "connection", "link-slow")).toEqual([false, false]);
 });
