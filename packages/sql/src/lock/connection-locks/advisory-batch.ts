@@ -1,7 +1,7 @@
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { storedKey } from "../../families/tables/stored-key.js";
-import { turnEnd } from "../turn-end.js";
+import { turnEnd } from "../leases/turn-end.js";
 import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 

@@ -4,7 +4,6 @@ import type { Bindings, CallLimits, Database } from "../../families/contract/dat
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, tokenIn } from "../../families/tables/corrupt-row.js";
 import { nameOfCut } from "../../families/tables/stored-key.js";
-import { turnEnd } from "../turn-end.js";
 import { textOf } from "./column-text.js";
 import { isGroup } from "./holder-group.js";
 import { LeaseBatch } from "./lease-batch.js";
@@ -13,6 +12,7 @@ import { leaseUpdate, type OwnLease } from "./lease-update.js";
 import type { Leases, Taken } from "./leases.js";
 import { PreparedTable } from "./prepared-table.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
+import { turnEnd } from "./turn-end.js";
 
 /** Releases between two sweeps. A sweep deletes more rows than that many acquisitions can have added. */
 const sweepEvery = 100;
