@@ -152,6 +152,24 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     }
   });
 
+  test("a reader whose connection has ended deletes its row all the same", async () => {
+    const [table, link] = [newTable(), await database.link()];
+    onTestFinished(() => link.close());
+    const provider = sqlProvider({ url: link.url }, { strategy, table });
+    onTestFinished(() => provider.close());
+    const reader = claim(provider, newKey(), 60_000, shared);
+    await ask(reader);
+    const rows = async () => (await database.query(`SELECT claim FROM ${table}_readers`)).length;
+    expect(await rows()).toBe(1);
+    link.cut();
+    await until(() => reader.lost?.aborted === true);
+    link.heal();
+    // The link takes connections again a moment later.
+    await until(() => provider.inspect(newKey()).then(Boolean, () => false));
+    await reader.release();
+    await until(async () => (await rows()) === 0);
+  });
+
   test("what a reader needs raised is raised, although another one drew the last token", async () => {
     const provider = provide();
     const key = newKey();

@@ -18,7 +18,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly #statements: AdvisoryLockStatements;
   readonly #table: string;
   readonly #tokens: TokenTable;
-  readonly #readers: ReaderTable | undefined;
+  readonly readerTable: ReaderTable | undefined;
   readonly #batches = new WeakMap<LockSession, AdvisoryBatch>();
 
   /** `readers`: where the server has shared locks. */
@@ -27,7 +27,7 @@ export class AdvisoryLock implements LockPrimitive {
     this.held = this.#statements.held;
     this.#table = table;
     this.#tokens = tokens;
-    this.#readers = readers;
+    this.readerTable = readers;
     this.modes = readers === undefined ? ["exclusive"] : ["exclusive", "shared"];
     const { downgrade } = this.#statements;
     if (downgrade !== undefined) {
@@ -100,18 +100,18 @@ export class AdvisoryLock implements LockPrimitive {
     const batch = this.#batchFor(step);
     if (batch === undefined) await this.#tokens.runOn(step, this.#inMode(step).free);
     else await batch.add(step, false);
-    if (step.wanted.mode === "shared") await this.#readers?.remove(step.wanted);
+    if (step.wanted.mode === "shared") await this.readerTable?.remove(step.wanted);
     void this.#tokens.leases.released();
   }
 
   async readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
     const sql = this.#statements.readers?.(this.#table);
-    return (sql && (await this.#readers?.show(sql, key, this.idOf(key), deadline))) || [];
+    return (sql && (await this.readerTable?.show(sql, key, this.idOf(key), deadline))) || [];
   }
 
   async #addReader({ session, wanted, deadline }: LockStep, token: FencingToken): Promise<void> {
     const { id } = await session.opened(deadline);
-    await this.#readers?.add(wanted, token, deadline, id.backend);
+    await this.readerTable?.add(wanted, token, deadline, id.backend);
   }
 
   /** Returns the batch of the session, if the lock can be taken and freed together with others. */

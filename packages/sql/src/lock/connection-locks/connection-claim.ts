@@ -30,6 +30,8 @@ export class ConnectionClaim implements SessionClaim {
   /** The session that has the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
+  /** The table of readers may have a row of this claim. */
+  #mayBeShown = false;
   /** The largest floor. If it is above the token, `inspect` shows it in place of that. */
   #floor: FencingToken = 0n;
   /** Writes the row of the token again, by which `inspect` knows the holder. */
@@ -132,6 +134,7 @@ export class ConnectionClaim implements SessionClaim {
   /** The lock is taken; makes it a hold with a token. `counted`: the token, if it came with the lock. */
   async #hold(session: LockSession, counted: FencingToken | undefined, deadline: number): Promise<FencingToken> {
     const { wanted } = this.#sessions;
+    this.#mayBeShown ||= wanted.mode === "shared";
     try {
       const token = counted ?? (await this.#access.primitive.nextToken({ session, wanted, deadline }));
       if (session.certainUntil === Number.NEGATIVE_INFINITY) throw ended(undefined);
@@ -166,6 +169,7 @@ export class ConnectionClaim implements SessionClaim {
     if (wanted.mode === "shared") return true;
     const [session, token] = [this.#session, this.#token];
     if (session === undefined || token === undefined) return false;
+    this.#mayBeShown = true;
     await this.#access.primitive.downgrade?.({ session, wanted, deadline: defaultDeadline() }, token);
     this.#sessions.wanted = { ...wanted, mode: "shared" };
     return true;
@@ -197,10 +201,14 @@ export class ConnectionClaim implements SessionClaim {
       try {
         await this.#sessions.free(session);
         this.#sessions.leave(session);
+        this.#mayBeShown = false;
       } catch {
         await this.#sessions.abandon(session);
       }
     }
+    // The row outlives a session that has ended. Nothing depends on it, and the server may be silent, so nobody waits.
+    if (this.#mayBeShown) void this.#access.primitive.readerTable?.remove(this.#sessions.wanted);
+    this.#mayBeShown = false;
     await this.#sessions.settleDoubts();
   }
 }

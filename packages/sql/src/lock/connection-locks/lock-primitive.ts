@@ -48,6 +48,8 @@ export interface LockPrimitive {
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
   /** Finds a row, on any connection, if somebody has the lock alone. */
   readonly held: string;
+  /** Deletes the row that shows a reader, as `free` does. Never rejects. `undefined`: the server has no shared locks of this kind. */
+  readonly readerTable: { remove(wanted: WantedLock): Promise<void> } | undefined;
   /** Resolves with those who share the lock. Asks on another connection. */
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]>;
 }

@@ -16,14 +16,14 @@ export class RowLock implements LockPrimitive {
   readonly held: string;
   readonly #rows: LockRowStatements;
   readonly #tokens: TokenTable;
-  readonly #readers: ReaderTable;
+  readonly readerTable: ReaderTable;
   #taken = 0;
 
   constructor(rows: LockRowStatements, tokens: TokenTable, readers: ReaderTable) {
     this.held = rows.held;
     this.#rows = rows;
     this.#tokens = tokens;
-    this.#readers = readers;
+    this.readerTable = readers;
   }
 
   idOf(key: string): string {
@@ -68,22 +68,22 @@ export class RowLock implements LockPrimitive {
     const token = await this.#tokens.nextToken(wanted, deadline);
     if (wanted.mode === "exclusive") await session.run("SELECT 1", [], deadline);
     else {
-      await this.#readers.add(wanted, token, deadline);
+      await this.readerTable.add(wanted, token, deadline);
       // Shows to others that this reader lives.
-      await this.#tokens.runAllOn(step, [this.#readers.statements.lock, ...this.#rows.forget]);
+      await this.#tokens.runAllOn(step, [this.readerTable.statements.lock, ...this.#rows.forget]);
     }
     return token;
   }
 
   async free(step: LockStep): Promise<void> {
     await this.#tokens.runAllOn(step, this.#rows.free);
-    if (step.wanted.mode === "shared") await this.#readers.remove(step.wanted);
+    if (step.wanted.mode === "shared") await this.readerTable.remove(step.wanted);
     void this.#tokens.leases.released();
     if (++this.#taken % sweepEvery === 0) void this.#sweep();
   }
 
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
-    return this.#readers.show(this.#readers.statements.locked, key, key, deadline);
+    return this.readerTable.show(this.readerTable.statements.locked, key, key, deadline);
   }
 
   /** Where there is a gate, the session keeps it from before the token is counted until the end of the hold. A token says that it has the gate. */
