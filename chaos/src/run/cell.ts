@@ -59,10 +59,9 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
   return summary;
 }
 
-/** Asks for some more faults than are missing, because not every fault takes effect. */
 function missing(rounds: readonly CellSummary[], { sections, faults }: CellMinimum): CellMinimum {
   const had = { sections: 0, effective: 0, ...(rounds.length > 0 ? sumOf(rounds) : {}) };
-  return { sections: sections - had.sections, faults: Math.ceil((faults - had.effective) * 1.1) };
+  return { sections: sections - had.sections, faults: faults - had.effective };
 }
 
 /** Returns true if one of the faults that `nemesis` names may move the clock of a server. */

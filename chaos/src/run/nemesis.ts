@@ -22,11 +22,11 @@ const calmAfter = 7;
  */
 export async function injectFaults(
   { faults, environment, workers, random, record }: NemesisOptions,
-  enough: (struck: number) => boolean,
+  enough: (effective: number) => boolean,
 ): Promise<void> {
   const { ttl, timeScale = ttl } = environment;
-  let [struck, calm] = [0, calmAfter];
-  for (let id = 1; !enough(struck); id++) {
+  let [struck, effective, calm] = [0, 0, calmAfter];
+  for (let id = 1; !enough(effective); id++) {
     const rest = struck === calm ? environment.recovery : 0;
     if (rest > 0) calm += calmAfter;
     await sleep(random.between(0.3, 1.3) * timeScale + rest);
@@ -43,6 +43,7 @@ export async function injectFaults(
         struck += 1;
         await sleep(lasts);
         const missed = (await persist(heal)) === false;
+        if (!missed) effective += 1;
         say("healed", { missed });
       }
     } catch (error) {

@@ -158,9 +158,9 @@ class Worker {
   }
 }
 
+/** Blocks the event loop. A busy loop would also take a processor from the servers and the other workers. */
 function block(ms: number): void {
-  const end = now() + ms;
-  while (now() < end);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
 /** Between the blocked times the event loop runs for a moment and handles what has arrived. */

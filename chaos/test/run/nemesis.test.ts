@@ -49,3 +49,9 @@ test("faults that do not come about take none of it", async () => {
   const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
   expect(calm).toEqual([7, 14]);
 });
+
+test("faults without an effect do not count towards the minimum", async () => {
+  let strikes = 0;
+  await gaps(async () => async () => ++strikes % 2 === 0, 5);
+  expect(strikes).toBe(10);
+});
