@@ -62,8 +62,8 @@ function cellsOn(environment: Environment): readonly Cell[] {
   const seconds = Number(
     values.seconds ?? ((untilFull ? 150 : 50) * (environment.timeScale ?? environment.ttl)) / 1_000,
   );
-  const names = nemesis === "each" ? ["none", ...faultsOn(environment).map(({ name }) => name)] : [nemesis];
-  return names.map((name) => ({ nemesis: name, seconds, untilFull }));
+  const each = environment.cells ?? ["none", ...faultsOn(environment).map(({ name }) => name)];
+  return (nemesis === "each" ? each : [nemesis]).map((name) => ({ nemesis: name, seconds, untilFull }));
 }
 
 async function runOn(name: string): Promise<void> {

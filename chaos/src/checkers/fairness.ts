@@ -2,16 +2,13 @@ import { byKey, conflict, type Hold } from "../history/hold.js";
 import { during } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 
-/** ms that a process needs, at most, from its first wait until it listens for messages. Before that, its claims have no place in the queue. */
-const untilListening = 1_000;
-
 /**
  * Finds waiters that were overtaken by somebody who came after they were in the queue. Waiters near a fault are left out, because it may
  * have cost them their place in the queue.
  */
 export function fairness(run: ObservedRun): readonly Violation[] {
   if (run.guarantees.order !== "fifo") return [];
-  const listening = listeningSince(run.holds);
+  const listening = listeningSince(run);
   const calm = run.holds.filter(
     (hold) => hold.alone && !during(run.incidents, hold.invoked, endOf(hold), run.recovery),
   );
@@ -29,7 +26,7 @@ export function fairness(run: ObservedRun): readonly Violation[] {
 }
 
 /** Returns the time from which on each process is sure to listen. */
-function listeningSince(holds: readonly Hold[]): ReadonlyMap<string, number> {
+function listeningSince({ holds, untilListening = 0 }: ObservedRun): ReadonlyMap<string, number> {
   const since = new Map<string, number>();
   for (const { proc, waits = Number.POSITIVE_INFINITY } of holds)
     since.set(proc, Math.min(since.get(proc) ?? Number.POSITIVE_INFINITY, waits + untilListening));

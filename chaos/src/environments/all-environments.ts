@@ -3,7 +3,7 @@ import type { Fault } from "../faults/fault.js";
 import { linkFaultsOn } from "../faults/link-faults.js";
 import { processFaults, killedUnheard } from "../faults/process-faults.js";
 import { twoAtOnce } from "../faults/together.js";
-import { type Environment, type OpenEnvironment, withHandoffs, withOptions } from "./environment.js";
+import { asVariant, type Environment, type OpenEnvironment, withHandoffs, withOptions } from "./environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
@@ -22,7 +22,7 @@ const mariadb = databaseEnvironment("mariadb", "version");
 
 /** All environments by name, as `--backend` takes them. Those that take longest come first, or they would run alone in the end. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
-  "zookeeper-five": zookeeperEnvironment("zookeeper-five", 5),
+  "zookeeper-five": asVariant(zookeeperEnvironment("zookeeper-five", 5), "two-leaders"),
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
   zookeeper,
@@ -31,15 +31,15 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   ...(isSelected("mysql") ? { mysql: databaseEnvironment("mysql", "version") } : {}),
   "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
   postgres,
-  "zookeeper-handoff": withHandoffs(zookeeper),
-  "postgres-notify": withOptions(postgres, "notify", { notify: true }),
-  "postgres-handoff": withHandoffs(postgres),
+  "zookeeper-handoff": asVariant(withHandoffs(zookeeper), "link-frozen"),
+  "postgres-notify": asVariant(withOptions(postgres, "notify", { notify: true }), "link-cut"),
+  "postgres-handoff": asVariant(withHandoffs(postgres), "link-frozen"),
   "postgres-for-update": postgresForUpdate,
   "postgres-advisory": postgresAdvisory,
   "redis-quorum": quorumEnvironment,
   redis: redisEnvironment,
-  "redis-handoff": withHandoffs(redisEnvironment),
-  "redis-redisson": withOptions(redisEnvironment, "redisson", { layout: "redisson" }),
+  "redis-handoff": asVariant(withHandoffs(redisEnvironment), "link-frozen"),
+  "redis-redisson": asVariant(withOptions(redisEnvironment, "redisson", { layout: "redisson" }), "link-frozen"),
   "redis-cluster": clusterEnvironment,
   "redis-sentinel": sentinelEnvironment,
   sqlite: sqliteEnvironment,

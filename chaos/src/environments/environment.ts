@@ -14,6 +14,8 @@ export interface Environment extends FaultSite {
   readonly timeScale?: number;
   /** The callers of one process hand a lock on among themselves so many times; default: they do not. */
   readonly localHandoffs?: number;
+  /** Time in ms from the first wait of a process until its claims are sure to get a place in the queue; default: 0. */
+  readonly untilListening?: number;
   /** True if waiters are not served in order here, whatever the guarantees of this build say. */
   readonly unordered?: true;
   /** Time in ms after the end of a fault within which every key must be available again, unless it is held for so long. */
@@ -26,6 +28,8 @@ export interface Environment extends FaultSite {
   readonly faults: readonly Fault[];
   /** Names of the faults that are injected here, as far as they exist; default: all. */
   readonly only?: readonly string[];
+  /** The cells that `--nemesis each` runs here; default: one without faults, and one for each fault. */
+  readonly cells?: readonly string[];
   /** Resolves when the servers serve. */
   settle?(): Promise<void>;
   /** Resolves with what is left in the store though nobody holds a lock, and with connections of clients that are gone. */
@@ -43,6 +47,15 @@ export interface Census {
 
 /** Starts the servers of an environment for a number of workers. Faults of the clock exist only with `clock`, which makes servers slower. */
 export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Environment>;
+
+/**
+ * Returns the same environment with fewer cells, for a setup that differs from another one in one setting. Paused and killed workers and the
+ * faults in `more` have a cell each. In one further cell, each fault is chosen from all.
+ */
+export function asVariant(open: OpenEnvironment, ...more: readonly string[]): OpenEnvironment {
+  const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...more, "all"];
+  return async (workers, clock) => ({ ...(await open(workers, clock)), cells });
+}
 
 /** Returns the same environment for workers that hand locks on inside their processes. */
 export function withHandoffs(open: OpenEnvironment): OpenEnvironment {

@@ -22,6 +22,8 @@ export interface RunConditions {
   readonly deadWaiter: number;
   /** So many callers of one process may take a lock after one another, whoever waits in other processes; default: none. */
   readonly localHandoffs?: number | undefined;
+  /** Time in ms from the first wait of a process until its claims are sure to get a place in the queue; default: 0. */
+  readonly untilListening?: number | undefined;
   /** Names of the faults after which the backend may forget acknowledged holds. */
   readonly forgetting: readonly string[];
   /** Names of the faults that delete the last tokens, and of those that move the clock. */

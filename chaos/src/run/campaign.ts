@@ -71,10 +71,10 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   let stuck = 0;
   try {
     const end = now() + options.seconds * 1_000;
-    const enough = (struck: number): boolean =>
+    const enough = (effective: number): boolean =>
       now() >= end ||
       (options.minimum !== undefined &&
-        struck >= options.minimum.faults &&
+        effective >= options.minimum.faults &&
         registers.sections >= options.minimum.sections);
     if (faults.length > 0) await injectFaults({ faults, environment, workers, random, record }, enough);
     else while (!enough(Number.POSITIVE_INFINITY)) await sleep(100);
@@ -95,6 +95,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
     recovery,
     deadWaiter,
     localHandoffs,
+    untilListening: environment.untilListening,
     forgetting: having("forgets"),
     losingTokens: having("losesTokens"),
     movingClock: having("movesClock"),

@@ -40,8 +40,15 @@ describe("fairness", () => {
 
   test("does not count a waiter before its process could be told that a lock is free", () => {
     const next = stay({ ...second, from: 320, releaseStarted: 400 });
-    expect(fairness(runOf([...leaver(300), ...next]))).toEqual([]);
-    expect(fairness(runOf([...first, ...next]))).toEqual([]);
+    const terms = { untilListening: 1_000 };
+    expect(fairness(runOf([...leaver(300), ...next], terms))).toEqual([]);
+    expect(fairness(runOf([...first, ...next], terms))).toEqual([]);
+    expect(fairness(runOf([...waiter, ...next], terms))).toHaveLength(1);
+  });
+
+  test("counts the first waiter of a process where nobody has to listen", () => {
+    const next = stay({ ...second, from: 320, releaseStarted: 400 });
+    expect(fairness(runOf([...first, ...next]))).toHaveLength(1);
   });
 
   test("does not count who came before", () => {

@@ -2,7 +2,7 @@ import { startRedisCluster } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
-import { redisDrivers } from "./redis-application.js";
+import { redisDrivers, untilListening } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /**
@@ -50,6 +50,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
     timeScale: 1_200,
     recovery: 10_000,
     deadWaiter: 1_600,
+    untilListening,
     faults: [...standing, promoted],
     settle: () => cluster.settle(),
     residue: async () => redisResidue((await cluster.masters()).map(({ client }) => client)),

@@ -24,3 +24,6 @@ export const application: Application = {
 
 /** The values of the option `driver`. */
 export const redisDrivers: readonly string[] = ["ioredis", "node-redis"];
+
+/** Time in ms that a process needs, at most, to subscribe after its first wait. Before that, its claims get no place in the queue. */
+export const untilListening = 1_000;

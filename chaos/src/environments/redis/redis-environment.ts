@@ -8,7 +8,7 @@ import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import { slotsShort } from "../../faults/slots-short.js";
 import type { Environment } from "../environment.js";
-import { application, redisDrivers } from "./redis-application.js";
+import { application, redisDrivers, untilListening } from "./redis-application.js";
 import { locksIn, redisCensus, redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
@@ -60,6 +60,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
     ttl: 400,
     recovery: 4_000,
     deadWaiter: 1_600,
+    untilListening,
     faults: [
       ...serverFaults(() => redis.server, { loses: "holds" }),
       flushed,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedisSentinel } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
-import { redisDrivers } from "./redis-application.js";
+import { redisDrivers, untilListening } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /** Starts a primary, its replica and a sentinel that promotes it. Clients learn the addresses from the sentinel, so there are no links. */
@@ -31,6 +31,7 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
     timeScale: 1_200,
     recovery: 10_000,
     deadWaiter: 1_600,
+    untilListening,
     faults: [
       promotion("promoted", "kill", false),
       promotion("promoted-behind", "kill", true),
