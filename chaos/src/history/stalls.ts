@@ -6,22 +6,41 @@ export interface Stall {
   readonly to: number;
 }
 
-const every = 3;
+/** ms between two looks. With the short time all along, the looks would take a third of the processor time of a worker. */
+const every = { urgent: 3, otherwise: 25 };
+/** ms of the shortest stall that counts. */
 const noticed = 7;
 
 /**
- * Calls `tell` after each stall of the event loop. While the event loop is blocked, a process cannot learn anything. Returns a function that
- * ends this.
+ * Calls `tell` after each stall of the event loop. While the event loop is blocked, a process cannot learn anything. Unless `isUrgent`, a
+ * stall may go unnoticed or seem shorter than it was, so it excuses less.
  */
-export function watchStalls(tell: (from: number, to: number) => void): () => void {
-  let last = now();
-  const timer = setInterval(() => {
-    const from = last;
-    last = now();
-    if (last - from > noticed) tell(from, last);
-  }, every);
-  timer.unref();
-  return () => clearInterval(timer);
+export class StallWatch {
+  readonly #tell: (from: number, to: number) => void;
+  readonly #isUrgent: () => boolean;
+  #timer: NodeJS.Timeout | undefined;
+  /** The time from which on a stall counts. */
+  #from = now();
+
+  constructor(tell: (from: number, to: number) => void, isUrgent: () => boolean) {
+    this.#tell = tell;
+    this.#isUrgent = isUrgent;
+    this.look();
+  }
+
+  /** Looks now. Call it when `isUrgent` may have become true at once. */
+  look(): void {
+    const at = now();
+    if (at - this.#from > noticed) this.#tell(this.#from, at);
+    const pause = this.#isUrgent() ? every.urgent : every.otherwise;
+    this.#from = at + pause - every.urgent;
+    this.stop();
+    this.#timer = setTimeout(() => this.look(), pause).unref();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
 }
 
 /** Returns the stalls of each process, by its name. */

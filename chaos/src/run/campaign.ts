@@ -8,7 +8,7 @@ import { now } from "../history/event.js";
 import { History, readHistory } from "../history/history.js";
 import { observedRun } from "../history/observed-run.js";
 import type { Outcome } from "../history/observed-run.js";
-import { watchStalls } from "../history/stalls.js";
+import { StallWatch } from "../history/stalls.js";
 import type { DefectName } from "../workers/defect.js";
 import { Registers } from "../workers/register.js";
 import { keysFor } from "../workers/worker-config.js";
@@ -67,7 +67,12 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
     return WorkerProcess.start(config, registers, record);
   });
   const stopMonitoring = await monitorHolders(environment, keys, record);
-  const stopWatching = watchStalls((from, ts) => record({ ts, proc: "nemesis", op: "stall", from }));
+  // Where a fault must not cost a hold, renewals have only milliseconds to spare.
+  const isTight = faults.some(({ sparesHolds }) => sparesHolds);
+  const stalls = new StallWatch(
+    (from, ts) => record({ ts, proc: "nemesis", op: "stall", from }),
+    () => isTight,
+  );
   let stuck = 0;
   try {
     const end = now() + options.seconds * 1_000;
@@ -82,7 +87,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   } finally {
     stuck = await workers.leave();
     await stopMonitoring();
-    stopWatching();
+    stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
   const after = [...(await probe(environment, keys)), ...(await leftovers(environment))];

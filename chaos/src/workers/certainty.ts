@@ -7,8 +7,8 @@ import type { Lock } from "@dlock/core";
 export function certainty(lock: Lock, most: number): number | undefined {
   if (!passes(lock, 0)) return undefined;
   let [lower, upper] = [0, Math.ceil(most) + 1];
-  // Errors are expensive, so the search begins around what the lock says itself. The first release does not say it.
-  const said = Math.min(Math.floor((lock as Partial<Lock>).certainFor?.() ?? 0), upper - 1);
+  // Errors are expensive, so the search begins around what the lock says itself.
+  const said = Math.min(Math.floor(certainFor(lock)), upper - 1);
   if (passes(lock, said)) lower = said;
   if (!passes(lock, said + 1)) upper = said + 1;
   while (upper - lower > 1) {
@@ -17,6 +17,16 @@ export function certainty(lock: Lock, most: number): number | undefined {
     else upper = middle;
   }
   return lower;
+}
+
+/** Returns true if less than half of the ttl is certain: the hold is not renewed in time, and its holder may soon have to notice a loss. */
+export function isEnding(lock: Lock): boolean {
+  return certainFor(lock) < lock.ttl / 2;
+}
+
+/** The first release does not say it. */
+function certainFor(lock: Partial<Lock>): number {
+  return lock.certainFor?.() ?? 0;
 }
 
 function passes(lock: Lock, margin: number): boolean {

@@ -3,9 +3,9 @@ import type { Lock, LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
 import { History } from "../history/history.js";
-import { watchStalls } from "../history/stalls.js";
+import { StallWatch } from "../history/stalls.js";
 import { type Opened, openLocks } from "./backend-entry.js";
-import { certainty } from "./certainty.js";
+import { certainty, isEnding } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
 import { Listeners } from "./listeners.js";
 import { type AttemptPlan, planAttempt } from "./plan.js";
@@ -23,6 +23,8 @@ class Worker {
   readonly #writes = new Map<number, (accepted: boolean) => void>();
   /** One signal for the whole process, as applications have it. Code that listens to it must remove its listeners. */
   readonly #end: AbortSignal;
+  readonly #held = new Set<Lock>();
+  readonly #stalls: StallWatch;
   #strike: Strike | undefined;
   #leaving = false;
   #attempts = 0;
@@ -34,6 +36,10 @@ class Worker {
     this.#random = new Random(config.seed);
     this.#history = history;
     this.#opened = opened;
+    this.#stalls = new StallWatch(
+      (from, ts) => this.#record({ op: "stall", from, ts }),
+      () => [...this.#held].some(isEnding),
+    );
     const { locks } = opened;
     locks.on("contended", ({ key, owner }) => {
       // The owner is the name of the attempt if the attempt has a place in the queue of its own.
@@ -46,9 +52,8 @@ class Worker {
   }
 
   async work(): Promise<void> {
-    const stopWatching = watchStalls((from, ts) => this.#record({ op: "stall", from, ts }));
     await Promise.all(Array.from({ length: this.#config.loops }, () => this.#loop()));
-    stopWatching();
+    this.#stalls.stop();
   }
 
   hear(command: WorkerCommand): void {
@@ -92,7 +97,11 @@ class Worker {
     };
     signal.addEventListener("abort", told);
     this.#record({ op: "acquire", phase: "ok", hold, key, token: String(lock.fencingToken) });
+    this.#held.add(lock);
+    // A grant that came late may end before the next look.
+    if (isEnding(lock)) this.#stalls.look();
     await this.#section(plan, hold, lock);
+    this.#held.delete(lock);
     signal.removeEventListener("abort", told);
     this.#record({ op: "release", phase: "invoke", hold, key });
     const released = await lock.release();

@@ -1,0 +1,47 @@
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { StallWatch } from "../../src/history/stalls.js";
+
+let time = 0;
+vi.mock("../../src/history/event.js", () => ({ now: () => time }));
+beforeEach(() => {
+  time = 0;
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+function watching(isUrgent: () => boolean) {
+  const stalls: number[][] = [];
+  const watch = new StallWatch((from, to) => void stalls.push([from, to]), isUrgent);
+  onTestFinished(() => watch.stop());
+  return { stalls, watch };
+}
+
+/** Lets the next look happen at this time. */
+function lookAt(ms: number): void {
+  time = ms;
+  vi.advanceTimersToNextTimer();
+}
+
+test("while it is urgent, a stall counts from the last look", () => {
+  const { stalls } = watching(() => true);
+  for (const ms of [3, 10, 18]) lookAt(ms);
+  expect(stalls).toEqual([[10, 18]]);
+});
+
+test("otherwise the pause between two looks is no part of a stall", () => {
+  const { stalls } = watching(() => false);
+  for (const ms of [25, 54, 154]) lookAt(ms);
+  expect(stalls).toEqual([[76, 154]]);
+});
+
+test("what becomes urgent during a pause is watched from then on", () => {
+  let isUrgent = false;
+  const { stalls, watch } = watching(() => isUrgent);
+  [time, isUrgent] = [5, true];
+  watch.look();
+  lookAt(15);
+  expect(stalls).toEqual([[5, 15]]);
+  expect(vi.getTimerCount()).toBe(1);
+});
