@@ -103,6 +103,7 @@ describe.concurrent.each(places)(
         await others.withLock(newKey(), { mode: "shared" }, async () => {});
         const lock = await locks.acquire(key, { ttl: pace * ttl });
         link.delay((pace * roundTrip) / 2);
+        // The call may time out while the downgrade takes effect, which is checked below.
         await lock.downgrade().catch(() => {});
         await sleep(3 * lock.ttl);
         lock.throwIfLost();

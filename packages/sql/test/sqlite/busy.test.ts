@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { now, sleep } from "@dlock/testbed/kit";
@@ -59,6 +60,20 @@ test("a database that stays locked is a retryable LockBackendError at the deadli
   expect(now() - since).toBeGreaterThan(90);
   writer.exec("ROLLBACK");
   expect((await provider.inspect("key")).holders).toEqual([]);
+});
+
+test("so it is when the process stands still until the deadline", async () => {
+  const file = join(directory(), "locks.db");
+  const provider = open(file);
+  await provider.connect();
+  foreign(file).exec("BEGIN IMMEDIATE");
+  const deadline = now() + 1_000;
+  const attempt = claim(provider, "key").tryAcquire(deadline);
+  await sleep(100);
+  // The timer of the next try and that of the deadline are then due in one turn of the event loop.
+  await nextTurn();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 2 - now());
+  await expect(attempt).rejects.toMatchObject({ noEffect: true, cause: { code: "SQLITE_BUSY" } });
 });
 
 test("a release ends the attempt that waits for a locked database, at once", async () => {

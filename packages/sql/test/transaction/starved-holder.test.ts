@@ -1,6 +1,6 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { lockInTransaction, pgExecutor, sqlProvider } from "@dlock/sql";
-import { sleep, until } from "@dlock/testbed/kit";
+import { now, sleep } from "@dlock/testbed/kit";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, openServers } from "../helpers/server.js";
@@ -75,20 +75,15 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   test("transactions that have a pool to themselves wait on while others have the lock in turn", async () => {
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider({ url: database.url }));
-    let going = true;
-    const holding = (async () => {
-      while (going) await locks.withLock(key, () => sleep(20));
-    })();
-    let done = 0;
-    const requests = Array.from({ length: size }, async () => {
-      for (let turn = 0; turn < 4; turn++) {
-        await knex.transaction((trx) => lockInTransaction(trx, key));
-        done += 1;
-      }
-    });
-    await Promise.all(requests);
-    going = false;
-    await holding;
-    await until(async () => done === 4 * size);
+    // Transactions have no place in the queue, so they get the lock only by chance while these go on. That has to end, after three looks at the pool.
+    const end = now() + 3_500;
+    const hold = async () => {
+      while (now() < end) await locks.withLock(key, () => sleep(20));
+    };
+    await locks.withLock(key, () => {});
+    const holding = [hold(), hold()];
+    const requests = Array.from({ length: size }, () => knex.transaction((trx) => lockInTransaction(trx, key)));
+    const ends = await Promise.allSettled([...requests, ...holding]);
+    expect(ends.filter(({ status }) => status === "rejected")).toEqual([]);
   });
 });

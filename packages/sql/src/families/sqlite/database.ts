@@ -69,8 +69,9 @@ export class SqliteDatabase implements Database {
 
   async #use<Value>(limits: CallLimits, work: (open: Open) => Value): Promise<Value> {
     let busy: unknown;
+    // Only here: others run during each pause too, and a further turn after it would let the deadline say less about the reason.
+    await this.#letOthersRun();
     for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {
-      await this.#letOthersRun();
       try {
         checkLimits(limits);
         const open = await this.#connected();
