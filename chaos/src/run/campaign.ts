@@ -13,7 +13,7 @@ import type { DefectName } from "../workers/defect.js";
 import { Registers } from "../workers/register.js";
 import { keysFor } from "../workers/worker-config.js";
 import { WorkerPool, WorkerProcess } from "../workers/worker-pool.js";
-import type { CellMinimum } from "./cell-minimum.js";
+import { type CellMinimum, longHoldsFor } from "./cell-minimum.js";
 import { monitorHolders } from "./holder-monitor.js";
 import { injectFaults } from "./nemesis.js";
 import { guaranteesOf, leftovers, probe } from "./probe.js";
@@ -36,7 +36,7 @@ type Trait = "forgets" | "losesTokens" | "movesClock" | "endsConnections" | "kee
 
 /** Runs workers and a nemesis on one backend for a time. Resolves with the history and what the checkers found in it. */
 export async function campaign(options: CampaignOptions): Promise<Outcome> {
-  const { faults, folder, seed, defect } = options;
+  const { faults, folder, seed, defect, minimum } = options;
   const environment = withBoundsOf(faults, options.environment);
   const random = new Random(seed);
   mkdirSync(folder, { recursive: true });
@@ -77,11 +77,14 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   try {
     const end = now() + options.seconds * 1_000;
     const enough = (effective: number): boolean =>
-      now() >= end ||
-      (options.minimum !== undefined &&
-        effective >= options.minimum.faults &&
-        registers.sections >= options.minimum.sections);
-    if (faults.length > 0) await injectFaults({ faults, environment, workers, random, record }, enough);
+      now() >= end || (minimum !== undefined && effective >= minimum.faults && registers.sections >= minimum.sections);
+    const afterFault = (effective: number): boolean => {
+      const long =
+        minimum && effective > 0 && longHoldsFor({ sections: registers.sections, faults: effective }, minimum);
+      if (long) for (const worker of workers.processes) worker.mix(long);
+      return enough(effective);
+    };
+    if (faults.length > 0) await injectFaults({ faults, environment, workers, random, record }, afterFault);
     else while (!enough(Number.POSITIVE_INFINITY)) await sleep(100);
     await environment.settle?.();
   } finally {

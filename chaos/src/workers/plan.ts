@@ -25,8 +25,12 @@ export interface AttemptPlan {
 /** The settings on which attempts depend. */
 export type PlanTerms = Pick<WorkerConfig, "keys" | "ttl" | "timeScale" | "localHandoffs">;
 
-/** Chooses the next attempt of a worker at random. */
-export function planAttempt(random: Random, { keys, ttl, timeScale, localHandoffs }: PlanTerms): AttemptPlan {
+/** The share of holds that end around the ttl or after it. The others last a few ms. */
+export const longHolds = { few: 0.02, usual: 0.07, many: 0.15 } as const;
+
+/** Chooses the next attempt of a worker at random. `long`: the share of long holds. */
+export function planAttempt(random: Random, terms: PlanTerms, long: number = longHolds.usual): AttemptPlan {
+  const { keys, ttl, timeScale, localHandoffs } = terms;
   const key = random.pick([...keys.exclusive, ...keys.shared, ...keys.limited]);
   const limited = keys.limited.includes(key);
   const mode = keys.shared.includes(key) && random.chance(0.7) ? "shared" : "exclusive";
@@ -44,8 +48,7 @@ export function planAttempt(random: Random, { keys, ttl, timeScale, localHandoff
       backendTimeout: requestTtls * ttl,
       ...(handsOn && { handoff: { local: localHandoffs } }),
     },
-    // Most sections are short. Some end around the ttl or after it.
-    holdFor: random.chance(0.93) ? random.between(0, 8) : random.between(0.5, 3.5) * timeScale,
+    holdFor: random.chance(1 - long) ? random.between(0, 8) : random.between(0.5, 3.5) * timeScale,
     alone: !handsOn && waitTimeout > 0 && random.chance(0.7),
     writes: mode === "exclusive" && !limited,
   };

@@ -50,6 +50,8 @@ export type WorkerCommand =
   | { readonly command: "strike"; readonly selfFault: SelfFault; readonly target: "holder" | "waiter" }
   /** Cancels `strike`. */
   | { readonly command: "spare" }
+  /** Sets the share of long holds. */
+  | { readonly command: "mix"; readonly long: number }
   | { readonly command: "leave" }
   /** The answer of a register to a write. */
   | { readonly command: "took"; readonly id: number; readonly accepted: boolean };

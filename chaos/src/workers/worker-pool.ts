@@ -71,6 +71,11 @@ export class WorkerProcess {
     return false;
   }
 
+  /** Sets the share of long holds. */
+  mix(long: number): void {
+    this.#send({ command: "mix", long });
+  }
+
   get isGone(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }

@@ -26,6 +26,7 @@ class Worker {
   readonly #held = new Set<Lock>();
   readonly #stalls: StallWatch;
   #strike: Strike | undefined;
+  #long: number | undefined;
   #leaving = false;
   #attempts = 0;
   #written = 0;
@@ -59,6 +60,7 @@ class Worker {
   hear(command: WorkerCommand): void {
     if (command.command === "leave") this.#leaving = true;
     else if (command.command === "strike") this.#strike = command;
+    else if (command.command === "mix") this.#long = command.long;
     else if (command.command === "spare") this.#strike = undefined;
     else {
       this.#writes.get(command.id)?.(command.accepted);
@@ -68,7 +70,8 @@ class Worker {
 
   async #loop(): Promise<void> {
     while (!this.#leaving) {
-      await this.#attempt(planAttempt(this.#random, this.#config), `${this.#config.proc}.${++this.#attempts}`);
+      const plan = planAttempt(this.#random, this.#config, this.#long);
+      await this.#attempt(plan, `${this.#config.proc}.${++this.#attempts}`);
       await sleep(this.#random.between(0, 10));
     }
   }
