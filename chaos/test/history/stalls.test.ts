@@ -2,12 +2,13 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest"
 import { StallWatch } from "../../src/history/stalls.js";
 
 let time = 0;
-vi.mock("../../src/history/event.js", () => ({ now: () => time }));
 beforeEach(() => {
   time = 0;
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  vi.spyOn(process.hrtime, "bigint").mockImplementation(() => BigInt(time * 1e6));
 });
 afterEach(() => {
+  vi.restoreAllMocks();
   vi.useRealTimers();
 });
 
