@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shareDataTemplates } from "@dlock/testbed";
 import { environmentNamed, environments, faultsOn } from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
+import { cellsFile, cellsFromCsv } from "./report/cells.js";
 import { oldBuilds, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
 import { currentCommit } from "./run/build.js";
@@ -16,7 +17,7 @@ import type { Cell } from "./run/cell.js";
 import { runControls } from "./run/controls.js";
 import { runInParallel } from "./run/parallel-runs.js";
 import { shortCells, shortened, shortMinimum } from "./run/short-cells.js";
-import { isDone, readSummaries } from "./run/summary-files.js";
+import { adoptSummaries, isDone, readSummaries } from "./run/summary-files.js";
 import { defectNames } from "./workers/defect.js";
 import type { DefectName } from "./workers/defect.js";
 
@@ -37,6 +38,8 @@ const { values } = parseArgs({
     short: { type: "boolean", default: false },
     defect: { type: "string" },
     history: { type: "string" },
+    // Takes the cells of the last report into the history, so that a run can go on on another machine.
+    resume: { type: "boolean", default: false },
     report: { type: "string" },
     // Set for the child processes of a run: the checkout may move on while they run what was built.
     commit: { type: "string" },
@@ -114,6 +117,7 @@ async function main(): Promise<void> {
     return;
   }
   console.log(`commit ${commit}, seed ${seed}, histories in ${history}`);
+  if (values.resume) adoptSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")));
   // A database is made once, and copied for each further server and after each wipe.
   const forgetTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);
@@ -125,7 +129,7 @@ async function main(): Promise<void> {
   const problems = [...broken.map((name) => `${name}: came to no result`), ...belowMinimum(summaries, minimum)];
   if (values.report !== undefined) {
     problems.push(...reportProblems(summaries, controls), ...oldBuilds(summaries, commit));
-    writeReport(values.report, { ...minimum, summaries, controls, seed, commit });
+    writeReport(values.report, { ...minimum, summaries, controls, setups: Object.keys(environments), seed, commit });
   }
   // Said at the end once more: a run of several cells prints a lot.
   for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary)))

@@ -3,12 +3,14 @@ import { mostBehind } from "../run/build.js";
 import type { CellMinimum } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
-import { cellsAsCsv } from "./cells.js";
+import { cellsAsCsv, cellsFile } from "./cells.js";
 
 /** The data of a report. */
 export interface ReportData extends CellMinimum {
   readonly summaries: readonly CellSummary[];
   readonly controls: readonly Control[];
+  /** The names of all setups, also of those that did not run. */
+  readonly setups: readonly string[];
   readonly seed: number;
   /** The last build on which cells ran. */
   readonly commit: string;
@@ -17,22 +19,24 @@ export interface ReportData extends CellMinimum {
 /** Writes the summary of a run to a page, and its cells to `results/cells.csv`. */
 export function writeReport(page: string, data: ReportData): void {
   writeFileSync(page, pageOf(data));
-  writeFileSync(new URL("../../results/cells.csv", import.meta.url), cellsAsCsv(data.summaries));
+  writeFileSync(cellsFile, cellsAsCsv(data.summaries));
 }
 
 /** Returns the page. It has a row for each server, however many ways there are to use one. */
-export function pageOf({ summaries, controls, sections, faults, seed, commit }: ReportData): string {
+export function pageOf({ summaries, controls, setups, sections, faults, seed, commit }: ReportData): string {
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => rowOf(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
   const others =
     earlier === 0 ? "" : ` Cells of earlier builds, at most ${mostBehind} commits of the packages away: ${earlier}.`;
+  const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
+  const gaps = missing.length === 0 ? "" : ` **These setups have not run:** \`${missing.join("`, `")}\`.`;
   return `# What happens on bad days
 
 Worker processes share locks on real servers while processes are paused and killed, links freeze, servers lose their data, and clocks jump. Afterwards, [checkers](../chaos/README.md#what-a-checker-finds) search all that the processes recorded for broken promises.
 
-The figures are of the commit \`${commit}\`, measured on ${day}.${others}
+The figures are of the commit \`${commit}\`, measured on ${day}.${others}${gaps}
 
 - **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault on one [setup](../chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
 - **Violations that the guarantees do not announce: ${total(unannounced)}.**

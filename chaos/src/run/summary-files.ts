@@ -19,6 +19,14 @@ export function writeSummary(folder: string, summary: CellSummary): void {
   writeFileSync(join(folder, file), JSON.stringify(summary, null, 1));
 }
 
+/** Writes the summaries of a run elsewhere, except for the cells that have one here. */
+export function adoptSummaries(root: string, summaries: readonly CellSummary[]): void {
+  for (const summary of summaries) {
+    const { backend, fault } = summary;
+    if (!existsSync(join(root, backend, fault, file))) writeSummary(folderFor(root, backend, fault), summary);
+  }
+}
+
 /**
  * Returns true if an earlier run has done the cell, so that an interrupted run goes on with the others. A cell runs again if its build is not
  * recent, or if it had too little. One with a violation runs again only on another build: a second try must not hide what the first found.

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { oldBuilds } from "../../src/report/problems.js";
 import { currentCommit } from "../../src/run/build.js";
 import type { CellSummary } from "../../src/run/cell-summary.js";
-import { folderFor, isDone, writeSummary } from "../../src/run/summary-files.js";
+import { adoptSummaries, folderFor, isDone, readSummaries, writeSummary } from "../../src/run/summary-files.js";
 import { summary } from "./summary.js";
 
 const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
@@ -48,6 +48,14 @@ test("a violation stays on its build, also after the commit of a page, and is lo
   expect(isKept({ commit: commits[7]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[5]!, violations: { overlap: 1 } })).toBe(false);
+});
+
+test("the cells of another run do not replace those that ran here", () => {
+  const here = summary({ violations: { overlap: 1 } });
+  writeSummary(folderFor(root, "redis", "link-cut"), here);
+  const other = summary({ fault: "flushall", begun: 1 });
+  adoptSummaries(root, [summary({}), other]);
+  expect(readSummaries(root)).toEqual([here, other]);
 });
 
 test("a report names the builds that are old, or were not committed", () => {
