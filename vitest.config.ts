@@ -35,7 +35,7 @@ const hints: Readonly<Record<string, string>> = {
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
-      /(?:laws|connections|version|migration|tls-close|tls-expiry|tls|ensemble|access|any-backend|sqlite-rights|transactions|slow-link|processes|refusals|flash-sale|flood|faults|queue)\.test\.ts$/.test(
+      /(?:laws|connections|version|migration|tls-close|tls-expiry|tls|ensemble|access|any-backend|sqlite-rights|transactions|slow-link|processes|refusals|flash-sale|flood|faults|queue|broken|fuzz|model|memory|combinator|verdict)\.test\.ts$/.test(
         moduleId,
       );
     const sorted = await super.sort(files);
