@@ -26,7 +26,7 @@ export const onlyOnce: readonly Law[] = [
       const work = async (locks: Locks): Promise<void> => {
         for (; ran.length < 2; await sleep(10)) {
           await context.retryWhilePassing(() =>
-            once(locks, key, { ttl: context.ttl, atLeast }, () => ran.push(now() - since)),
+            once(locks, key, tickOf(context.ttl, atLeast), () => ran.push(now() - since)),
           );
         }
       };
@@ -42,7 +42,7 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       const key = context.key();
       const [runner, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
-      const options = { ttl: context.longTtl, atLeast: 2 * context.ttl };
+      const options = tickOf(context.longTtl, 2 * context.ttl);
       const since = now();
       assert.ok(await context.retryWhilePassing(() => once(runner, key, options, () => {})));
       await settledWithin(
@@ -120,8 +120,8 @@ export const onlyOnce: readonly Law[] = [
       // With this ttl the test can tell: if the lock were renewed until its end, it would be free half a ttl after the tick at the earliest.
       const ttl = Math.max(context.ttl, 5 * context.slack);
       await Promise.all([
-        killed(context, { ttl: context.longTtl, atLeast: 3 * context.ttl }, 0),
-        killed(context, { ttl, atLeast: 1.5 * ttl }, 0.9),
+        killed(context, tickOf(context.longTtl, 3 * context.ttl), 0),
+        killed(context, tickOf(ttl, 1.5 * ttl), 0.9),
       ]);
     },
   },
@@ -133,11 +133,19 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       // With this ttl the test can tell: if the lock were renewed for all of `atLeast`, it would be free a third of that after the tick.
       const ttl = Math.max(context.ttl, 2 * context.slack);
-      const options = { ttl, atLeast: 4 * ttl };
+      const options = tickOf(ttl, 4 * ttl);
       await Promise.all([killed(context, options, 0, "hangs"), killed(context, options, 0.6, "hangs")]);
     },
   },
 ];
+
+/**
+ * Returns options with which the lock ends at `atLeast`. Without `every`, a runner that got the lock late takes that for an outage, and keeps
+ * it for seconds. A first connection can be slow enough for that.
+ */
+function tickOf(ttl: number, atLeast: number): OnceOptions & { readonly atLeast: number } {
+  return { ttl, atLeast, every: Math.ceil(atLeast / 0.9) };
+}
 
 /** Kills a process that ran the task after a part of `atLeast`. Asserts that the next one runs at the end of `atLeast`. */
 async function killed(
