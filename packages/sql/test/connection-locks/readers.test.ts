@@ -152,21 +152,19 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     }
   });
 
-  test("a reader whose connection has ended deletes its row all the same", async () => {
+  test("a reader whose connection has ended deletes its row when the server can be reached again", async () => {
     const [table, link] = [newTable(), await database.link()];
     onTestFinished(() => link.close());
     const provider = sqlProvider({ url: link.url }, { strategy, table });
     onTestFinished(() => provider.close());
-    const reader = claim(provider, newKey(), 60_000, shared);
-    await ask(reader);
+    const reader = await (await locksOf(provider)).acquire(newKey(), shared);
     const rows = async () => (await database.query(`SELECT claim FROM ${table}_readers`)).length;
     expect(await rows()).toBe(1);
     link.cut();
-    await until(() => reader.lost?.aborted === true);
+    await until(() => reader.signal.aborted);
+    // Longer than one attempt to delete the row.
+    await sleep(1_500);
     link.heal();
-    // The link takes connections again a moment later.
-    await until(() => provider.inspect(newKey()).then(Boolean, () => false));
-    await reader.release();
     await until(async () => (await rows()) === 0);
   });
 

@@ -75,12 +75,12 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   test("transactions that have a pool to themselves wait on while others have the lock in turn", async () => {
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider({ url: database.url }));
+    await locks.withLock(key, () => {});
     // Transactions have no place in the queue, so they get the lock only by chance while these go on. That has to end, after three looks at the pool.
     const end = now() + 3_500;
     const hold = async () => {
       while (now() < end) await locks.withLock(key, () => sleep(20));
     };
-    await locks.withLock(key, () => {});
     const holding = [hold(), hold()];
     const requests = Array.from({ length: size }, () => knex.transaction((trx) => lockInTransaction(trx, key)));
     const ends = await Promise.allSettled([...requests, ...holding]);

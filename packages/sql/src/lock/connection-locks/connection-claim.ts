@@ -206,10 +206,10 @@ export class ConnectionClaim implements SessionClaim {
         await this.#sessions.abandon(session);
       }
     }
-    // The row outlives a session that has ended. Nothing depends on it, and the server may be silent, so nobody waits.
+    await this.#sessions.settleDoubts();
+    // The row outlives a session that has ended. The server has just confirmed that end, so it answers again. Nothing depends on the row, so nobody waits.
     if (this.#mayBeShown) void this.#access.primitive.readerTable?.remove(this.#sessions.wanted);
     this.#mayBeShown = false;
-    await this.#sessions.settleDoubts();
   }
 }
 
