@@ -117,7 +117,7 @@ async function main(): Promise<void> {
     return;
   }
   console.log(`commit ${commit}, seed ${seed}, histories in ${history}`);
-  if (values.resume) adoptSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")));
+  if (values.resume) adoptSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")), commit);
   // A database is made once, and copied for each further server and after each wipe.
   const forgetTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);

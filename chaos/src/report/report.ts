@@ -9,7 +9,7 @@ import { cellsAsCsv, cellsFile } from "./cells.js";
 export interface ReportData extends CellMinimum {
   readonly summaries: readonly CellSummary[];
   readonly controls: readonly Control[];
-  /** The names of all setups, also of those that did not run. */
+  /** The names of the setups that could run here, also of those that did not. */
   readonly setups: readonly string[];
   readonly seed: number;
   /** The last build on which cells ran. */
@@ -38,7 +38,7 @@ Worker processes share locks on real servers while processes are paused and kill
 
 The figures are of the commit \`${commit}\`, measured on ${day}.${others}${gaps}
 
-- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault on one [setup](../chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
+- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault, or a mix of all, on one [setup](../chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
 - **Violations that the guarantees do not announce: ${total(unannounced)}.**
 - There were ${total((cell) => cell.announced)} [announced](promises.md) ones. Either the backend forgot a hold or ended it early, or a connection ended and the server knew that milliseconds before the holder.
 - A register that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} writes of former holders**, and refused ${total((cell) => cell.refused)}. A register without tokens accepted ${total((cell) => cell.unfenced)}.

@@ -19,12 +19,19 @@ export function writeSummary(folder: string, summary: CellSummary): void {
   writeFileSync(join(folder, file), JSON.stringify(summary, null, 1));
 }
 
-/** Writes the summaries of a run elsewhere, except for the cells that have one here. */
-export function adoptSummaries(root: string, summaries: readonly CellSummary[]): void {
-  for (const summary of summaries) {
+/** Writes the summaries of a run elsewhere whose builds are near the `current` one, where they say more than those here. */
+export function adoptSummaries(root: string, summaries: readonly CellSummary[], current: string): void {
+  for (const summary of summaries.filter(({ commit }) => isRecent(commit, current))) {
     const { backend, fault } = summary;
-    if (!existsSync(join(root, backend, fault, file))) writeSummary(folderFor(root, backend, fault), summary);
+    const path = join(root, backend, fault, file);
+    if (!existsSync(path) || saysMore(summary, read(path))) writeSummary(folderFor(root, backend, fault), summary);
   }
+}
+
+/** On one build, a violation says more than a cell without any. Otherwise the later cell does. */
+function saysMore(one: CellSummary, other: CellSummary): boolean {
+  const differ = isWhole(one) !== isWhole(other) && isSameBuild(one.commit, other.commit);
+  return differ ? !isWhole(one) : one.begun > other.begun;
 }
 
 /**

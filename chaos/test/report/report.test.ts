@@ -20,7 +20,7 @@ test("the page names its commit, and has one row for all setups of a server", ()
 });
 
 test("it names the setups that have no cell", () => {
-  expect(pageOf({ ...run, setups: ["sqlite", "redis", "mysql"] })).toContain("have not run:** `mysql`, `sqlite`.");
+  expect(pageOf({ ...run, setups: ["sqlite", "redis", "mariadb"] })).toContain("have not run:** `mariadb`, `sqlite`.");
 });
 
 test("each row of the data has the commit of its cell", () => {

@@ -50,12 +50,19 @@ test("a violation stays on its build, also after the commit of a page, and is lo
   expect(isKept({ commit: commits[5]!, violations: { overlap: 1 } })).toBe(false);
 });
 
-test("the cells of another run do not replace those that ran here", () => {
-  const here = summary({ violations: { overlap: 1 } });
-  writeSummary(folderFor(root, "redis", "link-cut"), here);
-  const other = summary({ fault: "flushall", begun: 1 });
-  adoptSummaries(root, [summary({}), other]);
-  expect(readSummaries(root)).toEqual([here, other]);
+test("of a cell that ran here and elsewhere the later one counts, but it hides no violation of the same build", () => {
+  const kept = (here: Partial<CellSummary>, there: Partial<CellSummary>) => {
+    writeSummary(folderFor(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...here }));
+    adoptSummaries(root, [summary({ commit: commits[7]!, ...there })], commits[7]!);
+    return readSummaries(root).map(({ begun }) => begun);
+  };
+  const violations = { overlap: 1 };
+  expect(kept({ begun: 1 }, { begun: 2 })).toEqual([2]);
+  expect(kept({ begun: 2 }, { begun: 1 })).toEqual([2]);
+  expect(kept({ begun: 1, violations }, { begun: 2 })).toEqual([1]);
+  expect(kept({ begun: 2 }, { begun: 1, violations })).toEqual([1]);
+  expect(kept({ begun: 2 }, { begun: 1, violations, commit: commits[5]! })).toEqual([2]);
+  expect(kept({ begun: 1 }, { begun: 2, fault: "flushall", commit: commits[0]! })).toEqual([1]);
 });
 
 test("a report names the builds that are old, or were not committed", () => {
