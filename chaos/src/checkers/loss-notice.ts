@@ -2,7 +2,7 @@ import { byKey, conflict, type Held } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
-/** Time in ms by which two timers in one iteration of the event loop may differ. A stall may be too short to be noticed by this much. */
+/** Time in ms by which two timers in one iteration of the event loop may differ. Near the end of a hold, a stall may be too short to be noticed by this much. */
 const timerDelay = 10;
 
 /** Finds holders that learned of their loss after the next holder had got the lock, although their event loop ran. */

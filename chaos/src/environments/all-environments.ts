@@ -22,7 +22,13 @@ const mariadb = databaseEnvironment("mariadb", "version");
 
 /** All environments by name, as `--backend` takes them. Those that take longest come first, or they would run alone in the end. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
-  "zookeeper-five": asVariant(zookeeperEnvironment("zookeeper-five", 5), "two-leaders"),
+  "zookeeper-five": asVariant(
+    zookeeperEnvironment("zookeeper-five", 5),
+    "two-leaders",
+    "leader-killed",
+    "follower-cut-off",
+    "majority-lost",
+  ),
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
   zookeeper,

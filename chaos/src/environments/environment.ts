@@ -50,7 +50,7 @@ export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Envir
 
 /**
  * Returns the same environment with fewer cells, for a setup that differs from another one in one setting. Paused and killed workers and the
- * faults in `more` have a cell each. In one further cell, each fault is chosen from all.
+ * faults in `more` have a cell each. One further cell has each kind of fault once.
  */
 export function asVariant(open: OpenEnvironment, ...more: readonly string[]): OpenEnvironment {
   const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...more, "all"];

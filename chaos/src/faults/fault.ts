@@ -16,6 +16,8 @@ export interface Fault {
    * next one while the news travels.
    */
   readonly endsConnections?: true;
+  /** The same for a fault that ends connections only when it is healed. */
+  readonly endsConnectionsLast?: true;
   /** True if sessions of dead clients do not age while it lasts. Their timeout begins anew after it, because the leader's clock counts. */
   readonly keepsSessions?: true;
   /** True if no hold that is renewed may be lost, because every request is answered well within a ttl. */

@@ -64,7 +64,7 @@ export const linkFaultsOn = (environment: FaultSite): readonly Fault[] => [
   linkFault("requests-frozen", (link) => link.freeze("requests")),
   linkFault("replies-frozen", (link) => link.freeze("replies")),
   // A stream cannot go on after a gap, so the end of this fault breaks the connections that lost a reply.
-  linkFault("replies-dropped", (link) => link.dropReplies(), { endsConnections: true }),
+  linkFault("replies-dropped", (link) => link.dropReplies(), { endsConnectionsLast: true }),
   linkFault("reply-truncated", (link) => link.truncate(), { endsConnections: true }),
   lateThenFrozen,
   answersSlow(environment),

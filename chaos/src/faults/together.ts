@@ -34,7 +34,15 @@ export function together(one: Fault, other: Fault): Fault {
   };
 }
 
-const traits = ["forgets", "losesTokens", "movesClock", "endsConnections", "keepsSessions", "outlasts"] as const;
+const traits = [
+  "forgets",
+  "losesTokens",
+  "movesClock",
+  "endsConnections",
+  "endsConnectionsLast",
+  "keepsSessions",
+  "outlasts",
+] as const;
 
 /** Returns the traits that any of the faults has, and the longest delay. */
 function traitsOf(faults: readonly Fault[]): Omit<Fault, "name" | "strike"> {

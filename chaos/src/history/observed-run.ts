@@ -31,6 +31,8 @@ export interface RunConditions {
   readonly movingClock: readonly string[];
   /** Names of the faults that end connections. */
   readonly cutting: readonly string[];
+  /** Names of the faults that end connections only when they are healed. */
+  readonly cuttingLast: readonly string[];
   /** Names of the faults during which sessions of dead clients do not age. After such a fault their timeout begins anew. */
   readonly keepingSessions: readonly string[];
   /** Names of the faults that must not cost any hold that is renewed. */
@@ -67,12 +69,17 @@ export function wasCutOff(
   { proc, granted, lossToldAt, releaseStarted }: Held,
   next: number,
 ): boolean {
-  const { incidents, cutting, guarantees } = run;
+  const { incidents, cutting, cuttingLast, guarantees } = run;
   const over = Math.min(lossToldAt ?? Number.POSITIVE_INFINITY, releaseStarted ?? Number.POSITIVE_INFINITY);
   if (guarantees.alive !== "connection") return false;
   // A process that stands still hears nothing.
   if (over - stalledBetween(stallsOf(run).get(proc) ?? [], next, over) > next + noticeDelay) return false;
-  return incidents.some(({ fault, begun, healed }) => cutting.includes(fault) && begun <= next && healed >= granted);
+  return incidents.some(({ fault, begun, healed }) => {
+    if (healed < granted) return false;
+    if (cutting.includes(fault)) return begun <= next;
+    // The nemesis notes the end of a fault a moment after it.
+    return cuttingLast.includes(fault) && healed - noticeDelay <= next;
+  });
 }
 
 /** Returns true if the backend may have forgotten, by `to`, a hold that was granted at `from`. */

@@ -32,7 +32,14 @@ export interface CampaignOptions {
 }
 
 const loops = 4;
-type Trait = "forgets" | "losesTokens" | "movesClock" | "endsConnections" | "keepsSessions" | "sparesHolds";
+type Trait =
+  | "forgets"
+  | "losesTokens"
+  | "movesClock"
+  | "endsConnections"
+  | "endsConnectionsLast"
+  | "keepsSessions"
+  | "sparesHolds";
 
 /** Runs workers and a nemesis on one backend for a time. Resolves with the history and what the checkers found in it. */
 export async function campaign(options: CampaignOptions): Promise<Outcome> {
@@ -108,6 +115,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
     losingTokens: having("losesTokens"),
     movingClock: having("movesClock"),
     cutting: having("endsConnections"),
+    cuttingLast: having("endsConnectionsLast"),
     keepingSessions: having("keepsSessions"),
     sparingHolds: having("sparesHolds"),
   };

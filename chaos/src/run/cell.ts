@@ -43,10 +43,12 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
   const rounds: CellSummary[] = [];
   const about = { backend: environment.name, fault: nemesis, commit: options.commit, begun: Date.now() };
   const cellFolder = folderFor(options.folder, environment.name, nemesis);
+  // A cell with many kinds of faults goes on until each has come.
+  const wanted = { sections: options.sections, faults: Math.max(options.faults, faults.length) };
   for (let round = 0; round < most; round++) {
     const seed = options.seed + round;
     const folder = join(cellFolder, String(seed));
-    const minimum = cell.untilFull ? missing(rounds, options) : undefined;
+    const minimum = cell.untilFull ? missing(rounds, wanted) : undefined;
     const outcome = await campaign({ environment, faults, seconds, minimum, seed, folder, defect: options.defect });
     writeFileSync(join(folder, "violations.json"), JSON.stringify(outcome.violations, null, 1));
     for (const line of findingsOf(outcome, folder)) options.say(line);

@@ -26,11 +26,15 @@ export async function injectFaults(
 ): Promise<void> {
   const { ttl, timeScale = ttl } = environment;
   let [struck, effective, calm] = [0, 0, calmAfter];
+  const left: Fault[] = [];
   for (let id = 1; !enough(effective); id++) {
     const rest = struck === calm ? environment.recovery : 0;
     if (rest > 0) calm += calmAfter;
     await sleep(random.between(0.3, 1.3) * timeScale + rest);
-    const fault = random.pick(faults);
+    // No kind comes again before all others have come.
+    if (left.length === 0) left.push(...faults);
+    const fault = random.pick(left);
+    left.splice(left.indexOf(fault), 1);
     const lasts = fault.brief ? 20 : random.between(0.3, 2.5) * (fault.outlasts ? ttl : timeScale);
     const say = (phase: "invoke" | "ok" | "fail" | "healed", more: { why?: string; missed?: boolean } = {}): void =>
       record({ ts: now(), proc: "nemesis", op: "fault", phase, id, fault: fault.name, ...more });

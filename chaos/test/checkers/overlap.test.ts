@@ -65,3 +65,14 @@ test("a lock that lived by a connection that was cut may pass on while the news 
   expect(judge(390, "lease")).toEqual([false, false]);
   expect(judge(390, "connection", "link-slow")).toEqual([false, false]);
 });
+
+test("a fault that ends connections when it is healed excuses nothing before that", () => {
+  const judge = (healed: number) => {
+    const loser = { hold: "a1", token: 1, from: 100, until: 800, lossToldAt: 350 };
+    const events = [...stay(loser), ...stay(second), ...fault("replies-dropped", 200, healed)];
+    const guarantees = { order: "none", fencing: "always", alive: "connection" } as const;
+    return overlap(runOf(events, { guarantees, cuttingLast: ["replies-dropped"] })).map(({ announced }) => announced);
+  };
+  expect(judge(290)).toEqual([true]);
+  expect(judge(600)).toEqual([false]);
+});

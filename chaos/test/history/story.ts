@@ -73,6 +73,7 @@ export function runOf(events: readonly Event[], terms: Partial<RunConditions> = 
     losingTokens: [],
     movingClock: [],
     cutting: [],
+    cuttingLast: [],
     keepingSessions: [],
     sparingHolds: [],
     ...terms,

@@ -50,6 +50,16 @@ test("faults that do not come about take none of it", async () => {
   expect(calm).toEqual([7, 14]);
 });
 
+test("no kind of fault comes again before all others have come", async () => {
+  const struck: string[] = [];
+  const names = [..."abcdef"];
+  const faults = names.map((name): Fault => ({ name, strike: async () => async () => void struck.push(name) }));
+  const environment = { ttl: 1, recovery } as Environment;
+  const powers = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
+  await injectFaults({ ...powers, faults }, (effective) => effective >= 12);
+  expect([struck.slice(0, 6).toSorted(), struck.slice(6).toSorted()]).toEqual([names, names]);
+});
+
 test("faults without an effect do not count towards the minimum", async () => {
   let strikes = 0;
   await gaps(async () => async () => ++strikes % 2 === 0, 5);
