@@ -52,7 +52,7 @@ test("faults that do not come about take none of it", async () => {
 
 test("no kind of fault comes again before all others have come", async () => {
   const struck: string[] = [];
-  const names = [..."abcdef"];
+  const names = ["a", "b", "c", "d", "e", "f"];
   const faults = names.map((name): Fault => ({ name, strike: async () => async () => void struck.push(name) }));
   const environment = { ttl: 1, recovery } as Environment;
   const powers = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
