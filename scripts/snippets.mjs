@@ -9,6 +9,9 @@ import { onServer, snippetsIn, writtenPages } from "./snippets/printed.mjs";
 /** With fewer, some were not found. */
 const least = { typescript: 30, programs: 15 };
 
+/** ms after which a program hangs. In `.ci/run` it has only the processor time that the tests leave, and may need minutes to start. */
+const timeout = 300_000;
+
 const generated = fileURLToPath(new URL("snippets/generated", import.meta.url));
 
 /** Runs a program in an empty folder. Returns what is wrong. */
@@ -17,14 +20,11 @@ async function problemOf({ name, code: printed, output }) {
   const { code, stop } = await onServer(printed);
   const file = join(generated, `${name}.mjs`);
   writeFileSync(file, code);
-  const { status, stdout, stderr } = spawnSync(process.execPath, [file], {
-    cwd: folder,
-    encoding: "utf8",
-    timeout: 60_000,
-  });
+  const options = { cwd: folder, encoding: "utf8", timeout };
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [file], options);
   await stop();
   rmSync(folder, { recursive: true });
-  if (status !== 0) return `${name} failed:\n${stderr}`;
+  if (status !== 0) return `${name} ended with ${signal ?? status}:\n${stdout}${stderr}`;
   return output === undefined || output === stdout ? undefined : `${name} printed:\n${stdout}`;
 }
 
