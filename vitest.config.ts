@@ -63,8 +63,8 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // Built code is what users get: Node loads it by itself, once for a process. The hooks of `setupFiles` are needed for each file.
     server: { deps: { external: [/\/packages\/\w+\/dist\//], inline: [/\/testbed\/dist\/vitest-\w+\.js$/] } },
-    // Tests that look for leaks force a collection.
-    execArgv: ["--expose-gc"],
+    // Tests that look for leaks force a collection. With more room for young objects, the other collections take less time.
+    execArgv: ["--expose-gc", "--min-semi-space-size=32", "--max-semi-space-size=32"],
     // An error that nobody catches in a child process fails the test that started it.
     setupFiles: ["uncaught", "rejections"].map((name) => `packages/testbed/dist/vitest-${name}.js`),
     // `Verdict` repeats what failed, alone and at the end. This is no number, so that it can tell which tests say `retry: 0` themselves.

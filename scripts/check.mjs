@@ -9,7 +9,8 @@ const somePages = "/ /docs/errors /docs/promises /docs/performance /docs/api/cor
  */
 const sides = [
   [
-    { name: "types", command: "turbo run typecheck --only --output-logs=errors-only" },
+    // Each thread of the compiler checks the shared types again, and turbo runs the packages side by side anyway.
+    { name: "types", command: "turbo run typecheck --only --output-logs=errors-only -- --singleThreaded" },
     { name: "lint", command: "oxlint" },
     { name: "format", command: "oxfmt --check ." },
     { name: "rooms", command: "node scripts/rooms.mjs" },
