@@ -76,8 +76,9 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
       paced(async (pace, { onTestFinished }: TestContext) => {
         const { locks, delay } = await slow(onTestFinished);
         // Several round trips have to fit into the time that a backend has for its answer.
-        delay(Math.min(pace, 3) * 150);
-        const lock = await locks[call](name(), { ttl: pace * ttl });
+        const scale = Math.max(pace, 2);
+        delay(Math.min(scale, 3) * 150);
+        const lock = await locks[call](name(), { ttl: scale * ttl });
         expect(lock).toBeDefined();
         lock!.throwIfLost(lock!.ttl / 2);
         await sleep(2 * lock!.ttl);

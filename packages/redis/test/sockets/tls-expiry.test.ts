@@ -11,65 +11,63 @@ const strangers = await CertificateAuthority.create();
 /** ms in which servers start and locks are taken. */
 const validFor = 12_000;
 
-describe.concurrent.each(Object.entries(topologies))(
-  "with %s that comes back with an expired certificate",
-  (topology, start) => {
-    const title = "holders lose what they hold in time, and waiters are served once it is renewed";
-    const run = async (pace: number) => {
-      const expiry = performance.now() + pace * validFor;
-      const [brief, renewed] = [await ours.issue({ validFor: pace * validFor }), await ours.issue()];
-      const { config, extras } = redisTls(ca, brief);
-      const files = { ...extras.files, "renewed.crt": renewed.cert, "renewed.key": renewed.key };
-      const servers = await start({ config, extras: { files } });
-      const opened: Locks[] = [];
-      const open = async (options: object) => {
-        const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, options);
-        opened.push(locks);
-        return locks;
-      };
-      try {
-        const told: string[] = [];
-        const on = { renewFailed: ({ error }: { readonly error: Error }) => void told.push(error.message) };
-        const held = await (await open({ ttl: pace * 9_000, on })).acquire("k");
-        const waiting = (await open({ backendTimeout: pace * 60_000 })).acquire("k", { waitTimeout: pace * 60_000 });
-        waiting.catch(() => {});
-        // Several attempts to connect, however slow the machine.
-        const hasty = await open({ backendTimeout: pace * 6_000 });
-        const givingUp = hasty.acquire("k", { waitTimeout: pace * 60_000 }).catch((error: unknown) => error);
-        await sleep(300);
-        expect(held.signal.aborted).toBe(false);
-
-        await sleep(expiry - performance.now() + 1_000);
-        await Promise.all(servers.servers.map(({ server }) => server.restart({ keepData: true })));
-        await until(() => held.signal.aborted, pace * 20_000);
-        expect(told.join()).toContain("certificate has expired");
-        expect(await hasty.tryAcquire("other").catch((error: unknown) => error)).toMatchObject({
-          code: "LOCK_BACKEND",
-          message: expect.stringContaining("certificate has expired"),
-          retryable: true,
-        });
-        const error = (await givingUp) as Error;
-        expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-        expect(String((error.cause as Error).message)).toContain("certificate has expired");
-        // Nobody who starts now ever saw another one.
-        const late = (await open({})).acquire("k");
-        if (topology === "a quorum") await expect(late).rejects.toMatchObject({ code: "LOCK_BACKEND" });
-        else await expect(late).rejects.toMatchObject({ code: "LOCK_CONFIG" });
-        await expect(late).rejects.toThrow(/certificate that is not valid now.*certificate has expired/);
-
-        // A sentinel's certificate cannot be set while it runs.
-        if (topology === "Sentinel") return;
-        for (const { client } of servers.servers)
-          await client.config("SET", "tls-cert-file", "renewed.crt", "tls-key-file", "renewed.key");
-        await (await waiting).release();
-      } finally {
-        await Promise.all(opened.map((locks) => locks.close()));
-        await servers.stop();
-      }
+// One after the other: all clients repeat their handshakes in this one process, and on a busy machine the handshakes of four would time out.
+describe.each(Object.entries(topologies))("with %s that comes back with an expired certificate", (topology, start) => {
+  const title = "holders lose what they hold in time, and waiters are served once it is renewed";
+  const run = async (pace: number) => {
+    const expiry = performance.now() + pace * validFor;
+    const [brief, renewed] = [await ours.issue({ validFor: pace * validFor }), await ours.issue()];
+    const { config, extras } = redisTls(ca, brief);
+    const files = { ...extras.files, "renewed.crt": renewed.cert, "renewed.key": renewed.key };
+    const servers = await start({ config, extras: { files } });
+    const opened: Locks[] = [];
+    const open = async (options: object) => {
+      const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, options);
+      opened.push(locks);
+      return locks;
     };
-    test(title, paced(run));
-  },
-);
+    try {
+      const told: string[] = [];
+      const on = { renewFailed: ({ error }: { readonly error: Error }) => void told.push(error.message) };
+      const held = await (await open({ ttl: pace * 9_000, on })).acquire("k");
+      const waiting = (await open({ backendTimeout: pace * 60_000 })).acquire("k", { waitTimeout: pace * 60_000 });
+      waiting.catch(() => {});
+      // Several attempts to connect, however slow the machine.
+      const hasty = await open({ backendTimeout: pace * 6_000 });
+      const givingUp = hasty.acquire("k", { waitTimeout: pace * 60_000 }).catch((error: unknown) => error);
+      await sleep(300);
+      expect(held.signal.aborted).toBe(false);
+
+      await sleep(expiry - performance.now() + 1_000);
+      await Promise.all(servers.servers.map(({ server }) => server.restart({ keepData: true })));
+      await until(() => held.signal.aborted, pace * 20_000);
+      expect(told.join()).toContain("certificate has expired");
+      expect(await hasty.tryAcquire("other").catch((error: unknown) => error)).toMatchObject({
+        code: "LOCK_BACKEND",
+        message: expect.stringContaining("certificate has expired"),
+        retryable: true,
+      });
+      const error = (await givingUp) as Error;
+      expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+      expect(String((error.cause as Error).message)).toContain("certificate has expired");
+      // Nobody who starts now ever saw another one.
+      const late = (await open({})).acquire("k");
+      if (topology === "a quorum") await expect(late).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+      else await expect(late).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+      await expect(late).rejects.toThrow(/certificate that is not valid now.*certificate has expired/);
+
+      // A sentinel's certificate cannot be set while it runs.
+      if (topology === "Sentinel") return;
+      for (const { client } of servers.servers)
+        await client.config("SET", "tls-cert-file", "renewed.crt", "tls-key-file", "renewed.key");
+      await (await waiting).release();
+    } finally {
+      await Promise.all(opened.map((locks) => locks.close()));
+      await servers.stop();
+    }
+  };
+  test(title, paced(run));
+});
 
 const mistakes = [
   ["unknown authority", () => strangers.issue()],
@@ -78,7 +76,7 @@ const mistakes = [
 /** Each with one of the mistakes. */
 const places = Object.entries(topologies).map(([name, start], place) => [name, start, portion(place, 2)] as const);
 
-describe.concurrent.each(places)("with %s that is given a wrong certificate by mistake", (topology, start, isHere) => {
+describe.each(places)("with %s that is given a wrong certificate by mistake", (topology, start, isHere) => {
   test.each(mistakes.filter(([seen]) => isHere(seen)))(
     "of %s: waiters hear of it, and are served once it is mended",
     async (seen, issue) => {

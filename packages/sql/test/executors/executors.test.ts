@@ -308,12 +308,12 @@ describe.each(all)("$title", (library) => {
     onTestFinished(() => locks.close());
     const { place, stock } = await shop(library);
     const write = (value: number) =>
-      lockedTransaction(locks, library, "key", { ttl: 200, autoRenew: false, margin: value }, async (trx, lock) => {
+      lockedTransaction(locks, library, "key", { ttl: 20_000, autoRenew: false, margin: value }, async (trx, lock) => {
         expect((await locks.inspect("key")).holders).toHaveLength(1);
         await conditionalUpdate(trx, { ...place, when: { stock: 10 } }, { stock: value });
         return lock.key;
       });
-    await expect(write(1_000)).rejects.toMatchObject({ code: "LOCK_LOST" });
+    await expect(write(100_000)).rejects.toMatchObject({ code: "LOCK_LOST" });
     expect(await stock()).toBe(10);
     expect([await write(1), await stock()]).toEqual(["key", 1]);
     if (library.dialect !== "postgres") return;

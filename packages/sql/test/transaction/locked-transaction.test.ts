@@ -49,9 +49,9 @@ describe.each(all)("on $name", (application) => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     const mine = new Error("mine");
-    const failing = lockedTransaction(locks, knex, "key", { ttl: 50, autoRenew: false }, async (trx) => {
+    const failing = lockedTransaction(locks, knex, "key", { ttl: 1_000, autoRenew: false }, async (trx, lock) => {
       await trx(table).insert({ id: 1 });
-      await sleep(80);
+      await expect.poll(() => lock.signal.aborted).toBe(true);
       throw mine;
     });
     await expect(failing).rejects.toBe(mine);

@@ -1,5 +1,7 @@
 /** Bytes. The reply of a Redis in protected mode has more than a thousand. */
 const longestRefusal = 4_000;
+/** Older servers answer this to `CLIENT SETINFO`, which drivers send first, and go on. It does not say why a connection ended. */
+const unknownCommand = /^ERR unknown (?:sub)?command/i;
 
 /**
  * Remembers how a server began. One that lets nobody in, for want of a password or because it has too many clients, sends one error reply and ends the
@@ -15,6 +17,7 @@ export class FirstWords {
   /** The error reply, if the server said nothing else. */
   get refusal(): Error | undefined {
     const [, text] = /^-([^\r\n]+)\r\n$/.exec(this.#said ?? "") ?? [];
-    return text === undefined ? undefined : Object.assign(new Error(text), { name: "ReplyError" });
+    if (text === undefined || unknownCommand.test(text)) return undefined;
+    return Object.assign(new Error(text), { name: "ReplyError" });
   }
 }

@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { engineFor } from "../../engine/choose-engine.js";
 import { reuseOrMakeData } from "../../engine/data-templates.js";
 import type { ServerOptions } from "../../engine/engine.js";
@@ -28,7 +28,7 @@ const initdb = `"$(dirname "$(readlink -f "$SERVER")")/initdb" -D db -U postgres
 const setup = `
 printf %s "$PASSWORD" > password
 ${reuseOrMakeData("postgres", initdb)}
-printf "alter user postgres password '%s'" "$PASSWORD" | "$SERVER" --single -D db postgres > /dev/null
+printf "alter user postgres password '%s'" "$HASH" | "$SERVER" --single -D db postgres > /dev/null
 `;
 
 // A killed server leaves a small segment of shared memory, and a system has only a few thousand of these. The id of the segment is the last word of
@@ -59,7 +59,9 @@ export async function startPostgres(
   const url = `postgres://postgres:${password}@${loopback}:${port}/postgres`;
   const directives = Object.entries({ ...defaults, ...config, port: String(port) });
   const args = ["-D", "db", ...directives.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
-  const program = { software: software("postgres"), args, setup, undo, env: { PASSWORD: password }, clock, files };
+  // To check a password against a SCRAM secret takes the server 4 096 rounds of hashing, and tests log in thousands of times.
+  const env = { PASSWORD: password, HASH: `md5${createHash("md5").update(`${password}postgres`).digest("hex")}` };
+  const program = { software: software("postgres"), args, setup, undo, env, clock, files };
   const server = await Server.start(await engineFor(program.software), program, () => answersPostgres(url));
   return new Database(url, new PostgresAdmin(url), server) as StartedDatabase;
 }

@@ -30,8 +30,14 @@ const defaults: ZooKeeperConfig = {
 };
 
 // With these flags the server answers after half a second instead of a whole one, and a killed server leaves no file in the system's temporary
-// folder.
-const jvm = ["-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
+// folder. Most servers live for seconds, so only the hottest code is worth compiling.
+const jvm = [
+  "-Xmx64m",
+  "-XX:+UseSerialGC",
+  "-XX:TieredStopAtLevel=1",
+  "-XX:CompileThresholdScaling=5",
+  "-XX:-UsePerfData",
+];
 // Debian's server has no logger on its class path, and no Netty, which TLS needs. On other systems these files do not exist, which does no harm.
 const jars = [
   "slf4j-api",
