@@ -31,24 +31,30 @@ async function problemOf({ name, code: printed, output }) {
 const snippets = writtenPages().flatMap(snippetsIn);
 const typescript = snippets.filter(({ language }) => language === "ts");
 const programs = snippets.filter(({ runs }) => runs);
-const problems = [];
+let problems = 0;
+
+/** Prints at once: `check.mjs` may end this process before the last program has run. */
+function report(problem) {
+  if (problem === undefined) return;
+  console.error(problem);
+  problems += 1;
+}
+
 rmSync(generated, { recursive: true, force: true });
 mkdirSync(generated, { recursive: true });
 try {
   if (typescript.length < least.typescript || programs.length < least.programs)
-    problems.push(`only ${typescript.length} examples and ${programs.length} programs were found`);
+    report(`only ${typescript.length} examples and ${programs.length} programs were found`);
   // Programs are printed as JavaScript that TypeScript accepts too.
   for (const { name, code } of [...typescript, ...programs])
     writeFileSync(join(generated, `${name}.ts`), `${code}\nexport {};\n`);
   const { stdout } = spawnSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", "scripts/snippets"], {
     encoding: "utf8",
   });
-  if (stdout !== "") problems.push(stdout);
-  for (const program of programs) problems.push(await problemOf(program));
+  if (stdout !== "") report(stdout);
+  for (const program of programs) report(await problemOf(program));
 } finally {
   rmSync(generated, { recursive: true, force: true });
 }
-const found = problems.filter((problem) => problem !== undefined);
-for (const problem of found) console.error(problem);
 console.log(`${typescript.length} examples compile, ${programs.length} programs run`);
-process.exitCode = found.length === 0 ? 0 : 1;
+process.exitCode = problems === 0 ? 0 : 1;
