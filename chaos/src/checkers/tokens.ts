@@ -39,14 +39,16 @@ function violation(run: ObservedRun, before: Held, hold: Held): Violation {
 
 /** The only case in which a token may be given again: the data was lost in between, and the clock was moved. */
 function lostWithClock(
-  { guarantees, incidents, losingTokens, movingClock }: ObservedRun,
+  { guarantees, incidents, losingTokens, movingClock, localHandoffs, ttl }: ObservedRun,
   before: Held,
   hold: Held,
 ): boolean {
+  // A process hands on tokens that the backend gave it earlier, until it learns that its lease is gone.
+  const given = before.granted - (localHandoffs === undefined ? 0 : ttl);
   return (
     guarantees.fencing === "unless-data-and-clock-lost" &&
     incidents.some(
-      ({ fault, begun, healed }) => losingTokens.includes(fault) && begun <= hold.granted && healed >= before.granted,
+      ({ fault, begun, healed }) => losingTokens.includes(fault) && begun <= hold.granted && healed >= given,
     ) &&
     incidents.some(({ fault, begun }) => movingClock.includes(fault) && begun <= hold.granted)
   );

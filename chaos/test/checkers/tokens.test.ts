@@ -42,6 +42,14 @@ describe("tokens", () => {
     expect(judge([...moved, ...fault("wiped", 40, 50, 2)])).toEqual([false]);
   });
 
+  test("that a process handed on may be from before the loss of data, for as long as its lease lasts", () => {
+    const again = [...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token: 1 })];
+    const events = [...again, ...fault("clock", 20, 30), ...fault("wiped", 40, 50, 2)];
+    const terms = { losingTokens: ["wiped"], movingClock: ["clock"], localHandoffs: 4 };
+    expect(tokens(runOf(events, { ...terms, ttl: 400 }))).toMatchObject([{ announced: true }]);
+    expect(tokens(runOf(events, { ...terms, ttl: 10 }))).toMatchObject([{ announced: false }]);
+  });
+
   test("are not ordered among readers, but differ", () => {
     const reader = (hold: string, token: number) => stay({ ...first, hold, token, mode: "shared" });
     expect(tokens(runOf([...reader("a1", 5), ...reader("b1", 4)]))).toEqual([]);
