@@ -127,6 +127,8 @@ async function servesJest({ core, sql }) {
     "node",
     `node_modules/${name}/bin/jest.js`,
     "--ci",
+    // Jest compiles what a test loads, and on a busy machine that takes longer than its own five seconds.
+    "--testTimeout=120000",
     "--config",
   ]);
   const modules = { NODE_OPTIONS: "--experimental-vm-modules" };
