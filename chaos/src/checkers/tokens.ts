@@ -38,18 +38,23 @@ function violation(run: ObservedRun, before: Held, hold: Held): Violation {
 }
 
 /** The only case in which a token may be given again: the data was lost in between, and the clock was moved. */
-function lostWithClock(
-  { guarantees, incidents, losingTokens, movingClock, localHandoffs, ttl }: ObservedRun,
-  before: Held,
-  hold: Held,
-): boolean {
+function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
+  const { guarantees, incidents, losingTokens, movingClock, ttl } = run;
   // A process hands on tokens that the backend gave it earlier, until it learns that its lease is gone.
-  const given = before.granted - (localHandoffs === undefined ? 0 : ttl);
+  const given = before.granted - (wasHandedOn(run, before) ? ttl : 0);
   return (
     guarantees.fencing === "unless-data-and-clock-lost" &&
     incidents.some(
       ({ fault, begun, healed }) => losingTokens.includes(fault) && begun <= hold.granted && healed >= given,
     ) &&
     incidents.some(({ fault, begun }) => movingClock.includes(fault) && begun <= hold.granted)
+  );
+}
+
+/** A hold that is handed on gets the token that follows the one of the last hold in its process. */
+function wasHandedOn({ localHandoffs, holds }: ObservedRun, { proc, key, token }: Held): boolean {
+  return (
+    localHandoffs !== undefined &&
+    holds.some((last) => last.proc === proc && last.key === key && last.token === token - 1n)
   );
 }

@@ -43,11 +43,18 @@ describe("tokens", () => {
   });
 
   test("that a process handed on may be from before the loss of data, for as long as its lease lasts", () => {
-    const again = [...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token: 1 })];
+    const again = [...stay({ ...first, token: 9, releaseStarted: 200 }), ...stay(second)];
     const events = [...again, ...fault("clock", 20, 30), ...fault("wiped", 40, 50, 2)];
     const terms = { losingTokens: ["wiped"], movingClock: ["clock"], localHandoffs: 4 };
-    expect(tokens(runOf(events, { ...terms, ttl: 400 }))).toMatchObject([{ announced: true }]);
-    expect(tokens(runOf(events, { ...terms, ttl: 10 }))).toMatchObject([{ announced: false }]);
+    const after = (hold: string, token: number, ttl: number) => {
+      const earlier = stay({ hold, token, from: 35, until: 500, releaseStarted: 90 });
+      return tokens(runOf([...earlier, ...events], { ...terms, ttl })).map((one) => one.announced);
+    };
+    expect(after("a0", 8, 400)).toEqual([true]);
+    expect(after("a0", 8, 10)).toEqual([false]);
+    // The backend gave the token itself.
+    expect(after("c0", 8, 400)).toEqual([false]);
+    expect(after("a0", 7, 400)).toEqual([false]);
   });
 
   test("are not ordered among readers, but differ", () => {
