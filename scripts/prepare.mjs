@@ -29,7 +29,7 @@ export async function getPnpm() {
   const folder = hasPnpm(noted) ? noted : await fetchPnpm();
   process.env.PATH = [join(root, "node_modules", ".bin"), folder, process.env.PATH].join(delimiter);
   process.env.TURBO_TELEMETRY_DISABLED = "1";
-  // The compiler and the linter are Go programs, which otherwise spend a quarter of their time on collecting garbage.
+  // The compiler and the linter are Go programs, which run faster if they collect garbage less often.
   process.env.GOGC ??= "400";
   process.env.GOMEMLIMIT ??= "2GiB";
   return folder;

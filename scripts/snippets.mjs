@@ -9,7 +9,7 @@ import { onServer, snippetsIn, writtenPages } from "./snippets/printed.mjs";
 /** With fewer, some were not found. */
 const least = { typescript: 30, programs: 15 };
 
-/** ms after which a program hangs. In `.ci/run` it has only the processor time that the tests leave, and may need minutes to start. */
+/** ms after which a program hangs. In `.ci/run` it shares the processors with the tests, which have priority. */
 const timeout = 300_000;
 
 const generated = fileURLToPath(new URL("snippets/generated", import.meta.url));
