@@ -136,8 +136,13 @@ export function databaseEnvironment(
     const poolerFaults = pooler ? serverFaults(() => pooler.server, { what: "pooler" }) : [];
     // MySQL and MariaDB count in whole seconds how long a connection may be silent before they end it with its locks.
     const inSeconds = name !== "postgres" && strategy !== "version";
-    const entry = (url: string) =>
-      file ? { url: url.replace(`:${password}@`, "@"), passwordFile: file.path, strategy } : { url, strategy };
+    // Without TLS, the first login to MySQL with a password needs the server's key: see docs/access.md.
+    const query = name === "mysql" ? "?allowPublicKeyRetrieval=true" : "";
+    const entry = (url: string) => ({
+      url: (file ? url.replace(`:${password}@`, "@") : url) + query,
+      ...(file && { passwordFile: file.path }),
+      strategy,
+    });
     const sessions = async () =>
       (await database.sessions()).map(({ application, state, statement }) => `${application} ${state} ${statement}`);
     // The server sees only the pooler's sessions, so clients are counted at the pooler.
