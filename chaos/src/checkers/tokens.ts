@@ -51,10 +51,8 @@ function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
   );
 }
 
-/** A hold that is handed on gets the token that follows the one of the last hold in its process. */
-function wasHandedOn({ localHandoffs, holds }: ObservedRun, { proc, key, token }: Held): boolean {
-  return (
-    localHandoffs !== undefined &&
-    holds.some((last) => last.proc === proc && last.key === key && last.token === token - 1n)
-  );
+/** A history does not record hand-offs. Their sign is a caller that waited while its process held the token before its own. */
+function wasHandedOn({ localHandoffs, holds }: ObservedRun, { proc, key, token, invoked }: Held): boolean {
+  const last = holds.find((hold) => hold.proc === proc && hold.key === key && hold.token === token - 1n);
+  return localHandoffs !== undefined && last?.releaseStarted !== undefined && invoked < last.releaseStarted;
 }

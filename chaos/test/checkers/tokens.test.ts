@@ -46,8 +46,8 @@ describe("tokens", () => {
     const again = [...stay({ ...first, token: 9, releaseStarted: 200 }), ...stay(second)];
     const events = [...again, ...fault("clock", 20, 30), ...fault("wiped", 40, 50, 2)];
     const terms = { losingTokens: ["wiped"], movingClock: ["clock"], localHandoffs: 4 };
-    const after = (hold: string, token: number, ttl: number) => {
-      const earlier = stay({ hold, token, from: 35, until: 500, releaseStarted: 90 });
+    const after = (hold: string, token: number, ttl: number, releaseStarted = 99) => {
+      const earlier = stay({ hold, token, from: 35, until: 500, releaseStarted });
       return tokens(runOf([...earlier, ...events], { ...terms, ttl })).map((one) => one.announced);
     };
     expect(after("a0", 8, 400)).toEqual([true]);
@@ -55,6 +55,7 @@ describe("tokens", () => {
     // The backend gave the token itself.
     expect(after("c0", 8, 400)).toEqual([false]);
     expect(after("a0", 7, 400)).toEqual([false]);
+    expect(after("a0", 8, 400, 90)).toEqual([false]);
   });
 
   test("are not ordered among readers, but differ", () => {
