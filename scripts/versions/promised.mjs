@@ -1,6 +1,6 @@
 /**
- * The rows of the table in SUPPORT.md. `runs` has the oldest version that a registry offers, and the newest. `unavailable`: older ones that
- * are promised too, and that no registry offers. `byOtherTests`: what stands in a row that has no runs.
+ * The rows of the table in SUPPORT.md. `runs` has the oldest version that a registry offers, and the newest. `unavailable`: what is
+ * promised too, but no registry offers as a ready program. `byOtherTests`: what stands in a row that has no runs.
  */
 export const promised = [
   { name: "Node", promise: "20.19 and later; 22.3 and later", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
@@ -39,5 +39,10 @@ export const promised = [
     promise: "3.5 and later; 3.5.5 hangs after a failover",
     runs: ["3.5.10", "newest"],
   },
-  { name: "SQLite", promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13", byOtherTests: "libsql 0.5.29" },
+  {
+    name: "SQLite",
+    promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",
+    byOtherTests: "libsql 0.5.29, Node 22.24 and later",
+    unavailable: "better-sqlite3",
+  },
 ];
