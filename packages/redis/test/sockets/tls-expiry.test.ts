@@ -11,6 +11,22 @@ const strangers = await CertificateAuthority.create();
 /** ms in which servers start and locks are taken. */
 const validFor = 12_000;
 
+/** `stop` closes what `open` has opened, and then the servers. */
+function clientsOf(servers: { readonly secureUrl: string; stop(): Promise<void> }) {
+  const opened: Locks[] = [];
+  return {
+    open: async (options: object) => {
+      const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, options);
+      opened.push(locks);
+      return locks;
+    },
+    stop: async () => {
+      await Promise.all(opened.map((locks) => locks.close()));
+      await servers.stop();
+    },
+  };
+}
+
 // One after the other: all clients repeat their handshakes in this one process, and on a busy machine the handshakes of four would time out.
 describe.each(Object.entries(topologies))("with %s that comes back with an expired certificate", (topology, start) => {
   const title = "holders lose what they hold in time, and waiters are served once it is renewed";
@@ -20,17 +36,13 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
     const { config, extras } = redisTls(ca, brief);
     const files = { ...extras.files, "renewed.crt": renewed.cert, "renewed.key": renewed.key };
     const servers = await start({ config, extras: { files } });
-    const opened: Locks[] = [];
-    const open = async (options: object) => {
-      const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, options);
-      opened.push(locks);
-      return locks;
-    };
+    const { open, stop } = clientsOf(servers);
     try {
       const told: string[] = [];
       const on = { renewFailed: ({ error }: { readonly error: Error }) => void told.push(error.message) };
       const held = await (await open({ ttl: pace * 9_000, on })).acquire("k");
       const waiting = (await open({ backendTimeout: pace * 60_000 })).acquire("k", { waitTimeout: pace * 60_000 });
+      // It is awaited later. If the test ends before that, closing rejects it.
       waiting.catch(() => {});
       // Several attempts to connect, however slow the machine.
       const hasty = await open({ backendTimeout: pace * 6_000 });
@@ -62,8 +74,7 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
         await client.config("SET", "tls-cert-file", "renewed.crt", "tls-key-file", "renewed.key");
       await (await waiting).release();
     } finally {
-      await Promise.all(opened.map((locks) => locks.close()));
-      await servers.stop();
+      await stop();
     }
   };
   test(title, paced(run));
@@ -98,12 +109,7 @@ describe.each(places)("with %s that is given a wrong certificate by mistake", (t
           for (const type of ["normal", "pubsub"]) await client.call("CLIENT", "KILL", "TYPE", type, "SKIPME", "yes");
         }
       };
-      const opened: Locks[] = [];
-      const open = async (options: object) => {
-        const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, options);
-        opened.push(locks);
-        return locks;
-      };
+      const { open, stop } = clientsOf(servers);
       try {
         const held = await (await open({ ttl: 3_000 })).acquire("k");
         const waiting = (await open({ backendTimeout: 60_000 })).acquire("k", { waitTimeout: 60_000 });
@@ -121,8 +127,7 @@ describe.each(places)("with %s that is given a wrong certificate by mistake", (t
         await show("right");
         await (await waiting).release();
       } finally {
-        await Promise.all(opened.map((locks) => locks.close()));
-        await servers.stop();
+        await stop();
       }
     },
   );

@@ -407,7 +407,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
 
   const outage = async (pace: number): Promise<void> => {
-    const hurried = pace * 4_000;
+    const hurried = pace * 8_000;
     const rideOut = async (port: number, reason: RegExp, sessionTimeout: number): Promise<void> => {
       const door = await doorTo(right.port);
       const where = { url: `zookeeper://127.0.0.1:${door.port}`, tls: { ca: authority.ca } };
@@ -443,9 +443,9 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       // A port without TLS just breaks off what it does not understand.
       [right.zookeeper.port, /(?:)/],
     ] as const;
-    // Sessions that are over while somebody waits, and such that go on.
+    // Sessions that are over while somebody waits, and such that go on. The short ones must outlast the handshakes of all sixteen clients.
     await Promise.all(
-      outages.flatMap(([port, reason]) => [1_000, 30_000].map((timeout) => rideOut(port, reason, pace * timeout))),
+      outages.flatMap(([port, reason]) => [3_000, 30_000].map((timeout) => rideOut(port, reason, pace * timeout))),
     );
   };
   test("once it was connected, a certificate that is not good any more is an outage with a reason", paced(outage));

@@ -242,16 +242,18 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
   });
 
   test("a session keeps its connection when the process stood still for a while that the session outlived", async () => {
-    const session = await open(zookeeper.port, { timeout: 2_000 });
+    const session = await open(zookeeper.port, { timeout: 6_000 });
+    // Longer than the two thirds of the timeout for which a server may be silent. The rest is for a busy machine.
+    const standStill = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_200);
     const told = vi.fn();
     session.onConnection(told);
     await session.exists("/");
     // Once with a question under way whose answer is there when it goes on, once without.
     const asked = session.exists("/");
-    for (const end = performance.now() + 1_700; performance.now() < end;);
+    standStill();
     await asked;
     await sleep(200);
-    for (const end = performance.now() + 1_700; performance.now() < end;);
+    standStill();
     await sleep(200);
     await session.exists("/");
     expect(told).not.toHaveBeenCalled();
@@ -350,14 +352,17 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
           greeting.writeInt32BE(16, 20);
           greeted += 1;
           socket.write(greeting);
-          socket.on("data", (request) => {
+          socket.on("data", (requests) => {
             // Without an answer to the first request there is no session for whoever asks for one.
             if (code === undefined && greeted > 1) return;
-            const answer = Buffer.alloc(4 + 16);
-            answer.writeInt32BE(16, 0);
-            answer.writeInt32BE(request.readInt32BE(4), 4);
-            answer.writeInt32BE(code ?? -101, 16);
-            socket.write(answer);
+            // The session also asks by itself, so several requests may arrive together.
+            for (let start = 0; start < requests.length; start += 4 + requests.readInt32BE(start)) {
+              const answer = Buffer.alloc(4 + 16);
+              answer.writeInt32BE(16, 0);
+              answer.writeInt32BE(requests.readInt32BE(start + 4), 4);
+              answer.writeInt32BE(code ?? -101, 16);
+              socket.write(answer);
+            }
           });
           setTimeout(() => socket.destroy(), Math.max(after, greeted > 1 ? 0 : 50));
         });
@@ -378,8 +383,6 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     test("a session goes on when its peer answers with a code that no server had when the client was written", async () => {
       const peer = await greeter([7], 5_000, -129);
       const session = await open(peer.port);
-      // By itself it asks too; one at a time here, as the peer looks at the first request of what it gets.
-      await sleep(5);
       const refused = {
         name: "ZooKeeperError",
         reason: "OTHER",

@@ -1,6 +1,6 @@
 /** Bytes. The reply of a Redis in protected mode has more than a thousand. */
 const longestRefusal = 4_000;
-/** Older servers answer this to `CLIENT SETINFO`, which drivers send first, and go on. It does not say why a connection ended. */
+/** A server goes on after a command that it does not know, such as the `CLIENT SETINFO` of drivers. So this is not why a connection ended. */
 const unknownCommand = /^ERR unknown (?:sub)?command/i;
 
 /**

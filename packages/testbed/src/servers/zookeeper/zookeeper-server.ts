@@ -35,6 +35,8 @@ const jvm = [
   "-Xmx64m",
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
+  // Java 8 does not know the next flag.
+  "-XX:+IgnoreUnrecognizedVMOptions",
   "-XX:CompileThresholdScaling=5",
   "-XX:-UsePerfData",
 ];
