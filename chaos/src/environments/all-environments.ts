@@ -19,6 +19,11 @@ const postgres = databaseEnvironment("postgres", "version");
 const postgresForUpdate = databaseEnvironment("postgres", "for-update");
 const postgresAdvisory = databaseEnvironment("postgres", "advisory");
 const mariadb = databaseEnvironment("mariadb", "version");
+const onMysql = {
+  mysql: databaseEnvironment("mysql", "version"),
+  "mysql-for-update": asVariant(databaseEnvironment("mysql", "for-update"), "link-frozen"),
+  "mysql-advisory": asVariant(databaseEnvironment("mysql", "advisory"), "link-frozen"),
+};
 
 /** All environments by name, as `--backend` takes them. Those that take longest come first, or they would run alone in the end. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
@@ -34,7 +39,7 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   zookeeper,
   mariadb,
   // Only on request: Debian has no package of MySQL.
-  ...(isSelected("mysql") ? { mysql: databaseEnvironment("mysql", "version") } : {}),
+  ...(isSelected("mysql") ? onMysql : {}),
   "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
   postgres,
   "zookeeper-handoff": asVariant(withHandoffs(zookeeper), "link-frozen"),
