@@ -98,8 +98,9 @@ test.each(["ioredis", "node-redis"] as const)(
 );
 
 test.each<[string, (options: object) => RedisClient]>([
-  ["5", createClient5],
-  ["6", createClient],
+  // Wrapped, because the compiler needs seconds to compare the two functions.
+  ["5", (options): RedisClient => createClient5(options)],
+  ["6", (options): RedisClient => createClient(options)],
 ])("a connection that is still being made ends with its provider, with version %s", async (_, create) => {
   const redis = await startOwn();
   const clients = async () =>

@@ -1,5 +1,6 @@
 import { connect, createServer, type Socket } from "node:net";
 import { portion, Stopwatch } from "@dlock/conformance";
+import type { RedisClient } from "@dlock/redis";
 import type { StartedRedis } from "@dlock/testbed";
 import { name, soon, until, win } from "@dlock/testbed/kit";
 import { Redis as Redis5 } from "ioredis-5";
@@ -12,7 +13,8 @@ import { opener } from "../side.js";
 const openAt = opener((close) => onTestFinished(close));
 type Side = ReturnType<typeof openAt>;
 
-const libraries = Object.entries({
+// The compiler needs ten seconds to infer this type.
+const libraries = Object.entries<(url: string) => string | RedisClient>({
   ioredis: (url: string) => url,
   "node-redis": (url: string) => `${url}?driver=node-redis`,
   "ioredis 5": (url: string) => new Redis5(url, { lazyConnect: true }),
