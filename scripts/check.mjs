@@ -2,6 +2,8 @@ import { run } from "./run.mjs";
 
 /** One page of each kind; `npm run docs -- look` opens all of them. */
 const somePages = "/ /docs/errors /docs/promises /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
+/** These programs are built in projects of their own, with packages that the workspace does not have. */
+const standalone = ["examples/next", "scripts/apps", "scripts/consumer", "docs/.vitepress"];
 
 /**
  * Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. `--only` keeps turbo
@@ -9,9 +11,12 @@ const somePages = "/ /docs/errors /docs/promises /docs/performance /docs/api/cor
  */
 const sides = [
   [
-    // Each thread of the compiler checks the shared types again, and turbo runs the packages side by side anyway.
-    { name: "types", command: "turbo run typecheck --only --output-logs=errors-only -- --singleThreaded" },
-    { name: "lint", command: "oxlint" },
+    // The linter has the compiler inside, and needs the types anyway.
+    {
+      name: "types and lint",
+      command: `oxlint --type-check --ignore-pattern ${standalone.join(" --ignore-pattern ")}`,
+    },
+    { name: "lint of standalone programs", command: `oxlint ${standalone.join(" ")}` },
     { name: "format", command: "oxfmt --check ." },
     { name: "rooms", command: "node scripts/rooms.mjs" },
     { name: "vocabulary", command: "node scripts/vocabulary.mjs" },
