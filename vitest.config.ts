@@ -35,7 +35,7 @@ const hints: Readonly<Record<string, string>> = {
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
-      /(?:laws|connections|version|migration|tls-close|tls-expiry|tls|ensemble|access|any-backend|sqlite-rights|transactions|slow-link|processes|refusals|flash-sale|flood|faults|queue|broken|fuzz|model|memory|combinator|verdict)\.test\.ts$/.test(
+      /(?:laws|connections|version|migration|tls-close|tls-expiry|tls|ensemble|access|any-backend|sqlite-rights|transactions|slow-link|processes|refusals|flash-sale|flood|faults|queue|broken|fuzz|model|memory|combinator|verdict|deadlock|wrong-grants)\.test\.ts$/.test(
         moduleId,
       );
     const sorted = await super.sort(files);
@@ -58,13 +58,23 @@ export default defineConfig({
     // A process for each file would cost as much processor time as a tenth of the tests. So a test undoes what it does to its process.
     // With a name, most files run no test, and then no hook that would stop their servers: the end of their process does.
     isolate: process.argv.some((argument) => /^(?:-t|--testNamePattern)/.test(argument)),
-    // Tests wait more than they work. There are ports for ten processes.
-    maxWorkers: Math.min(10, 3 * availableParallelism()),
+    // Tests wait more than they work, the usual ones most of all. There are ports for ten processes.
+    maxWorkers: Math.min(10, (part === "usual" ? 4 : 3) * availableParallelism()),
     sequence: { sequencer: LongestFirst },
     // Built code is what users get: Node loads it by itself, once for a process. The hooks of `setupFiles` are needed for each file.
     server: { deps: { external: [/\/packages\/\w+\/dist\//], inline: [/\/testbed\/dist\/vitest-\w+\.js$/] } },
-    // Tests that look for leaks force a collection. With more room for young objects, the other collections take less time.
-    execArgv: ["--expose-gc", "--min-semi-space-size=32", "--max-semi-space-size=32"],
+    execArgv: [
+      // Tests that look for leaks force a collection.
+      "--expose-gc",
+      // With more room, the other collections take less time. Threads that help find no free processor.
+      "--min-semi-space-size=32",
+      "--max-semi-space-size=32",
+      "--initial-old-space-size=400",
+      "--single-threaded-gc",
+      // Each file runs other code, and only for seconds: to compile it thoroughly, or twice, costs more than it saves.
+      "--no-turbo-inlining",
+      "--no-flush-bytecode",
+    ],
     // An error that nobody catches in a child process fails the test that started it.
     setupFiles: ["uncaught", "rejections"].map((name) => `packages/testbed/dist/vitest-${name}.js`),
     // `Verdict` repeats what failed, alone and at the end. This is no number, so that it can tell which tests say `retry: 0` themselves.

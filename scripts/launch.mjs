@@ -37,7 +37,7 @@ const commands = {
   soak: () => run(process.execPath, ["chaos/dist/soak.js", ...args]),
   mutate: () => run(process.execPath, ["chaos/mutate.mjs", ...args]),
   access,
-  check,
+  check: () => scheduleAsBatch().then(check),
   generate,
   docs,
   version: () => run(process.execPath, ["scripts/version.mjs"]),
@@ -45,8 +45,17 @@ const commands = {
 };
 
 /** Runs the tests of a part that `vitest.config.ts` knows. */
-function test(part) {
+async function test(part) {
+  await scheduleAsBatch();
   return run(process.execPath, vitest, { env: { ...quickStart, DLOCK_TEST_PART: part } });
+}
+
+/**
+ * Tells Linux that the programs which start from now on are batch jobs: one that wakes up lets the running one finish its time slice. Dozens
+ * of clients and servers then interrupt each other less often, and need less processor time. Does nothing where there is no `chrt`.
+ */
+async function scheduleAsBatch() {
+  await run("chrt", ["--batch", "--pid", "0", String(process.pid)], { show: false });
 }
 
 /** Spoils what servers answer for as many rounds as are asked for, and plays twelve times as many schedules on the model; files among the arguments choose whose. */
@@ -85,6 +94,8 @@ async function bench() {
 
 /** Runs faults. The page is formatted like any other. */
 async function chaos() {
+  // The long run publishes times, which must be those of ordinary processes.
+  if (args.includes("--short")) await scheduleAsBatch();
   const result = await run(process.execPath, ["chaos/dist/main.js", ...args], { env: quickStart });
   if (args.includes("--report")) await run("oxfmt", ["docs/faults.md"]);
   return result;

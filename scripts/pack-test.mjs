@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onServer } from "./snippets/printed.mjs";
+import { npx } from "./prepare.mjs";
 import { root, run } from "./run.mjs";
 
 const packages = ["core", "sql", "redis", "zookeeper", "nestjs", "conformance", "cli"];
@@ -57,13 +58,21 @@ async function installsLittle({ core, sql, nestjs }) {
   verify(`core and sql install ${installed.length} packages, no driver among them`, unwanted.length === 0, unwanted);
 }
 
+/** Resolves with the path of a Node from the registry. npx needs a second to find it, so it is asked once. */
+async function registryNode(major) {
+  const command = ["node", "-p", "`${process.version} ${process.execPath}`"];
+  const { output } = await npx(`node@${major}`, command, { show: false, timeout: 600_000, cwd: work });
+  const path = new RegExp(`^v${major}\\.\\S+ (.+)$`, "m").exec(output)?.[1];
+  verify(`npx finds Node ${major}`, path !== undefined, output);
+  return path;
+}
+
 async function runs(tarballs) {
   const { folder } = await project("app", [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8"]);
-  const registryNode = (major) => ["npx", "--yes", "--prefer-offline", `--package=node@${major}`, "--", "node"];
-  const nodes = { [process.version]: ["node"], "Node 22": registryNode(22), "Node 24": registryNode(24) };
+  const nodes = { [process.version]: "node", "Node 22": await registryNode(22), "Node 24": await registryNode(24) };
   for (const [version, node] of Object.entries(nodes)) {
-    await step(`an ES module imports it (${version})`, folder, [...node, "use.mjs"]);
-    await step(`a CommonJS module requires it (${version})`, folder, [...node, "use.cjs"]);
+    await step(`an ES module imports it (${version})`, folder, [node, "use.mjs"]);
+    await step(`a CommonJS module requires it (${version})`, folder, [node, "use.cjs"]);
   }
   // The programs for NestJS need a compiler: `npm run test:apps` runs them.
   const names = packages.filter((name) => name !== "cli" && name !== "nestjs");
@@ -71,7 +80,7 @@ async function runs(tarballs) {
   for (const [index, { code }] of programs.entries()) writeFileSync(join(folder, `${names[index]}.mjs`), code);
   writeFileSync(join(folder, "readmes.mjs"), names.map((name) => `import "./${name}.mjs";\n`).join(""));
   for (const [version, node] of Object.entries(nodes))
-    await step(`the first program of each README runs (${version})`, folder, [...node, "readmes.mjs"]);
+    await step(`the first program of each README runs (${version})`, folder, [node, "readmes.mjs"]);
   await Promise.all(programs.map(({ stop }) => stop()));
   return folder;
 }

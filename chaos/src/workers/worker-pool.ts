@@ -7,8 +7,6 @@ import type { Registers } from "./register.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
 const program = new URL("worker.js", import.meta.url);
-/** A worker lives for seconds, in which the optimizing compiler costs more processor time than it saves. */
-const execArgv = ["--no-opt", "--single-threaded-gc"];
 /** Time in ms within which a worker must end by itself after it has closed its locks. */
 const timeout = 5_000;
 
@@ -27,7 +25,7 @@ export class WorkerProcess {
     this.#proc = config.proc;
     this.#record = record;
     const errors = UncaughtErrors.watch();
-    this.#child = fork(program, [JSON.stringify(config)], { execArgv, env: { ...process.env, ...errors.env } });
+    this.#child = fork(program, [JSON.stringify(config)], { execArgv: [], env: { ...process.env, ...errors.env } });
     // A stopped process would not notice that its parent is gone.
     const { pid } = this.#child;
     const forget = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
 import type { Lock, LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
@@ -197,6 +198,9 @@ async function main(): Promise<void> {
   const listeners = await Listeners.of(end.signal);
   const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
   const opened = await openLocks(config.entry, {}, broken);
+  // A worker lives for seconds, in which the optimizing compiler costs more processor time than it saves. Only now, because with a flag of V8
+  // Node has to compile its own modules as well.
+  setFlagsFromString("--no-opt");
   worker = new Worker(config, history, opened, end.signal);
   say({ report: "ready" });
   await worker.work();

@@ -1,4 +1,6 @@
 import { createRequire } from "node:module";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { sqlProvider } from "@dlock/sql";
 import createKnex from "knex";
 
@@ -12,6 +14,9 @@ class Libsql extends Base {
   }
 }
 sqlProvider({ filename: "/loaded" });
+// Only now, because with a flag of V8 Node has to compile its own modules.
+setFlagsFromString("--expose-gc");
+const collect = runInNewContext("gc");
 process.umask(0o022);
 if (user !== "") {
   process.setgroups(groups.map(Number));
@@ -49,7 +54,7 @@ async function answer({ call, file, lent }) {
     await Promise.all(providers.map((provider) => provider.close()));
     providers = [];
     // libsql lets go of a file with the garbage.
-    globalThis.gc?.();
+    collect();
     return "closed";
   }
   const connection = () => ({ filename: file });

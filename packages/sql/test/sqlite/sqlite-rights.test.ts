@@ -32,7 +32,7 @@ class User {
   /** `groups`: beside that of the user. */
   static async start(uid: number | undefined, ...groups: readonly number[]): Promise<User> {
     const args = uid === undefined ? [] : [uid, ...groups].map(String);
-    const child = fork(new URL("../child/as-user.mjs", import.meta.url), args, { execArgv: ["--expose-gc"] });
+    const child = fork(new URL("../child/as-user.mjs", import.meta.url), args, { execArgv: [] });
     onTestFinished(() => void child.kill("SIGKILL"));
     await once(child, "message");
     return new User(child);

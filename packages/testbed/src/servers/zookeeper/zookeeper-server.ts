@@ -19,6 +19,9 @@ const defaults: ZooKeeperConfig = {
   syncLimit: "20",
   // Empty containers are removed within a second instead of a minute.
   "-Dznode.container.checkIntervalMs": "500",
+  // The thread that waits for the sockets also reads and writes them: to hand that to further threads costs more than the work. Benchmarks
+  // and fault runs keep the threads that a server has in production.
+  ...(process.env["VITEST"] === undefined ? {} : { "-Dzookeeper.nio.numWorkerThreads": "0" }),
   maxClientCnxns: "0",
   "admin.enableServer": "false",
   "4lw.commands.whitelist": "*",
@@ -30,14 +33,14 @@ const defaults: ZooKeeperConfig = {
 };
 
 // With these flags the server answers after half a second instead of a whole one, and a killed server leaves no file in the system's temporary
-// folder. Most servers live for seconds, so only the hottest code is worth compiling.
+// folder.
 const jvm = [
   "-Xmx64m",
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
-  // Java 8 does not know the next flag.
-  "-XX:+IgnoreUnrecognizedVMOptions",
-  "-XX:CompileThresholdScaling=5",
+  // The classes are the same at each start, and need no check.
+  "-XX:+UnlockDiagnosticVMOptions",
+  "-XX:-BytecodeVerificationRemote",
   "-XX:-UsePerfData",
 ];
 // Debian's server has no logger on its class path, and no Netty, which TLS needs. On other systems these files do not exist, which does no harm.
