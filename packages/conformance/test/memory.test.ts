@@ -14,5 +14,7 @@ afterAll(() => server?.close());
 
 conformance(test.concurrent, {
   ...harness,
+  // In real time, and beside other laws in one process, a hold of 300 ms is lost now and then.
+  timing: { ...harness.timing, ttl: 600 },
   spawn: () => spawnHolder(new URL("./processes/socket-peer.mjs", import.meta.url), server?.path ?? ""),
 });

@@ -75,8 +75,9 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
       `the first lock, for which the connection is made, has most of its ttl left: ${call}`,
       paced(async (pace, { onTestFinished }: TestContext) => {
         const { locks, delay } = await slow(onTestFinished);
-        // Several round trips have to fit into the time that a backend has for its answer.
-        const scale = Math.max(pace, 2);
+        // Several round trips have to fit into the time that a backend has for its answer. That of a quorum's members does not grow with
+        // the ttl: a slower link would leave a busy machine less time to spare, not more.
+        const scale = setUp === "a quorum" ? 2 : Math.max(pace, 2);
         delay(Math.min(scale, 3) * 150);
         const lock = await locks[call](name(), { ttl: scale * ttl });
         expect(lock).toBeDefined();

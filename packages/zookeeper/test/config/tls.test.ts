@@ -385,7 +385,8 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
 
   test("a certificate that expires under holders and waiters ends holds in time, and is the reason that is told", async () => {
-    const validFor = 6_000;
+    // The server has to start within this time, which takes it seconds on a busy machine.
+    const validFor = 12_000;
     const expiry = Date.now() + validFor;
     const server = await secured({ validFor });
     const open = () => locksAt({ url: server.url, tls: { ca: authority.ca } }, { sessionTimeout: 2_000 });

@@ -106,6 +106,7 @@ export const wakeUps: readonly Law[] = [
       await sleep(3 * lock.ttl);
       const asked = watched.calls("tryAcquire");
       assert.ok(asked <= 8, `${asked} tries while the holder renewed for three times its ttl`);
+      lock.throwIfLost();
       assert.equal(await lock.release(), true);
       await settledWithin(context.slack, next, "the waiter, after the release");
     },
