@@ -31,13 +31,16 @@ const hints: Readonly<Record<string, string>> = {
   others: "left out: what npm test runs",
 };
 
-/** What takes minutes comes first, or the last file would run alone in the end. */
+/** The ends of the names of files that take long. */
+const long = `laws connections version migration tls-close tls-expiry tls ensemble access any-backend sqlite-rights
+  transactions slow-link processes refusals flash-sale flood faults queue broken fuzz model memory combinator
+  verdict deadlock wrong-grants cluster-changes cluster-outage reasons read-only starved-holder nested credentials
+  restored slow-servers slots-short locked-table unread-rejections`.split(/\s+/);
+
+/** What takes long comes first, or the last file would run alone in the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification) =>
-      /(?:laws|connections|version|migration|tls-close|tls-expiry|tls|ensemble|access|any-backend|sqlite-rights|transactions|slow-link|processes|refusals|flash-sale|flood|faults|queue|broken|fuzz|model|memory|combinator|verdict|deadlock|wrong-grants)\.test\.ts$/.test(
-        moduleId,
-      );
+    const isLong = ({ moduleId }: TestSpecification) => long.some((name) => moduleId.endsWith(`${name}.test.ts`));
     const sorted = await super.sort(files);
     return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
   }
