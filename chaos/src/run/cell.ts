@@ -17,7 +17,7 @@ import { folderFor, writeSummary } from "./summary-files.js";
 export interface Cell {
   /** Names of faults with `,` or `+` between them, `all` or `none`. */
   readonly nemesis: string;
-  /** Duration of each campaign. */
+  /** Duration of the first campaign, and the limit of further ones. */
   readonly seconds: number;
   /** True if `seconds` is a limit, and a campaign ends as soon as the cell has its minimum. */
   readonly untilFull?: boolean;
@@ -48,7 +48,8 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
   for (let round = 0; round < most; round++) {
     const seed = options.seed + round;
     const folder = join(cellFolder, String(seed));
-    const minimum = cell.untilFull ? missing(rounds, wanted) : undefined;
+    // A cell that has had its time goes on only until it has its minimum.
+    const minimum = cell.untilFull ? missing(rounds, wanted) : round > 0 ? missing(rounds, options) : undefined;
     const outcome = await campaign({ environment, faults, seconds, minimum, seed, folder, defect: options.defect });
     writeFileSync(join(folder, "violations.json"), JSON.stringify(outcome.violations, null, 1));
     for (const line of findingsOf(outcome, folder)) options.say(line);

@@ -15,7 +15,7 @@ export function shortened(environment: Environment): Environment {
 
 /**
  * The cells that run with every change, by backend. Every line of code on which safety rests has a cell or a test that fails without it: see
- * `sabotage.mjs`.
+ * `sabotage.mjs`. Backends start in this order, so those with several cells come early.
  */
 export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   redis: [
@@ -36,6 +36,10 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
     { nemesis: "two-leaders", seconds: 20 },
     { nemesis: "all", seconds: 20 },
   ],
+  mariadb: [
+    { nemesis: "summer-time-ends,summer-time-begins", seconds: 14 },
+    { nemesis: "all", seconds: 20 },
+  ],
   "redis-quorum": [{ nemesis: "all", seconds: 20 }],
   "redis-sentinel": [{ nemesis: "promoted-behind", seconds: 20 }],
   "redis-cluster": [{ nemesis: "all", seconds: 16 }],
@@ -47,10 +51,6 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   "postgres-pgbouncer": [{ nemesis: "all", seconds: 14 }],
   "postgres-roles": [{ nemesis: "none", seconds: 6 }],
   "postgres-search-path": [{ nemesis: "search-path-set", seconds: 8 }],
-  mariadb: [
-    { nemesis: "summer-time-ends,summer-time-begins", seconds: 14 },
-    { nemesis: "all", seconds: 20 },
-  ],
   "mariadb-for-update": [{ nemesis: "all", seconds: 14 }],
   "mariadb-advisory": [{ nemesis: "all", seconds: 14 }],
   sqlite: [{ nemesis: "all", seconds: 12 }],
