@@ -61,8 +61,8 @@ export default defineConfig({
     // A process for each file would cost as much processor time as a tenth of the tests. So a test undoes what it does to its process.
     // With a name, most files run no test, and then no hook that would stop their servers: the end of their process does.
     isolate: process.argv.some((argument) => /^(?:-t|--testNamePattern)/.test(argument)),
-    // Tests wait more than they work, the usual ones most of all. There are ports for ten processes.
-    maxWorkers: Math.min(10, (part === "usual" ? 4 : 3) * availableParallelism()),
+    // Tests wait more than they work, but with four for each processor more of them fail. There are ports for ten processes.
+    maxWorkers: Math.min(10, 3 * availableParallelism()),
     sequence: { sequencer: LongestFirst },
     // Built code is what users get: Node loads it by itself, once for a process. The hooks of `setupFiles` are needed for each file.
     server: { deps: { external: [/\/packages\/\w+\/dist\//], inline: [/\/testbed\/dist\/vitest-\w+\.js$/] } },
