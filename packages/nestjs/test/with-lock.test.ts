@@ -30,6 +30,18 @@ test("calls with one key run one after the other, and each sees its lock", async
   expect(currentLock).toThrow("inside of @WithLock");
 });
 
+test("a method that is called by another one sees its own lock, and the other sees its own again afterwards", async () => {
+  @Injectable()
+  class Till extends Shop {
+    @WithLock("till")
+    async checkOut(): Promise<readonly string[]> {
+      return [currentLock().key, await this.sell("tea", 1), currentLock().key];
+    }
+  }
+  const till = (await start({ providers: [Till] })).get(Till);
+  expect(await till.checkOut()).toEqual(["till", "stock:tea", "till"]);
+});
+
 test("a method rejects with its own error, or with that of the lock", async () => {
   const app = await start({ providers: [Shop] });
   await expect(app.get(Shop).fail()).rejects.toThrow(RangeError);

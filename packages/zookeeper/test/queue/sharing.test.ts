@@ -188,6 +188,21 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     }
   });
 
+  test("the second waiter for a permit is woken when the first has entered, long before it would look by itself", async () => {
+    // It looks by itself after a twelfth of the session at the earliest.
+    const { claim } = open(zookeeper.url, { sessionTimeout: 60_000 });
+    const key = name();
+    const permit = () => claim(key, { limit: 2 });
+    const [holders, first, second] = [[permit(), permit()], permit(), permit()];
+    for (const holder of holders) await win(holder);
+    for (const waiter of [first, second]) expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    const told = took(second.waitTurn(AbortSignal.timeout(20_000)));
+    for (const holder of holders) await holder.release();
+    await win(first);
+    expect(await told).toBeLessThan(2_500);
+    await win(second);
+  });
+
   test("who learns too late that the one before it has entered is woken all the same", async () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
