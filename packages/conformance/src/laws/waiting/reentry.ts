@@ -19,7 +19,7 @@ export const reentry: readonly Law[] = [
       await locks.withLock(key, { ttl: context.ttl, autoRenew: false }, async (outer) => {
         await locks.withLock(key, again, async (inner) => {
           assert.equal(inner.fencingToken, outer.fencingToken);
-          await inner.extend(3 * context.ttl);
+          await inner.extend(context.longTtl);
         });
         await context.assertTaken(there, key);
         await sleep(1.2 * context.ttl);
