@@ -118,10 +118,12 @@ export class LawContext {
   async retryWhilePassing<Value>(call: () => Promise<Value>): Promise<Value> {
     const watch = new Stopwatch();
     for (;;) {
+      // Before the call: an error that comes late may be about the first moment.
+      const isLast = await watch.passed(this.slack);
       try {
         return await call();
       } catch (error) {
-        if (!isRetryable(error) || (await watch.passed(this.slack))) throw error;
+        if (isLast || !isRetryable(error)) throw error;
         await sleep(5);
       }
     }

@@ -74,7 +74,8 @@ export const tokens: readonly Law[] = [
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
-      const earlier = await context.assertFree(other, key);
+      // Over the link, which is connected then: the answer that is lost must not be the greeting of the server.
+      const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
       const unheard = claim.tryAcquire(performance.now() + context.slack);

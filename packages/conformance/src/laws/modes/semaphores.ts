@@ -118,6 +118,10 @@ export const semaphores: readonly Law[] = [
     async run(context) {
       const [linked, peer] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
+      // The answer that is lost must not be the greeting of the server.
+      const first = context.claim(linked, { key, limit: 2 });
+      await context.acquireWithin(first);
+      await first.release();
       const claim = context.claim(linked, { key, limit: 2 });
       linked.link.dropReplies();
       await claim.tryAcquire(now() + context.slack).catch(() => {});
