@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import type { Lock } from "@dlock/core";
 import { countCalls } from "../../context/call-counter.js";
+import type { LawContext } from "../../context/law-context.js";
 import type { Law } from "../../context/law.js";
 import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
@@ -42,14 +44,7 @@ export const renewal: readonly Law[] = [
       "renewals whose answers are lost for less than the ttl cost no hold, unless it lives by the connection: then its holder is told",
     needs: ["openLinked"],
     async run(context) {
-      const peer = await context.linkedPeer();
-      const locks = await context.locks(peer);
-      // What is left of the ttl after the fault has to be enough to connect and to renew, each within the slack.
-      const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 4 * context.slack) });
-      const told = abortTime(lock.signal);
-      peer.link.dropReplies();
-      await sleep(lock.ttl * 0.45);
-      peer.link.heal();
+      const { lock, told } = await holdThrough(context, "dropReplies");
       // A connection that loses data in the middle cannot go on.
       if (context.harness.guarantees.alive === "connection")
         return void (await settledWithin(lock.ttl + context.slack, told, "the signal"));
@@ -64,13 +59,7 @@ export const renewal: readonly Law[] = [
       "a connection that is back well before the ttl costs no hold, unless the hold lives by the connection: then its holder is told",
     needs: ["openLinked"],
     async run(context) {
-      const peer = await context.linkedPeer();
-      const locks = await context.locks(peer);
-      const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 4 * context.slack) });
-      const told = abortTime(lock.signal);
-      peer.link.cut();
-      await sleep(lock.ttl * 0.45);
-      peer.link.heal();
+      const { lock, told } = await holdThrough(context, "cut");
       if (context.harness.guarantees.alive === "connection")
         await settledWithin(lock.ttl + context.slack, told, "the signal");
       else await sleep(lock.ttl);
@@ -144,3 +133,19 @@ export const renewal: readonly Law[] = [
     },
   },
 ];
+
+/** Acquires a lock, and keeps its link broken until the first renewal has failed. `told` resolves when the holder learns of a loss. */
+async function holdThrough(
+  context: LawContext,
+  fault: "dropReplies" | "cut",
+): Promise<{ readonly lock: Lock; readonly told: Promise<number> }> {
+  const peer = await context.linkedPeer();
+  const locks = await context.locks(peer);
+  // The fault, and core's pause after it, take 0.55 of the ttl. The rest has to be enough to acquire, to connect and to renew, each within the slack.
+  const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slack) });
+  const told = abortTime(lock.signal);
+  peer.link[fault]();
+  await sleep(lock.ttl * 0.45);
+  peer.link.heal();
+  return { lock, told };
+}
