@@ -5,14 +5,18 @@ import { settledWithin } from "../../processes/until.js";
 /** The four-letter commands of ZooKeeper for administrators. The server answers each on a connection of its own. */
 export type FourLetterCommand = "ruok" | "srvr" | "mntr" | "wchs" | "wchc" | "wchp" | "dump" | "cons" | "conf";
 
-/** Sends a command and resolves with the answer. Rejects after 2 s. */
+/** Sends a command and resolves with the answer. Rejects after 5 s. */
 export async function say(command: FourLetterCommand, port: number, host: string = loopback): Promise<string> {
   const socket = connect({ port, host });
   const answer = new Promise<string>((resolve, reject) => {
     let said = "";
     socket
       .setEncoding("utf8")
-      .on("data", (data) => (said += data))
+      .on("data", (data) => {
+        said += data;
+        // A server that is starting may leave the connection open after this answer.
+        if (said.endsWith("is not currently serving requests\n")) resolve(said);
+      })
       .once("error", reject)
       .once("close", () => resolve(said));
   });
