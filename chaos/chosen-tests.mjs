@@ -10,9 +10,7 @@ export function writeChosenTests(copy, { tests, inOrder }) {
   const setup = `
     import { beforeEach } from "vitest";
     const titles = Object.entries(${JSON.stringify(tests)});
-    beforeEach(({ task, skip }) => skip(!titles.some(([file, title]) => task.file.name === file && task.name.match(title))));
-    // It is 1 in each process of Stryker. Without it, the id of the process chooses the ports.
-    delete process.env.VITEST_POOL_ID;`;
+    beforeEach(({ task, skip }) => skip(!titles.some(([file, title]) => task.file.name === file && task.name.match(title))));`;
   writeFileSync(join(copy, "chosen-tests.mjs"), setup);
   const test = {
     include: Object.keys(tests),

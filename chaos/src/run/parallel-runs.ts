@@ -12,11 +12,9 @@ export async function runInParallel(
 ): Promise<readonly string[]> {
   const waiting = [...names];
   const failed: string[] = [];
-  const runNext = async (_: unknown, lane: number): Promise<void> => {
+  const runNext = async (): Promise<void> => {
     for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
-      // By this number the testbed gives each lane ports of its own, so that a server that is restarted finds its port free.
-      const env = { ...process.env, VITEST_POOL_ID: String(lane) };
-      const child = fork(process.argv[1] ?? "", [...args, "--backend", name], { env });
+      const child = fork(process.argv[1] ?? "", [...args, "--backend", name]);
       const [code] = await once(child, "exit");
       if (code !== 0) failed.push(name);
     }

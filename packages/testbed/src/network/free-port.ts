@@ -1,18 +1,16 @@
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 
 /** The IPv4 loopback address. */
 export const loopback = "127.0.0.1";
 
-/** Ports for one test process. */
-const share = 1_000;
-/**
- * The first port of this process. Vitest numbers the processes that run at the same time: each has ports of its own, so that a server that is restarted
- * finds its port free.
- */
-const first = 10_000 + (Number(process.env["VITEST_POOL_ID"] ?? process.pid) % 10) * share;
+/** Ports for one process. */
+const share = 500;
+const ranges = Array.from({ length: 20 }, (_, index) => 10_000 + index * share);
 
-/** Ports that were returned before. A caller needs some time before it listens, and until then its port looks free. */
-const given = new Set<number>();
+/** The first port of this process. */
+let range: Promise<number> | undefined;
+/** Ports are given in turn: one looks free until its server listens, and again while that restarts. */
+let turn = Math.floor(Math.random() * share);
 
 /**
  * Finds a free port between 10000 and 19999, in the part that is for this process. The port that is 10000 higher is free too: Redis Cluster uses it for its bus. The range is
@@ -20,21 +18,34 @@ const given = new Set<number>();
  * itself.
  */
 export async function freePort(): Promise<number> {
-  // Whoever got the first of them has long begun to listen, or does not need it any more.
-  if (given.size > share / 2) given.clear();
-  for (let attempt = 0; attempt < 100; attempt++) {
-    const port = first + Math.floor(Math.random() * share);
-    if (given.has(port)) continue;
-    given.add(port);
+  const first = await (range ??= claimRange());
+  for (let attempt = 0; attempt < share; attempt++) {
+    const port = first + (turn++ % share);
     if ((await isFree(port)) && (await isFree(port + 10_000))) return port;
   }
   throw new Error(`no free port between ${first} and ${first + share - 1}`);
 }
 
-function isFree(port: number): Promise<boolean> {
+/**
+ * Resolves with the first port of a range that no other process uses, also none of another test run: a server that is restarted has to find
+ * its port free. The process listens on that port until it ends. If all ranges are taken, it shares one.
+ */
+async function claimRange(): Promise<number> {
+  for (const first of ranges) if (await listen(first)) return first;
+  return 10_000 + (process.pid % ranges.length) * share;
+}
+
+async function isFree(port: number): Promise<boolean> {
+  const server = await listen(port);
+  if (server) await new Promise((resolve) => server.close(resolve));
+  return server !== undefined;
+}
+
+/** Resolves with undefined if the port is taken. The server does not keep the process alive. */
+function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
-    const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, loopback, () => server.close(() => resolve(true)));
+    const server = createServer((socket) => socket.destroy());
+    server.on("error", () => resolve(undefined));
+    server.listen(port, loopback, () => resolve(server.unref()));
   });
 }
