@@ -600,7 +600,6 @@ describe("a lock of another library on the same key", () => {
     const key = name();
     const end = performance.now() + 60_000;
     let [theirs, ours] = [0, 0];
-    // How often the queue runs empty is a matter of luck and of the machine.
     const isGoingOn = () => (theirs < 20 || ours < 20) && performance.now() < end;
     const foreign = async (token: string) => {
       while (isGoingOn()) {
@@ -613,14 +612,15 @@ describe("a lock of another library on the same key", () => {
       }
     };
     const locks = await Promise.all([1, 2, 3, 4].map(() => createLocks(open(redis.url, { namespace: "" }).provider)));
-    const own = async (place: number) => {
+    // In rounds, between which the queue is empty. On a busy machine, four who come again on their own never leave it so.
+    const own = async () => {
       while (isGoingOn()) {
-        await locks[place]?.withLock(key, () => sleep(1));
-        ours++;
+        await Promise.all(locks.map((one) => one.withLock(key, () => sleep(1))));
+        ours += locks.length;
         await sleep(10);
       }
     };
-    await Promise.all([...["a", "b", "c", "d"].map(foreign), ...[0, 1, 2, 3].map(own)]);
+    await Promise.all([...["a", "b", "c", "d"].map(foreign), own()]);
     expect([theirs >= 20, ours >= 20]).toEqual([true, true]);
   });
 });

@@ -184,7 +184,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
   afterAll(() => database.stop());
 
   /** Passes everything on, until told to say something of its own to the clients. */
-  async function start(strategy: string) {
+  async function start(query: string) {
     const clients = new Set<Socket>();
     let doomed: Buffer | undefined;
     const server = createServer((client) => {
@@ -198,7 +198,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const url = new URL(database.url);
     url.port = String((server.address() as { readonly port: number }).port);
-    const locks = await createLocks(`${url.href}?strategy=${strategy}&table=${newTable()}`, {
+    const locks = await createLocks(`${url.href}?${query}`, {
       backendTimeout: 10_000,
       ttl: 2_000,
     });
@@ -226,9 +226,11 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
   }
 
   describe.each(ways)("with %s", (strategy) => {
+    const query = `strategy=${strategy}&table=${newTable()}`;
+
     test("that hears nonsense while nothing was asked", () =>
       each(async (bytes, name) => {
-        const { say, locks } = await start(strategy);
+        const { say, locks } = await start(query);
         const key = newKey();
         const lock = await locks.acquire(key);
         const waiting = locks.acquire(key, { waitTimeout: 20_000 }).catch((error: unknown) => error as LockError);
@@ -244,7 +246,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
 
     test("that is answered with nonsense", () =>
       each(async (bytes, name) => {
-        const { answerWith, locks } = await start(strategy);
+        const { answerWith, locks } = await start(query);
         const key = newKey();
         await (await locks.acquire(key)).release();
         answerWith(bytes);

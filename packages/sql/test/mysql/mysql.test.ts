@@ -93,7 +93,8 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
       await client.rollback();
       await client.beginTransaction();
       await sleep(100);
-      expect(await locks.tryWithLock(key, () => ms)).toEqual({ result: ms });
+      // A statement beside the transaction may have the row for a moment. The transaction would have it until its end.
+      expect(await locks.withLock(key, { waitTimeout: 20_000 }, () => ms)).toBe(ms);
       await client.rollback();
       client.release();
     }

@@ -268,8 +268,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
 
   async function start(query: string, pace = 1) {
     const line = await relay(database);
-    const url = `${line.url}?${query}&table=${newTable()}`;
-    const locks = await createLocks(url, { backendTimeout: pace * 2_000, ttl: pace * 2_000 });
+    const locks = await createLocks(`${line.url}?${query}`, { backendTimeout: pace * 2_000, ttl: pace * 2_000 });
     onTestFinished(() => locks.close());
     return { line, locks };
   }
@@ -286,7 +285,14 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
     await one?.release();
   }
 
-  describe.each(ways)("with %s", (query) => {
+  describe.each(ways)("with %s", (way) => {
+    const query = `${way}&table=${newTable()}`;
+    // Makes the table beforehand. Those who make tables wait for each other, and the last of six would miss its short timeout.
+    beforeAll(async () => {
+      await using locks = await createLocks(`${database.url}?${query}`);
+      await locks.withLock(newKey(), () => {});
+    });
+
     const hearsNonsense = (pace: number) =>
       each(async (bytes) => {
         const { line, locks } = await start(query, pace);
