@@ -1,4 +1,4 @@
-// Installs the packages from their tarballs with plain npm into empty projects, and uses them in each way they promise to work.
+// Installs the packages from their tarballs into empty projects, with plain npm unless it says otherwise, and uses them in each way they promise to work.
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,13 +20,19 @@ function verify(title, holds, found) {
   if (!holds) throw new Error(`${title}:\n${found}`);
 }
 
-/** An empty project with these packages; returns what npm installed for them. */
-async function project(name, specs) {
+/** Returns the folder of a project that has the programs of a consumer, and no package yet. */
+function emptyProject(name) {
   const folder = join(work, name);
   mkdirSync(folder);
   cpSync(join(root, "scripts", "consumer"), folder, { recursive: true });
   // The same program as an ES module and as CommonJS.
   for (const kind of ["mts", "cts"]) cpSync(join(folder, "types.ts"), join(folder, `types.${kind}`));
+  return folder;
+}
+
+/** An empty project with these packages; returns what npm installed for them. */
+async function project(name, specs) {
+  const folder = emptyProject(name);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
   await step(`npm install: ${name}`, folder, ["npm", "install", ...quiet, ...specs]);
   const lock = JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8"));
@@ -122,16 +128,12 @@ async function compiles(app) {
 }
 
 async function servesJest({ core, sql }) {
-  const { folder } = await project("jest", [
-    core,
-    sql,
-    "libsql@0.5",
-    "jest@30",
-    "jest-29@npm:jest@29",
-    "ts-jest@29",
-    "@types/jest@30",
-    "typescript@5.9.3",
-  ]);
+  const folder = emptyProject("jest");
+  writeFileSync(join(folder, "package.json"), "{}");
+  const tools = ["jest@30", "jest-29@npm:jest@29", "ts-jest@29", "@types/jest@30", "typescript@5.9.3"];
+  // With the flat tree of npm, which itself needs four times as long for these hundreds of packages.
+  const add = ["pnpm", "add", "--config.node-linker=hoisted", "--ignore-scripts", "--prefer-offline"];
+  await step("pnpm add: jest", folder, [...add, core, sql, "libsql@0.5", ...tools]);
   const [jest, jest29] = ["jest", "jest-29"].map((name) => [
     "node",
     `node_modules/${name}/bin/jest.js`,

@@ -16,10 +16,9 @@ const entries = servers.flatMap(({ url }) =>
     : [{ url }],
 );
 
-/** As a long computation does. */
+/** As a long computation does, but it leaves the processor to the servers. */
 function block(ms: number): void {
-  const end = performance.now() + ms;
-  while (performance.now() < end);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
 test("an event loop that stands still loses nothing that the server kept, on any backend", async () => {
