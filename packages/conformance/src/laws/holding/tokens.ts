@@ -74,7 +74,7 @@ export const tokens: readonly Law[] = [
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
-      // Over the link, which is connected then: the answer that is lost must not be the greeting of the server.
+      // This opens the connection: the answer that is lost must not be the greeting of the server.
       const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
@@ -84,7 +84,9 @@ export const tokens: readonly Law[] = [
         isNoAssertion,
       );
       peer.link.heal();
-      const token = await context.tryAcquire(claim);
+      // A hold that lives by the broken connection ends with it, and the server may need a moment to notice that.
+      const isOver = context.harness.guarantees.alive === "connection";
+      const token = isOver ? (await context.acquireWithin(claim)).token : await context.tryAcquire(claim);
       assert.notEqual(token, undefined, "the claim holds and was told that it does not");
       assertGrew(token ?? 0n, earlier);
       await context.assertTaken(other, key);
