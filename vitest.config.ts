@@ -21,7 +21,7 @@ const seldom = [
   "packages/**/{faults,session-faults,database,outage,poison,credentials,connections,postgres}.test.ts",
   "packages/**/{reasons,read-only,restored,switchover,silent-server,proxies}.test.ts",
   "packages/**/*{tls,rotation,clear-text,slow,starved,foreign,flood,fuzz,model,hostile,corrupt,changed-clock,locked-table,slots-short,rights,nested}*.test.ts",
-  // Of the adapters: odd names and rights, strangers and crowds on the server, further libraries.
+  // Of the adapters: odd names, secrets in errors, rights, other clients, many holders, old rows, ORMs and other libraries.
   "packages/{redis,sql,zookeeper}/**/{*-names,schema-resolution,secrets,acl,refusals}.test.ts",
   "packages/{redis,sql,zookeeper}/**/{strangers,untrusted-messages,crowd,sweep,executors,installed-libraries}.test.ts",
 ];
@@ -30,7 +30,7 @@ const part = process.env["DLOCK_TEST_PART"];
 
 const hints: Readonly<Record<string, string>> = {
   usual:
-    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, ORMs, random schedules, examples, chaos (npm run test:all)",
+    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, secrets, rights, crowds, ORMs, random schedules, examples, chaos (npm run test:all)",
   others: "left out: what npm test runs",
 };
 
@@ -64,7 +64,7 @@ export default defineConfig({
     // A process for each file would cost as much processor time as a tenth of the tests. So a test undoes what it does to its process.
     // With a name, most files run no test, and then no hook that would stop their servers: the end of their process does.
     isolate: process.argv.some((argument) => /^(?:-t|--testNamePattern)/.test(argument)),
-    // Tests wait more than they work: three for each processor keep it busy. There are ports for twenty processes, some of which tests start.
+    // Tests wait more than they work: three for each processor keep it busy. There are ports for twenty processes, including child processes of tests.
     maxWorkers: Math.min(10, 3 * availableParallelism()),
     sequence: { sequencer: LongestFirst },
     // Built code is what users get: Node loads it by itself, once for a process. The hooks of `setupFiles` are needed for each file.

@@ -1,4 +1,4 @@
-// Installs the packages from their tarballs into empty projects, with plain npm unless it says otherwise, and uses them in each way they promise to work.
+// Installs the packages from their tarballs into empty projects, with plain npm (for Jest: pnpm), and uses them in each way they promise to work.
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -131,7 +131,7 @@ async function servesJest({ core, sql }) {
   const folder = emptyProject("jest");
   writeFileSync(join(folder, "package.json"), "{}");
   const tools = ["jest@30", "jest-29@npm:jest@29", "ts-jest@29", "@types/jest@30", "typescript@5.9.3"];
-  // With the flat tree of npm, which itself needs four times as long for these hundreds of packages.
+  // pnpm, with npm's flat layout: npm takes four times as long for these hundreds of packages.
   const add = ["pnpm", "add", "--config.node-linker=hoisted", "--ignore-scripts", "--prefer-offline"];
   await step("pnpm add: jest", folder, [...add, core, sql, "libsql@0.5", ...tools]);
   const [jest, jest29] = ["jest", "jest-29"].map((name) => [

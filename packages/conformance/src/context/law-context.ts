@@ -118,7 +118,7 @@ export class LawContext {
   async retryWhilePassing<Value>(call: () => Promise<Value>): Promise<Value> {
     const watch = new Stopwatch();
     for (;;) {
-      // Before the call: an error that comes late may be about the first moment.
+      // Checked before the call, so that a slow call that fails gets one more try.
       const isLast = await watch.passed(this.slack);
       try {
         return await call();

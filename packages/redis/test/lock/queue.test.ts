@@ -612,7 +612,7 @@ describe("a lock of another library on the same key", () => {
       }
     };
     const locks = await Promise.all([1, 2, 3, 4].map(() => createLocks(open(redis.url, { namespace: "" }).provider)));
-    // In rounds, between which the queue is empty. On a busy machine, four who come again on their own never leave it so.
+    // In rounds, between which the queue is empty. On a busy machine, four independent clients never leave it empty.
     const own = async () => {
       while (isGoingOn()) {
         await Promise.all(locks.map((one) => one.withLock(key, () => sleep(1))));

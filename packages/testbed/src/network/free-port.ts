@@ -9,7 +9,7 @@ const ranges = Array.from({ length: 20 }, (_, index) => 10_000 + index * share);
 
 /** The first port of this process. */
 let range: Promise<number> | undefined;
-/** Ports are given in turn: one looks free until its server listens, and again while that restarts. */
+/** A port looks free before its server listens and during a restart, so ports are given in order. */
 let turn = Math.floor(Math.random() * share);
 
 /**

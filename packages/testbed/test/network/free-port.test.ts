@@ -18,7 +18,8 @@ async function taker() {
     stdio: ["pipe", "inherit", "inherit", "ipc"],
   });
   onTestFinished(() => void child.kill());
-  const [ports] = (await once(child, "message")) as [number[]];
+  const [ports] = (await Promise.race([once(child, "message"), once(child, "exit")])) as [number[]];
+  expect(ports).toHaveLength(300);
   return { child, ports };
 }
 

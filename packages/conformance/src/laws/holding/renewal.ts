@@ -134,14 +134,14 @@ export const renewal: readonly Law[] = [
   },
 ];
 
-/** Acquires a lock, and keeps its link broken until the first renewal has failed. `told` resolves when the holder learns of a loss. */
+/** Acquires a lock, and breaks its link for 0.45 of the ttl, which includes the first renewal. `told` resolves when the holder learns of a loss. */
 async function holdThrough(
   context: LawContext,
   fault: "dropReplies" | "cut",
 ): Promise<{ readonly lock: Lock; readonly told: Promise<number> }> {
   const peer = await context.linkedPeer();
   const locks = await context.locks(peer);
-  // The fault, and core's pause after it, take 0.55 of the ttl. The rest has to be enough to acquire, to connect and to renew, each within the slack.
+  // The fault, and core's pause after it, take at most 0.55 of the ttl. The rest has to be enough to acquire, to connect and to renew, each within the slack.
   const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slack) });
   const told = abortTime(lock.signal);
   peer.link[fault]();
