@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import dns from "node:dns";
+import { createRequire } from "node:module";
 import { promisify } from "node:util";
 import { createLocks } from "@dlock/core";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -30,6 +31,8 @@ test.each(["ioredis", "node-redis"])(
 );
 
 test.each(["ioredis", "node-redis"])("%s: where no address of a host answers, the error says why", async (driver) => {
+  // To load the library may take longer than the timeout.
+  createRequire(import.meta.url)(driver === "ioredis" ? "ioredis" : "redis");
   vi.spyOn(dns, "lookup").mockImplementation(
     ((_host: string, _options: object, done: Function) => void done(null, both)) as never,
   );

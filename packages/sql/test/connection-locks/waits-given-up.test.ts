@@ -1,5 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { isSelected, startPostgres } from "@dlock/testbed";
+import { paced } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { StartedDatabase } from "@dlock/testbed";
 import { newKey } from "../helpers/server.js";
@@ -9,22 +10,28 @@ describe.runIf(isSelected("postgres"))("waits that end in vain", () => {
   beforeAll(async () => void (database = await startPostgres()));
   afterAll(() => database.stop());
 
-  test.each(["advisory", "for-update"])("leave no FATAL in the log of PostgreSQL, under %s", async (strategy) => {
+  const leaveNoFatal = (strategy: string) => async (pace: number) => {
     // Whoever asks while the server starts causes a FATAL too.
     const { length: before } = await database.server.log();
     const [holder, waiter] = [1, 2].map(() => createLocks(`${database.url}?strategy=${strategy}`));
     const [one, other] = [await holder!, await waiter!];
     onTestFinished(async () => void (await Promise.all([one.close(), other.close()])));
     const key = newKey();
+    // Each wait has to open a connection first.
+    const waitTimeout = pace * 1_000;
     const held = await one.acquire(key);
     for (const mode of ["exclusive", "shared", "exclusive"] as const)
-      await expect(other.acquire(key, { mode, waitTimeout: 200 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-    const signal = AbortSignal.timeout(200);
+      await expect(other.acquire(key, { mode, waitTimeout })).rejects.toMatchObject({
+        code: "LOCK_TIMEOUT",
+      });
+    const signal = AbortSignal.timeout(waitTimeout);
     await expect(other.acquire(key, { signal })).rejects.toThrow();
     await held.release();
     // Waits until the sessions that were given up have ended.
     await (await other.acquire(key)).release();
     const log = (await database.server.log()).slice(before);
     expect(log.split("\n").filter((line) => line.includes("FATAL"))).toEqual([]);
-  });
+  };
+  for (const strategy of ["advisory", "for-update"])
+    test(`leave no FATAL in the log of PostgreSQL, under ${strategy}`, paced(leaveNoFatal(strategy)));
 });
