@@ -36,6 +36,8 @@ export const unansweredCalls: readonly Law[] = [
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const locks = await context.locks(peer, { backendTimeout: 2 * context.slack });
       const key = context.key();
+      // Connects first: on a busy machine that may take longer than this `backendTimeout`.
+      await context.assertFree(peer, key);
       await locks.withLock(key, async () => {});
       peer.link.freeze();
       const watch = new Stopwatch();
