@@ -1,10 +1,14 @@
 import { relative } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
+import { StallMonitor } from "@dlock/conformance";
 import type { SerializedError } from "vitest";
 import { createVitest, type Reporter, type TestModule, type Vitest } from "vitest/node";
 
 /** How often a test that failed has to pass alone. */
 const repeats = 5;
+/** However busy the machine is, a repeat gets at most so many times the time. */
+const slowestPace = 3;
 /** More failures are no accident, and nobody would read a longer list. */
 const mostAccidents = 20;
 /** Of each failure so many lines are said at the end. */
@@ -68,8 +72,10 @@ export class Verdict implements Reporter {
 
   /** Runs tests one after the other, while nothing else runs, until they fail or have passed often enough. Resolves with what failed. */
   async #runAlone(accidents: readonly Failure[]) {
-    console.log(`dlock: ${accidents.length} failed beside others; each runs again alone, ${repeats} times …`);
     const { config, vite } = this.#vitest;
+    const pace = Math.max(Number(config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
+    const how = pace > 1 ? `, with ${pace} times the time` : "";
+    console.log(`dlock: ${accidents.length} failed beside others; each runs again alone, ${repeats} times${how} …`);
     const alone = await createVitest("test", {
       root: config.root,
       config: vite.config.configFile ?? false,
@@ -80,8 +86,7 @@ export class Verdict implements Reporter {
       isolate: true,
       maxWorkers: 1,
       maxConcurrency: 1,
-      // More time for everything, so that a program beside the tests matters less.
-      env: { DLOCK_PACE: "3" },
+      env: { DLOCK_PACE: String(pace) },
     });
     const failures: Failure[] = [];
     const unhandled: SerializedError[] = [];
@@ -99,6 +104,16 @@ export class Verdict implements Reporter {
     await alone.close();
     return { failures, unhandled };
   }
+}
+
+/**
+ * Resolves with the factor by which other programs slow the machine down; call it while no test runs. Only they may give a repeat more time:
+ * on a quiet machine that would let code pass that is always too slow.
+ */
+async function paceOfMachine(): Promise<number> {
+  // The monitor tells of the last second.
+  await sleep(1_000);
+  return Math.min(slowestPace, Math.round(StallMonitor.get().slowness()));
 }
 
 function failuresOf(module: TestModule): readonly Failure[] {

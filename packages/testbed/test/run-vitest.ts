@@ -9,7 +9,10 @@ const dist = join(import.meta.dirname, "../dist");
 const modules = join(import.meta.dirname, "../../../node_modules");
 
 /** Runs a test file of its own with Vitest, as the tests of this repository run. The verdict ends with "; the rest". */
-export async function runVitest(body: string): Promise<{ readonly status: number | null; readonly output: string }> {
+export async function runVitest(
+  body: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<{ readonly status: number | null; readonly output: string }> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "dlock-vitest-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   symlinkSync(modules, join(folder, "node_modules"));
@@ -29,7 +32,7 @@ export async function runVitest(body: string): Promise<{ readonly status: number
   const config = `{ test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } }`;
   writeFileSync(join(folder, "vitest.config.mjs"), `${verdict} export default ${config}`);
   const vitest = join(modules, "vitest/vitest.mjs");
-  const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none" };
+  const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none", ...variables };
   const child = fork(vitest, ["run", "--root", folder], { env, execArgv: [], silent: true });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += String(chunk)));

@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { runVitest } from "../run-vitest.js";
 
 /** `fails("name", [1, 3])` throws when it is called for the first and for the third time, in whatever process. */
@@ -37,4 +40,28 @@ test("one more failure alone is red; two holders at once, and what is marked so,
   expect(output).toContain("alone: it.test.mjs > disturbed");
   expect(output).toMatch(/\n1 passed, 3 failed; the rest\n$/);
   expect(status).toBe(1);
+});
+
+/** Runs a test that needs twice the time of a quiet machine, with a stall monitor that has noted these lines. */
+function runTooSlow(stalls: string) {
+  const folder = mkdtempSync(join(tmpdir(), "dlock-stalls-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "stalls"), stalls);
+  writeFileSync(join(folder, "last"), "Infinity");
+  const body = `import { expect, test } from "vitest";
+    test("too slow", () => expect(Number(process.env.DLOCK_PACE)).toBeGreaterThan(1));`;
+  return runVitest(body, { DLOCK_STALL_MONITOR: folder, DLOCK_PACE: "1" });
+}
+
+test("on a quiet machine a repeat gets no more time, so what is always too slow is red", async () => {
+  const { status, output } = await runTooSlow("");
+  expect(output).toContain("\nFAILED it.test.mjs > too slow");
+  expect(status).toBe(1);
+});
+
+test("while other programs keep the machine busy, a repeat gets more time", async () => {
+  // One stall that began with the clock and has no end in sight.
+  const { status, output } = await runTooSlow("1e15 0 1e15\n");
+  expect(output).toContain("5 times, with 3 times the time");
+  expect(status).toBe(0);
 });
