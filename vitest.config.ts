@@ -24,13 +24,15 @@ const seldom = [
   // Of the adapters: odd names, secrets in errors, rights, other clients, many holders, old rows, ORMs and other libraries.
   "packages/{redis,sql,zookeeper}/**/{*-names,schema-resolution,secrets,acl,refusals}.test.ts",
   "packages/{redis,sql,zookeeper}/**/{strangers,untrusted-messages,crowd,sweep,executors,installed-libraries}.test.ts",
+  // Of SQL: transactions and readers in every combination of server and strategy. The laws and the other files test both.
+  "packages/sql/test/{transaction/transactions,leases/holder-group}.test.ts",
 ];
 /** Which of them run: the `usual` tests, the `others`, or all. */
 const part = process.env["DLOCK_TEST_PART"];
 
 const hints: Readonly<Record<string, string>> = {
   usual:
-    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, secrets, rights, crowds, ORMs, random schedules, examples, chaos (npm run test:all)",
+    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, secrets, rights, crowds, ORMs, many cases of SQL transactions and readers, random schedules, examples, chaos (npm run test:all)",
   others: "left out: what npm test runs",
 };
 
@@ -85,7 +87,7 @@ export default defineConfig({
     setupFiles: ["uncaught", "rejections"].map((name) => `packages/testbed/dist/vitest-${name}.js`),
     // `Verdict` repeats what failed, alone and at the end. This is no number, so that it can tell which tests say `retry: 0` themselves.
     retry: { count: 0 },
-    // `judge` of @dlock/conformance leaves that to it. `DLOCK_PACE=3` shows whether a test passes at the pace of its repeats.
+    // `judge` of @dlock/conformance leaves that to it. `DLOCK_PACE=3` shows whether a test passes at the pace of a busy machine.
     env: { DLOCK_PACE: process.env["DLOCK_PACE"] ?? "1" },
     // What is waited for has an end of its own, by a clock that knows when the machine is busy: these end what hangs.
     testTimeout: 300_000,
