@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { type RedisLink, startRedis, startRedisCluster, startRedisSentinel, type StartedRedis } from "@dlock/testbed";
-import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { assertNoOverlap, name, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { createCluster, createSentinel } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -337,12 +337,12 @@ test("locks of a cluster survive connections that are cut all the time", async (
   ];
   const key = name();
   const end = performance.now() + 2_500;
-  let [inside, overlaps, sections] = [0, 0, 0];
+  let [inside, together, sections] = [0, 0, 0];
   const work = async (locks: typeof here) => {
     while (performance.now() < end) {
       await locks
         .withLock(key, { ttl: 3_000, waitTimeout: 3_000 }, async () => {
-          if (++inside > 1) overlaps++;
+          together = Math.max(together, ++inside);
           await sleep(2);
           inside--;
           sections++;
@@ -353,7 +353,7 @@ test("locks of a cluster survive connections that are cut all the time", async (
   const cutting = setInterval(() => void cut(clustered, releaseScript), 60);
   await Promise.all([work(here), work(there)]);
   clearInterval(cutting);
-  expect(overlaps).toBe(0);
+  assertNoOverlap(together);
   expect(sections).toBeGreaterThan(10);
 });
 

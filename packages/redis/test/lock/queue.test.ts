@@ -5,7 +5,7 @@ import { type Holder, spawnHolder } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { type Claim, type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, paced, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertNoOverlap, name, paced, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -354,7 +354,7 @@ describe("order: none", () => {
     const locks = await Promise.all(peers.map(({ provider }) => createLocks(provider)));
     let inside = 0;
     const section = async () => {
-      expect(++inside).toBe(1);
+      assertNoOverlap(++inside);
       expect(await queueLength(key)()).toBe(0);
       inside--;
     };

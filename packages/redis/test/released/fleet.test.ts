@@ -1,7 +1,7 @@
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { Stopwatch } from "@dlock/conformance";
 import { released, releases, startRedis, startRedisCluster, startRedisQuorum } from "@dlock/testbed";
-import { name, sleep, until } from "@dlock/testbed/kit";
+import { assertNoOverlap, name, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -44,7 +44,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       const section = async ({ fencingToken, mode }: Pick<Lock, "fencingToken" | "mode">) => {
         tokens.push(fencingToken);
         together = Math.max(together, ++holding);
-        if (mode === "exclusive" && most !== 2) expect(holding).toBe(1);
+        if (mode === "exclusive" && most !== 2) assertNoOverlap(holding);
         await sleep(5);
         holding--;
       };
@@ -63,8 +63,8 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       await until(() => tokens.length > before + 20);
       over = true;
       await Promise.all(loops);
+      assertNoOverlap(together, most);
       expect(Math.max(...waits)).toBeLessThan(patience);
-      expect(together).toBeLessThanOrEqual(most);
       if (most === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
     });
   });
@@ -145,7 +145,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       for (let turn = 0; turn < 5; turn++)
         await locks.withLock(key, async ({ fencingToken }) => {
           tokens.push(fencingToken);
-          expect(++holding).toBe(1);
+          assertNoOverlap(++holding);
           await sleep(5);
           holding--;
         });

@@ -1,7 +1,7 @@
 import { spawnHolder, Stopwatch } from "@dlock/conformance";
 import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } from "@dlock/sql";
-import { sleep, until } from "@dlock/testbed/kit";
+import { assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
@@ -72,7 +72,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
       const seen = entered;
       await until(() => entered >= seen + 4);
       const lock = await writer.acquire(key, { waitTimeout: 30_000 });
-      expect(inside).toBe(0);
+      assertNoOverlap(inside + 1);
       await lock.release();
     }
     stopped = true;

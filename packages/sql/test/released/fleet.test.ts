@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { type Release, released, releases } from "@dlock/testbed";
+import { assertNoOverlap } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freshDatabase } from "../helpers/fresh-database.js";
 import { servedOrder } from "../helpers/order.js";
@@ -49,7 +50,7 @@ describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {
       const tokens: bigint[] = [];
       let inside = 0;
       const hold = async ({ fencingToken }: Lock) => {
-        expect(++inside).toBe(1);
+        assertNoOverlap(++inside);
         tokens.push(fencingToken);
         await new Promise((resolve) => setTimeout(resolve, 1));
         inside--;
@@ -108,7 +109,7 @@ describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {
       for (const locks of others) expect(await locks.tryAcquire("key", { limit: 2 })).toBeUndefined();
       let inside = 2;
       const hold = async () => {
-        expect(++inside).toBeLessThan(3);
+        assertNoOverlap(++inside, 2);
         await new Promise((resolve) => setTimeout(resolve, 1));
         inside--;
       };

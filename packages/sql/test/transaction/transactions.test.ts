@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockConfigError, type Locks, LockTimeoutError } from "@dlock/core";
 import { lockInTransaction, pgExecutor, sqlProvider, type Strategy } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { now, sleep } from "@dlock/testbed/kit";
+import { assertNoOverlap, now, sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import pg from "pg";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -165,10 +165,9 @@ describe.each(places)("$title", (place) => {
 
   test("holders and transactions never have the lock at the same time", async () => {
     const { knex, table, value, lock, locks, key } = await setUp(place, { pool: { min: 0, max: 4 } });
-    let [inside, overlaps] = [0, 0];
+    let [inside, together] = [0, 0];
     const section = async (on: Knex) => {
-      overlaps += inside;
-      inside += 1;
+      together = Math.max(together, ++inside);
       // The transaction's reads have to see what the section before it committed.
       const next = (await value(on)) + 1;
       await sleep(Math.random() * 4);
@@ -193,15 +192,14 @@ describe.each(places)("$title", (place) => {
     const sections = many(() =>
       others.withLock(key, { ttl: 10_000 }, async (held) => {
         if (place.name !== "sqlite") return section(knex);
-        overlaps += inside;
-        inside += 1;
+        together = Math.max(together, ++inside);
         await sleep(Math.random() * 4);
         inside -= 1;
         held.throwIfLost();
       }),
     );
     await Promise.all([writers, sections]);
-    expect(overlaps).toBe(0);
+    assertNoOverlap(together);
     expect(await value()).toBe(place.name === "sqlite" ? rounds : 6 * rounds);
   });
 

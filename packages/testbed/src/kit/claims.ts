@@ -28,3 +28,9 @@ export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, ms = 30
     clearTimeout(timer);
   }
 }
+
+/** Throws if more than `most` hold a lock at the same time. A test that fails so does not run again: use it where leases are long. */
+export function assertNoOverlap(holders: number, most = 1): void {
+  if (holders <= most) return;
+  throw Object.assign(new Error(`${holders} hold a lock that admits ${most}`), { name: "Overlap" });
+}

@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertNoOverlap, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { reaping } from "../harness.js";
 import { opener } from "../side.js";
@@ -132,7 +132,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       for (let round = 0; round < 10; round++) {
         const mine = claim(key);
         await win(mine);
-        expect(++inside).toBe(1);
+        assertNoOverlap(++inside);
         await sleep(1);
         inside--;
         served++;
