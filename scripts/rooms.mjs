@@ -20,7 +20,7 @@ const rooms = {
   "packages/nestjs": "",
   "packages/conformance": "time harness context laws runner released",
   "packages/cli": "terminal processes checks commands",
-  "packages/testbed": "kit processes machine network engine servers fuzz model",
+  "packages/testbed": "kit processes machine network engine servers fuzz model verdict",
   chaos: "history workers checkers faults environments run report soak",
 };
 const planted = "scripts/planted-circle";

@@ -27,6 +27,7 @@ export async function runVitest(
     setupFiles: ["vitest-uncaught.js", "vitest-rejections.js"].map((name) => join(dist, name)),
     pool: "forks",
     retry: { count: 0 },
+    env: { DLOCK_PACE: "1" },
   };
   const verdict = `import { Verdict } from ${JSON.stringify(join(dist, "vitest-verdict.js"))};`;
   const config = `{ test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } }`;

@@ -6,12 +6,16 @@ import { runVitest } from "../run-vitest.js";
 
 /** `fails("name", [1, 3])` throws when it is called for the first and for the third time, in whatever process. */
 const imports = `import { appendFileSync, readFileSync } from "node:fs";
-import { beforeAll, describe, test } from "vitest";
-function fails(name, times, kind = "Error") {
+import { beforeAll, describe, expect, test } from "vitest";
+import { assertNoOverlap } from ${JSON.stringify(join(import.meta.dirname, "../../dist/kit.js"))};
+function count(name) {
   const file = import.meta.dirname + "/" + name;
   appendFileSync(file, "x");
-  const time = readFileSync(file, "latin1").length;
-  if (times.includes(time)) throw Object.assign(new Error(name + " " + time), { name: kind });
+  return readFileSync(file, "latin1").length;
+}
+function fails(name, times) {
+  const time = count(name);
+  if (times.includes(time)) throw new Error(name + " " + time);
 }
 `;
 
@@ -29,16 +33,31 @@ test("a test that fails beside others and then passes alone is no failure, and i
   expect(status).toBe(0);
 });
 
-test("one more failure alone is red; two holders at once, and what is marked so, are red at once", async () => {
+test("one more failure alone is red; so is a skip; two holders at once, and what is marked so, are red at once", async () => {
   const { status, output } = await runVitest(`${imports}
     test("seldom", () => fails("seldom", [1, 6]));
     test("strict", { retry: 0 }, () => fails("strict", [1]));
-    test("two holders", () => fails("two", [1], "Overlap"));
+    test("two holders", () => assertNoOverlap(count("two") === 1 ? 2 : 1));
+    test("skipped", ({ skip }) => (count("skipped") === 1 ? expect.fail("once") : skip()));
     test("disturbed", () => fails("disturbed", [1]));`);
-  for (const said of ["seldom\n  Error: seldom 1", "strict\n  Error: strict 1", "two holders\n  Overlap: two 1"])
+  for (const said of [
+    "seldom\n  Error: seldom 1",
+    "strict\n  Error: strict 1",
+    "two holders\n  Overlap: 2 hold",
+    "skipped\n",
+  ])
     expect(output).toContain(`\nFAILED it.test.mjs > ${said}`);
   expect(output).toContain("alone: it.test.mjs > disturbed");
-  expect(output).toMatch(/\n1 passed, 3 failed; the rest\n$/);
+  expect(output).toMatch(/\n1 passed, 4 failed; the rest\n$/);
+  expect(status).toBe(1);
+});
+
+test("a file that could not be loaded runs again with all its tests", async () => {
+  const { status, output } = await runVitest(`${imports}
+    fails("loading", [1]);
+    test("sound", () => {});
+    test("broken", () => fails("broken", [1]));`);
+  expect(output).toContain("\nFAILED it.test.mjs > broken\n");
   expect(status).toBe(1);
 });
 
@@ -50,7 +69,7 @@ function runTooSlow(stalls: string) {
   writeFileSync(join(folder, "last"), "Infinity");
   const body = `import { expect, test } from "vitest";
     test("too slow", () => expect(Number(process.env.DLOCK_PACE)).toBeGreaterThan(1));`;
-  return runVitest(body, { DLOCK_STALL_MONITOR: folder, DLOCK_PACE: "1" });
+  return runVitest(body, { DLOCK_STALL_MONITOR: folder });
 }
 
 test("on a quiet machine a repeat gets no more time, so what is always too slow is red", async () => {
@@ -62,6 +81,6 @@ test("on a quiet machine a repeat gets no more time, so what is always too slow 
 test("while other programs keep the machine busy, a repeat gets more time", async () => {
   // One stall that began with the clock and has no end in sight.
   const { status, output } = await runTooSlow("1e15 0 1e15\n");
-  expect(output).toContain("5 times, with 3 times the time");
+  expect(output).toContain("this repeat gets 3 times the time");
   expect(status).toBe(0);
 });
