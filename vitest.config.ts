@@ -24,15 +24,15 @@ const seldom = [
   // Of the adapters: odd names, secrets in errors, rights, other clients, many holders, old rows, ORMs and other libraries.
   "packages/{redis,sql,zookeeper}/**/{*-names,schema-resolution,secrets,acl,refusals}.test.ts",
   "packages/{redis,sql,zookeeper}/**/{strangers,untrusted-messages,crowd,sweep,executors,installed-libraries}.test.ts",
-  // Of SQL: transactions and readers in every combination of server and strategy. The laws and the other files test both.
-  "packages/sql/test/{transaction/transactions,leases/holder-group}.test.ts",
+  // Locks in transactions, with every server and strategy. The other files of that folder test them too.
+  "packages/sql/test/transaction/transactions.test.ts",
 ];
 /** Which of them run: the `usual` tests, the `others`, or all. */
 const part = process.env["DLOCK_TEST_PART"];
 
 const hints: Readonly<Record<string, string>> = {
   usual:
-    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, secrets, rights, crowds, ORMs, many cases of SQL transactions and readers, random schedules, examples, chaos (npm run test:all)",
+    "left out: faults, TLS, clusters, poolers, hostile and slow servers, odd names, secrets, rights, crowds, ORMs, many cases of SQL transactions, random schedules, examples, chaos (npm run test:all)",
   others: "left out: what npm test runs",
 };
 
