@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import type { SerializedError } from "vitest";
-import type { Reporter, TestModule, Vitest } from "vitest/node";
+import type { Reporter, TestModule, TestRunEndReason, Vitest } from "vitest/node";
 import { failuresOf, has } from "./verdict/failures.js";
 import { repeatAlone, repeats } from "./verdict/repeats.js";
 
@@ -26,15 +26,21 @@ export class Verdict implements Reporter {
     this.#vitest = vitest;
   }
 
-  async onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): Promise<void> {
+  async onTestRunEnd(
+    modules: readonly TestModule[],
+    unhandled: readonly SerializedError[],
+    reason: TestRunEndReason,
+  ): Promise<void> {
     const passed = modules.flatMap(({ children }) => [...children.allTests("passed")]).length;
     const failures = modules.flatMap(failuresOf);
-    const accidents = failures.length > mostAccidents ? [] : failures.filter(({ isFinal }) => !isFinal);
+    // No repeat speaks for the tests that an interrupted run left out.
+    const mayRepeat = reason !== "interrupted" && failures.length <= mostAccidents;
+    const accidents = mayRepeat ? failures.filter(({ isFinal }) => !isFinal) : [];
     const again = accidents.length > 0 ? await repeatAlone(this.#vitest, accidents) : { failures: [], unhandled: [] };
     const harmless = accidents.filter((accident) => !has(again.failures, accident));
     const defects = [
       ...failures.filter((failure) => !harmless.includes(failure)),
-      // The tests of a suite that could not be prepared ran for the first time.
+      // The tests of a file or a suite that could not be prepared ran for the first time.
       ...again.failures.filter((failure) => !has(failures, failure)),
       ...[...unhandled, ...again.unhandled].map((error) => ({
         title: "an error that nobody handled",

@@ -12,6 +12,7 @@ const modules = join(import.meta.dirname, "../../../node_modules");
 export async function runVitest(
   body: string,
   variables: Readonly<Record<string, string>> = {},
+  ...flags: readonly string[]
 ): Promise<{ readonly status: number | null; readonly output: string }> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "dlock-vitest-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -34,7 +35,7 @@ export async function runVitest(
   writeFileSync(join(folder, "vitest.config.mjs"), `${verdict} export default ${config}`);
   const vitest = join(modules, "vitest/vitest.mjs");
   const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none", ...variables };
-  const child = fork(vitest, ["run", "--root", folder], { env, execArgv: [], silent: true });
+  const child = fork(vitest, ["run", "--root", folder, ...flags], { env, execArgv: [], silent: true });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += String(chunk)));
   const [status] = (await once(child, "close")) as [number | null];

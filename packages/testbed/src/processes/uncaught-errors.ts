@@ -49,7 +49,7 @@ export class UncaughtErrors {
   /** Throws if an error was reported since the last call. */
   check(): void {
     const errors = this.take();
-    if (errors.length > 0) throw new Error(describeUncaught(errors));
+    if (errors.length > 0) throw Object.assign(new Error(describeUncaught(errors)), { name: "Uncaught" });
   }
 
   close(): void {

@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import type { SerializedError } from "vitest";
 import type { TestCase, TestModule, TestSuite } from "vitest/node";
 
-/** A test that failed, or a suite that could not be prepared. */
+/** A test that failed, or a file or a suite that could not be prepared. */
 export interface Failure {
   readonly id: string;
   /** Ids of the tests to run again. */
@@ -24,10 +24,17 @@ export function failuresOf(module: TestModule): readonly Failure[] {
     if (!errors?.length) return [];
     const title = one.type === "module" ? file : `${file} > ${one.fullName}`;
     const tests = one.type === "test" ? [one.id] : [...one.children.allTests()].map(({ id }) => id);
-    // Two holders of one lock at the same time are a defect however busy the machine is.
-    const isFinal = (one.type === "test" && one.options.retry === 0) || errors.some(({ name }) => name === "Overlap");
+    const isFinal = (one.type === "test" && one.options.retry === 0) || showDefect(errors);
     return [{ id: one.id, title, module, errors, tests, isFinal }];
   });
+}
+
+/**
+ * Two holders of one lock are a defect however busy the machine is. So is an error that a child process did not catch, unless the test had failed
+ * before. Such an error may also belong to another test, and then a repeat shows nothing.
+ */
+function showDefect(errors: readonly SerializedError[]): boolean {
+  return errors.some(({ name }) => name === "Overlap") || errors[0]?.name === "Uncaught";
 }
 
 /** Returns the file, its suites and its tests. */

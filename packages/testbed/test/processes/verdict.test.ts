@@ -5,8 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { runVitest } from "../run-vitest.js";
 
 /** `fails("name", [1, 3])` throws when it is called for the first and for the third time, in whatever process. */
-const imports = `import { appendFileSync, readFileSync } from "node:fs";
-import { beforeAll, describe, expect, test } from "vitest";
+const imports = `import { spawnSync } from "node:child_process";
+import { appendFileSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { assertNoOverlap } from ${JSON.stringify(join(import.meta.dirname, "../../dist/kit.js"))};
 function count(name) {
   const file = import.meta.dirname + "/" + name;
@@ -49,6 +51,36 @@ test("one more failure alone is red; so is a skip; two holders at once, and what
     expect(output).toContain(`\nFAILED it.test.mjs > ${said}`);
   expect(output).toContain("alone: it.test.mjs > disturbed");
   expect(output).toMatch(/\n1 passed, 4 failed; the rest\n$/);
+  expect(status).toBe(1);
+});
+
+test("two holders are red also where a test that fails reads nothing of them, but not while it is cleaned up", async () => {
+  const { status, output } = await runVitest(`${imports}
+    const overlap = async (holders) => { void sleep(0).then(() => assertNoOverlap(holders)); await sleep(50); };
+    test("unread", async () => { if (count("unread") === 1) expect.fail(await overlap(2)); });
+    test("closed", () => { if (count("closed") === 1) expect.fail(onTestFinished(() => overlap(3))); });`);
+  expect(output).toContain("\nFAILED an error that nobody handled\n  Overlap: 2 hold");
+  expect(output).not.toContain("3 hold");
+  expect(status).toBe(1);
+});
+
+test("an error that a child did not catch is red at once, unless its test had failed", async () => {
+  const { status, output } = await runVitest(`${imports}
+    const crash = () => void spawnSync(process.execPath, ["-e", "throw new Error('oh')"]);
+    test("seldom", () => { if (count("seldom") === 1) crash(); });
+    test("disturbed", () => { if (count("disturbed") === 1) expect.fail(crash()); });`);
+  expect(output).toContain("\nFAILED it.test.mjs > seldom\n");
+  expect(output).toContain("alone: it.test.mjs > disturbed");
+  expect(status).toBe(1);
+});
+
+test("a run that ended before its last test is red", async () => {
+  const body = `${imports}
+    test("disturbed", () => fails("disturbed", [1]));
+    test("later", () => sleep(1_000));
+    test("broken", () => expect.fail());`;
+  const { status, output } = await runVitest(body, {}, "--bail=1");
+  expect(output).toContain("\nFAILED it.test.mjs > disturbed\n");
   expect(status).toBe(1);
 });
 
