@@ -71,7 +71,7 @@ class ScheduleRun {
   }
 
   async end(): Promise<void> {
-    await Promise.all([...this.#claims.values()].map((claim) => claim.release()));
+    await Promise.all([...this.#claims.values()].map((claim) => retryWhileBusy(() => claim.release())));
   }
 
   async #ask(index: number): Promise<void> {

@@ -1,10 +1,24 @@
+import { LockBackendError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { modelCheck } from "@dlock/testbed";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 
 test("memory: readers, writers and permits do what the model does, in random schedules", async () => {
   const store = memoryStore();
   await modelCheck({ providers: [memoryProvider({ store }), memoryProvider({ store })] });
+  expect(store.size).toBe(0);
+});
+
+test("a release whose answer came too late is repeated, also at the end of a schedule", async () => {
+  const store = memoryStore();
+  const inner = memoryProvider({ store });
+  const claim = (request: Parameters<typeof inner.claim>[0]) => {
+    const one = inner.claim(request);
+    vi.spyOn(one, "release").mockRejectedValueOnce(new LockBackendError("too late", { retryable: true }));
+    return one;
+  };
+  const provider = { ...inner, guarantees: inner.guarantees, claim };
+  await modelCheck({ providers: [provider, provider] });
   expect(store.size).toBe(0);
 });
 
