@@ -53,8 +53,9 @@ async function answer({ call, file, lent }) {
   if (call === "close") {
     await Promise.all(providers.map((provider) => provider.close()));
     providers = [];
-    // libsql lets go of a file with the garbage.
+    // libsql lets go of a file with the garbage, in the next turn of the event loop.
     collect();
+    await new Promise(setImmediate);
     return "closed";
   }
   const connection = () => ({ filename: file });
