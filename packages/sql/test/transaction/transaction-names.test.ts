@@ -1,6 +1,7 @@
-import { LockConfigError } from "@dlock/core";
+import { LockConfigError, LockTimeoutError } from "@dlock/core";
 import { conditionalUpdate, fencedUpdate, lockInTransaction, optimisticUpdate, schema, sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
+import { until } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { knexOnFile } from "../helpers/application.js";
@@ -132,7 +133,13 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     const lock = await locks.acquire(key);
     const knex = application(database.url, { searchPath: ["tenant"] });
     await knex.transaction(async (trx) => {
-      await expect(lockInTransaction(trx, key, { waitTimeout: 0 })).rejects.toThrow(/\?schema= with public/);
+      // Until the connection beside it has answered, the transaction goes by the only table there is, where the lock is held.
+      let refusal: unknown;
+      await until(async () => {
+        refusal = await lockInTransaction(trx, key, { waitTimeout: 0 }).catch((error: unknown) => error);
+        return !(refusal instanceof LockTimeoutError);
+      });
+      expect(String(refusal)).toMatch(/^LockConfigError: .*\?schema= with public/);
       await expect(lockInTransaction(trx, key, { waitTimeout: 0, schema: "public" })).rejects.toMatchObject({
         code: "LOCK_TIMEOUT",
       });
