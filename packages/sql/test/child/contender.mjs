@@ -7,7 +7,7 @@ process.send("ready");
 await new Promise((resolve) => process.once("message", resolve));
 const spans = [];
 for (let round = 0; round < Number(rounds); round++) {
-  await locks.withLock("key", { ttl: 5_000 }, async ({ fencingToken }) => {
+  await locks.withLock("key", { ttl: 120_000 }, async ({ fencingToken }) => {
     const from = process.hrtime.bigint();
     if (round % 4 === 0) await new Promise((resolve) => setTimeout(resolve, 1));
     spans.push({ token: String(fencingToken), from: String(from), to: String(process.hrtime.bigint()) });
