@@ -30,8 +30,8 @@ export function failuresOf(module: TestModule): readonly Failure[] {
 }
 
 /**
- * Two holders of one lock are a defect however busy the machine is. So is an error that a child process did not catch, unless the test had failed
- * before. Such an error may also belong to another test, and then a repeat shows nothing.
+ * Two holders of one lock are a defect however busy the machine is. So is an error that a child process did not catch, in a test that passes
+ * otherwise: the error may belong to another test, and then a repeat shows nothing. Where the test fails too, the machine may have caused both.
  */
 function showDefect(errors: readonly SerializedError[]): boolean {
   return errors.some(({ name }) => name === "Overlap") || errors[0]?.name === "Uncaught";

@@ -64,7 +64,7 @@ test("two holders are red also where a test that fails reads nothing of them, bu
   expect(status).toBe(1);
 });
 
-test("an error that a child did not catch is red at once, unless its test had failed", async () => {
+test("an error that a child did not catch is red at once, unless its test fails too", async () => {
   const { status, output } = await runVitest(`${imports}
     const crash = () => void spawnSync(process.execPath, ["-e", "throw new Error('oh')"]);
     test("seldom", () => { if (count("seldom") === 1) crash(); });
