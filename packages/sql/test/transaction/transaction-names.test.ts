@@ -133,11 +133,12 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     const lock = await locks.acquire(key);
     const knex = application(database.url, { searchPath: ["tenant"] });
     await knex.transaction(async (trx) => {
-      // Until the connection beside it has answered, the transaction goes by the only table there is, where the lock is held.
+      // After 200 ms without an answer beside it, and no sooner, the transaction goes by the only table there is, where the lock is held.
       let refusal: unknown;
       await until(async () => {
+        const since = performance.now();
         refusal = await lockInTransaction(trx, key, { waitTimeout: 0 }).catch((error: unknown) => error);
-        return !(refusal instanceof LockTimeoutError);
+        return !(refusal instanceof LockTimeoutError && performance.now() - since >= 200);
       });
       expect(String(refusal)).toMatch(/^LockConfigError: .*\?schema= with public/);
       await expect(lockInTransaction(trx, key, { waitTimeout: 0, schema: "public" })).rejects.toMatchObject({

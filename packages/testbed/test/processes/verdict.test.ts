@@ -77,7 +77,6 @@ test("an error that a child did not catch is red at once, unless its test fails 
 test("a run that ended before its last test is red", async () => {
   const body = `${imports}
     test("disturbed", () => fails("disturbed", [1]));
-    test("later", () => sleep(1_000));
     test("broken", () => expect.fail());`;
   const { status, output } = await runVitest(body, {}, "--bail=1");
   expect(output).toContain("\nFAILED it.test.mjs > disturbed\n");
