@@ -1,10 +1,10 @@
-// Starts the servers of compose.yaml, runs the flash sale on each of them, and says what each guaranteed. `npm run demo:docker -- redis mysql` chooses.
+// Starts the servers of compose.yaml, runs the flash sale on each of them, and says what each guaranteed. `pnpm --filter flash-sale docker redis mysql` chooses.
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { createLocks } from "@dlock/core";
-import { PreparationError } from "../scripts/prepare.mjs";
-import { root, run } from "../scripts/run.mjs";
+import { PreparationError } from "../tools/scripts/prepare.mjs";
+import { root, run } from "../tools/scripts/run.mjs";
 
 const folder = join(root, "docker");
 const settings = join(folder, ".env");

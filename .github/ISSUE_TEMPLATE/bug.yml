@@ -4,7 +4,7 @@ labels: [bug]
 body:
   - type: markdown
     attributes:
-      value: A vulnerability? Please [report it privately](https://github.com/dlock/dlock/security/advisories/new) instead.
+      value: A vulnerability? Please report it privately instead, as SECURITY.md describes.
   - type: textarea
     id: happened
     attributes:

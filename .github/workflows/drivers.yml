@@ -17,4 +17,4 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
-      - run: sudo env "PATH=$PATH" npm run test:drivers
+      - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:drivers

@@ -19,9 +19,9 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
-      - run: sudo env "PATH=$PATH" npm run test:apps
+      - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:apps
       # What the pages tell a new user to do.
-      - run: sudo env "PATH=$PATH" npm run docs -- follow
+      - run: sudo env "PATH=$PATH" npm run pnpm -- --filter docs follow
   publish:
     needs: [test, apps]
     runs-on: ubuntu-latest
@@ -40,6 +40,6 @@ jobs:
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./packages/core/package.json").version')"
       - run: |
           echo '//registry.npmjs.org/:_authToken=${NODE_AUTH_TOKEN}' >> ~/.npmrc
-          npm run release -- --provenance --no-git-checks
+          npm run pnpm -- --filter scripts release --provenance --no-git-checks
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

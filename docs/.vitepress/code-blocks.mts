@@ -1,6 +1,5 @@
 import type { MarkdownRenderer } from "vitepress";
-
-const repository = "https://github.com/dlock/dlock/blob/main";
+import { repository } from "./repository-links.mts";
 
 interface Highlighter {
   codeToHtml(code: string, options: object): string;
@@ -25,11 +24,12 @@ export function highlightOnce(md: MarkdownRenderer): void {
   };
 }
 
-/** Links to GitHub for drawings in Mermaid, which GitHub draws: the program for it is larger than this site. */
+/** Links to GitHub for Mermaid drawings, because Mermaid is larger than this site. Without an address, their source shows. */
 export function linkDrawings(md: MarkdownRenderer): void {
+  if (repository === undefined) return;
   const { fence } = md.renderer.rules;
   md.renderer.rules.fence = (tokens, index, options, env, self) =>
     tokens[index]?.info === "mermaid"
-      ? `<p><a href="${repository}/${env.relativePath}">See the drawing on GitHub</a></p>\n`
+      ? `<p><a href="${repository}/blob/main/${env.relativePath}">See the drawing on GitHub</a></p>\n`
       : (fence?.(tokens, index, options, env, self) ?? "");
 }

@@ -4,7 +4,7 @@ import { defineConfig } from "vitepress";
 import { highlightOnce, highlightToTheEnd, linkDrawings } from "./code-blocks.mts";
 import { labelCells } from "./label-cells.mts";
 import { packageManagerTabs } from "./package-manager-tabs.mts";
-import { repositoryLinks } from "./repository-links.mts";
+import { repository, repositoryLinks } from "./repository-links.mts";
 import { searchRank } from "./search-rank.mts";
 import { page, sidebar } from "./sidebar.mts";
 
@@ -38,7 +38,7 @@ export default defineConfig({
   description: "Distributed locks for Node and TypeScript: one API over Redis, PostgreSQL, MySQL, ZooKeeper and SQLite",
   // The pages are those of the repository: there is no second copy of any text.
   srcDir: "..",
-  srcExclude: ["**/node_modules/**", ".github/**", ".changeset/**"],
+  srcExclude: ["**/node_modules/**", ".github/**", ".changeset/**", "packages/core/errors.md"],
   rewrites: { "README.md": "index.md", ":folder(.*)/README.md": ":folder/index.md" },
   outDir: "dist",
   cleanUrls: true,
@@ -64,7 +64,7 @@ export default defineConfig({
   },
   themeConfig: {
     search: { provider: "local", options: { miniSearch: { searchOptions: { boostDocument: searchRank } } } },
-    socialLinks: [{ icon: "github", link: "https://github.com/dlock/dlock" }],
+    socialLinks: repository === undefined ? [] : [{ icon: "github", link: repository }],
     nav: [
       page("Getting started", "/docs/getting-started"),
       page("API", "/docs/api/core"),

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { POST } from "../app/buy/route.js";
 import { getLocks } from "../locks.js";
 
-// Next.js itself is not installed here: `npm run test:apps -- turbopack` builds and starts the example with it.
+// Next.js itself is not installed here: `pnpm --filter scripts test:apps turbopack` builds and starts the example with it.
 beforeAll(() => void vi.stubEnv("DLOCK_URL", "memory:"));
 afterAll(async () => {
   vi.unstubAllEnvs();

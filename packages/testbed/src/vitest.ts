@@ -1,25 +1,25 @@
 import { StallMonitor, longestStall } from "@dlock/conformance";
-import { engineFor } from "./engine/choose-engine.js";
+import { engineFor, remedy } from "./engine/choose-engine.js";
 import { shareDataTemplates } from "./engine/data-templates.js";
 import { recordServers } from "./engine/run-record.js";
-import { externalUrl, onRequest, selectedBackends } from "./engine/selected-backends.js";
-import { backends, software } from "./engine/software.js";
+import {
+  externalUrl,
+  missingBackends,
+  neededBackends,
+  onRequest,
+  selectedBackends,
+} from "./engine/selected-backends.js";
+import { type Backend, backends, software } from "./engine/software.js";
 import { UncaughtErrors, describeUncaught } from "./processes/uncaught-errors.js";
 import { removeOnExit } from "./processes/watchdog.js";
 
 /**
- * Vitest's `globalSetup`: installs or finds the software of the servers before any test runs. At the end it prints which backends were used,
+ * Vitest's `globalSetup`: installs or finds the software of the needed servers before any test runs. At the end it prints which backends were used,
  * how they were run, and how long the machine stood still. The run fails if a child process that outlived its test file did not catch an
  * error.
  */
 export default async function setup(): Promise<() => Promise<void>> {
-  const selected = selectedBackends();
-  const missing: string[] = [];
-  for (const backend of selected.filter((each) => !externalUrl(each)))
-    await engineFor(software(backend)).catch((error: unknown) => missing.push((error as Error).message));
-  // All at once, so that nobody has to come back for each.
-  if (missing.length > 0)
-    throw new Error(`${missing.join("\n")}\nDLOCK_TEST_BACKENDS=none runs the tests that need no server`);
+  await prepareServers();
   const stopRecord = recordServers();
   const forgetTemplates = shareDataTemplates();
   // One stall monitor for all test processes, which inherit the environment.
@@ -39,13 +39,10 @@ export default async function setup(): Promise<() => Promise<void>> {
     for (const backend of backends) {
       const ways = notes.filter((note) => note.backend === backend).map((note) => note.how);
       const counts = [...new Set(ways)].map((how) => `${ways.filter((way) => way === how).length} × ${how}`);
-      const not = selected.includes(backend)
-        ? "not asked for by the tests of this run"
-        : onRequest.includes(backend)
-          ? "NOT RUN, DLOCK_TEST_BACKENDS does not name it"
-          : "NOT RUN, left out by DLOCK_TEST_BACKENDS";
-      process.stdout.write(`dlock testbed: ${backend}: ${counts.join(", ") || not}\n`);
+      process.stdout.write(`dlock testbed: ${backend}: ${counts.join(", ") || whyNotRun(backend)}\n`);
     }
+    // On exit, so that it follows the verdict and is the last thing that the run prints.
+    process.once("exit", reportMissing);
     const late = errors.take();
     errors.close();
     forget();
@@ -54,4 +51,31 @@ export default async function setup(): Promise<() => Promise<void>> {
     process.stderr.write(`${describeUncaught(late)}\n`);
     process.exitCode = 1;
   };
+}
+
+/** Rejects with all missing servers together, so that one installation is enough. */
+async function prepareServers(): Promise<void> {
+  const problems: string[] = [];
+  for (const backend of neededBackends().filter((each) => !externalUrl(each))) {
+    await engineFor(software(backend)).catch((error: unknown) => problems.push((error as Error).message));
+  }
+  if (problems.length === 0) return;
+  // For an error that is thrown here, Vitest would print "No test files found" and a stack trace.
+  process.stderr.write(problems.map((problem) => `dlock testbed: ${problem}\n`).join(""));
+  process.stderr.write("DLOCK_TEST_BACKENDS=none runs the tests that need no server.\n");
+  process.exit(1);
+}
+
+function whyNotRun(backend: Backend): string {
+  if (selectedBackends().includes(backend)) return "not used by the tests of this run";
+  if (missingBackends().includes(backend)) return "NOT RUN, its server is not installed";
+  if (onRequest.includes(backend)) return "NOT RUN, DLOCK_TEST_BACKENDS does not name it";
+  return "NOT RUN, left out by DLOCK_TEST_BACKENDS";
+}
+
+function reportMissing(): void {
+  const missing = missingBackends();
+  if (missing.length === 0 || process.env["DLOCK_TEST_BACKENDS"]) return;
+  process.stdout.write(`Not tested, because their servers are not installed: ${missing.join(", ")}.\n`);
+  process.stdout.write(`To test them, ${remedy(missing.map(software))}\n`);
 }

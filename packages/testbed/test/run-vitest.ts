@@ -23,16 +23,20 @@ export async function runVitest(
     join(folder, "wait.mjs"),
     "export const teardown = () => new Promise((resolve) => setTimeout(resolve, 1500));",
   );
-  const test = {
-    globalSetup: [join(dist, "vitest.js"), join(folder, "wait.mjs")],
+  const project = {
+    name: "quick",
     setupFiles: ["vitest-uncaught.js", "vitest-rejections.js"].map((name) => join(dist, name)),
     pool: "forks",
     retry: { count: 0 },
     env: { DLOCK_PACE: "1" },
   };
-  const verdict = `import { Verdict } from ${JSON.stringify(join(dist, "vitest-verdict.js"))};`;
-  const config = `{ test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } }`;
-  writeFileSync(join(folder, "vitest.config.mjs"), `${verdict} export default ${config}`);
+  const test = { globalSetup: [join(dist, "vitest.js"), join(folder, "wait.mjs")], projects: [{ test: project }] };
+  writeFileSync(
+    join(folder, "vitest.config.mjs"),
+    `import { planRun, Verdict } from ${JSON.stringify(join(dist, "vitest-config.js"))};
+    await planRun(process.argv.slice(2));
+    export default { test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } };`,
+  );
   const vitest = join(modules, "vitest/vitest.mjs");
   const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none", ...variables };
   const child = fork(vitest, ["run", "--root", folder, ...flags], { env, execArgv: [], silent: true });

@@ -1,7 +1,10 @@
-/** The page that explains every code. Each has a heading there. */
-const page = "https://github.com/dlock/dlock/blob/main/docs/errors.md";
+/** The error reference, which has a heading for every code. `pnpm generate` writes this line. */
+const page = "dlock:errors.md";
 
-/** Returns the address of the text about the code of an error or a warning. */
+/**
+ * Returns the URL of the explanation of an error or warning code. `dlock:errors.md#lock_timeout` is the heading
+ * `LOCK_TIMEOUT` in the file `errors.md` of `@dlock/core`.
+ */
 export function helpUrl(code: string): string {
   return `${page}#${code.toLowerCase()}`;
 }

@@ -194,7 +194,7 @@ test("a grave warning that nobody listens to is one of the process, once for eac
     "DLOCK_SELF_DEADLOCK three",
     "DLOCK_EVICTION redis://…@db forgets",
   ]);
-  const page = "https://github.com/dlock/dlock/blob/main/docs/errors.md";
+  const page = "dlock:errors.md";
   expect(details).toEqual([`${page}#self_deadlock`, "https://example.com", `${page}#eviction`]);
 });
 

@@ -43,7 +43,8 @@ test("every code has a heading on the page of errors, and no heading is left ove
 });
 
 test.each(errors)("the address in $name leads to the heading, and is in its JSON, but not in its message", (error) => {
-  expect(error.helpUrl).toBe(`https://github.com/dlock/dlock/blob/main/docs/errors.md#${error.code.toLowerCase()}`);
+  expect(error.helpUrl).toBe(`dlock:errors.md#${error.code.toLowerCase()}`);
   expect(JSON.parse(JSON.stringify(error))).toMatchObject({ code: error.code, helpUrl: error.helpUrl });
-  expect(error.message).not.toContain("http");
+  expect(new URL(error.helpUrl).hash).toBe(`#${error.code.toLowerCase()}`);
+  expect(error.message).not.toContain("errors.md");
 });

@@ -51,7 +51,7 @@ describe("a logger that writes JSON shows", () => {
         message: 'the backend failed about "stock:42": connect ECONNREFUSED 127.0.0.1:6379 redis://…@h',
         code: "LOCK_BACKEND",
         key: "stock:42",
-        helpUrl: "https://github.com/dlock/dlock/blob/main/docs/errors.md#lock_backend",
+        helpUrl: "dlock:errors.md#lock_backend",
         retryable: false,
         noEffect: false,
         cause: {

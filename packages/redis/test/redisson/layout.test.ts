@@ -6,7 +6,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 import { channelOf, heldByJava, releaseByJava, thread, waitsForMessage } from "./java.js";
 
-// What Redisson finds in Redis, and leaves there: see LAYOUT.md. `npm run test:interop` runs Redisson itself.
+// What Redisson finds in Redis, and leaves there: see LAYOUT.md. `pnpm --filter interop test:interop` runs Redisson itself.
 const redis = await startRedis();
 afterAll(() => redis.stop());
 const { client } = redis;

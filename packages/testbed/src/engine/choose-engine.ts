@@ -1,4 +1,4 @@
-import { hasApt, installWithApt } from "../machine/apt.js";
+import { hasApt, installWithApt, waitForApt } from "../machine/apt.js";
 import type { Engine } from "./engine.js";
 import { findLocalEngine } from "./local-engine.js";
 import type { Software } from "./software.js";
@@ -13,6 +13,19 @@ export function engineFor(software: Software): Promise<Engine> {
   const engine = found.get(software.backend) ?? chooseEngine(software);
   found.set(software.backend, engine);
   return engine;
+}
+
+/** Resolves with true if `engineFor` would find or install the software. It installs nothing and pulls no image. */
+export async function canProvide(software: Software): Promise<boolean> {
+  const wanted = process.env["DLOCK_TEST_ENGINE"] || "auto";
+  // Docker was asked for by name, so `engineFor` has to report what is wrong with it.
+  if (wanted !== "auto" && wanted !== "local") return true;
+  if (findLocalEngine(software) || canInstall(software)) return true;
+  return wanted === "auto" && (await (await import("./docker-engine.js")).findDocker()) !== undefined;
+}
+
+function canInstall({ packages }: Software): boolean {
+  return hasApt() && packages.apt.length > 0 && process.getuid?.() === 0;
 }
 
 // Loaded only when needed, because it loads a lot of code.
@@ -32,12 +45,12 @@ export async function chooseEngine(software: Software): Promise<Engine> {
     }
     case "local":
     case "auto": {
+      waitForApt();
       const local = findLocalEngine(software);
       if (local) return local;
       const docker = wanted === "auto" ? await findDockerEngine(software) : "DLOCK_TEST_ENGINE is local";
       if (typeof docker !== "string") return docker;
-      if (!hasApt() || software.packages.apt.length === 0 || process.getuid?.() !== 0)
-        throw new Error(`there is no ${command} and ${docker}; ${remedy(software)}`);
+      if (!canInstall(software)) throw new Error(`there is no ${command} and ${docker}; ${remedy([software])}`);
       await installWithApt(software);
       const installed = findLocalEngine(software);
       if (!installed) throw new Error(`${software.packages.apt.join(" ")} brought no ${command}`);
@@ -48,9 +61,13 @@ export async function chooseEngine(software: Software): Promise<Engine> {
   }
 }
 
-function remedy({ packages, commands }: Software): string {
-  if (process.platform === "darwin") return `run: brew install ${packages.brew.join(" ")}`;
-  if (hasApt() && packages.apt.length > 0)
-    return `run: sudo apt-get update && sudo apt-get install --no-install-recommends ${packages.apt.join(" ")}`;
-  return `install ${commands.join(" or ")}, or start Docker`;
+/** Returns what to do to get all of this software: one command, where the system has packages of it. */
+export function remedy(missing: readonly Software[]): string {
+  const brew = missing.flatMap(({ packages }) => packages.brew);
+  const apt = missing.flatMap(({ packages }) => packages.apt);
+  if (process.platform === "darwin") return `run: brew install ${brew.join(" ")}`;
+  if (hasApt() && apt.length > 0) {
+    return `run: sudo apt-get update && sudo apt-get install --no-install-recommends ${apt.join(" ")}`;
+  }
+  return `install ${missing.map(({ commands }) => commands[0]).join(", ")}, or start Docker`;
 }

@@ -9,14 +9,18 @@ import { startScript } from "./start-script.js";
 
 type Container = ReturnType<ContainerRuntimeClient["container"]["getById"]>;
 
+let docker: Promise<ContainerRuntimeClient | undefined> | undefined;
+
+/** Resolves with undefined if no Docker engine answers. */
+export function findDocker(): Promise<ContainerRuntimeClient | undefined> {
+  // `findDockerEngine` reports the absence, whatever its cause.
+  return (docker ??= settledWithin(10_000, getContainerRuntimeClient(), "finding Docker").catch(() => undefined));
+}
+
 /** Returns an engine that runs Docker images. Returns a text that says what is missing if no Docker engine answers or the image cannot be had. */
 export async function findDockerEngine({ image }: Software): Promise<Engine | string> {
-  let runtime: ContainerRuntimeClient;
-  try {
-    runtime = await settledWithin(10_000, getContainerRuntimeClient(), "finding a Docker engine");
-  } catch {
-    return "no Docker engine answers";
-  }
+  const runtime = await findDocker();
+  if (runtime === undefined) return "no Docker engine answers";
   try {
     const pull = runtime.image.pull(ImageName.fromString(image), { force: false, platform: undefined });
     await settledWithin(300_000, pull, `getting ${image}`);

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 
 /** Names software that is not installed, and the packages that contain it. */
 interface MissingSoftware {
@@ -19,6 +19,14 @@ const serviceCommands = [
   "systemctl",
   "update-rc.d",
 ];
+
+/** Held while apt-get runs. Several test processes may miss a server at the same time. */
+const lockFile = "/run/lock/dlock-apt.lock";
+
+/** Blocks while another test process installs packages: a program exists before its package is ready for use. */
+export function waitForApt(): void {
+  if (existsSync(lockFile)) spawnSync("flock", ["--shared", lockFile, "true"]);
+}
 
 /** Returns true on Debian and on distributions that are based on it. */
 export function hasApt(): boolean {
@@ -63,7 +71,8 @@ export async function installWithApt({ backend, packages }: MissingSoftware): Pr
 
 function aptGet(args: readonly string[], path: string): { readonly status: number | null; readonly stderr: string } {
   const env = { ...process.env, PATH: path, DEBIAN_FRONTEND: "noninteractive" };
-  return spawnSync("/usr/bin/apt-get", args, {
+  mkdirSync(dirname(lockFile), { recursive: true });
+  return spawnSync("flock", ["--no-fork", lockFile, "/usr/bin/apt-get", ...args], {
     env,
     encoding: "utf8",
     timeout: 300_000,

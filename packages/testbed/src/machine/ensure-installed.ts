@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { hasApt, installWithApt } from "./apt.js";
+import { hasApt, installWithApt, waitForApt } from "./apt.js";
 
 /** Software that is not a server and comes in Debian packages. */
 export interface InstallableSoftware {
@@ -14,6 +14,7 @@ const missingFile = ({ files }: InstallableSoftware): string | undefined => file
 /** Installs the software if it is missing and we are root on Debian or Ubuntu. Otherwise rejects with a message that says which command to run. */
 export async function ensureInstalled(software: InstallableSoftware): Promise<void> {
   const { name, apt } = software;
+  waitForApt();
   const first = missingFile(software);
   if (first === undefined) return;
   const line = `apt-get install --no-install-recommends ${apt.join(" ")}`;

@@ -14,7 +14,7 @@ const busyTimeout = 120_000;
 export interface ModelCheck {
   /** Two providers of the same backend, as two processes would have them. */
   readonly providers: readonly [LockProvider, LockProvider];
-  /** Number of schedules. Default: twelve for each round of the fuzz, so that `npm run fuzz` runs more. */
+  /** Number of schedules. Default: twelve for each round of the fuzz, so that `pnpm --filter scripts fuzz` runs more. */
   readonly count?: number | undefined;
   /** Number of schedules that run at the same time; default 16. */
   readonly atOnce?: number | undefined;

@@ -33,7 +33,7 @@ export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[])
 /** Runs tests one after the other. One that was skipped has not passed, so it counts as failed again. */
 async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
   const { config, vite } = vitest;
-  const pace = Math.max(Number(config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
+  const pace = Math.max(Number(accidents[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
   if (pace > 1) console.log(`dlock: this repeat gets ${pace} times the time`);
   const alone = await createVitest("test", {
     root: config.root,
@@ -44,14 +44,17 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
     reporters: [{}],
     isolate: true,
     maxWorkers: 1,
-    maxConcurrency: 1,
-    env: { DLOCK_PACE: String(pace) },
   });
+  // Vitest does not pass these two options on to projects.
+  for (const project of alone.projects) {
+    project.config.maxConcurrency = 1;
+    project.config.env = { ...project.config.env, DLOCK_PACE: String(pace) };
+  }
   const specifications = [...new Set(accidents.map(({ module }) => module))].map((module) => {
     const here = accidents.filter((accident) => accident.module === module);
     // A file that could not be loaded does not know its tests.
     const tests = has(here, module) ? {} : { testIds: here.flatMap(({ tests }) => tests) };
-    return alone.getRootProject().createSpecification(module.moduleId, tests);
+    return alone.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
   });
   const { testModules, unhandledErrors } = await alone.runTestSpecifications(specifications);
   await alone.close();

@@ -1,0 +1,75 @@
+import { startRedis } from "@dlock/testbed";
+import { name, soon, win } from "@dlock/testbed/kit";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { opener } from "../side.js";
+
+/** What the README of 0.1.0 grants. */
+const firstRights = [
+  "~dlock:* ~{*}:dlock:* &dlock1.* -@all +hello +ping +time +eval +evalsha +subscribe +publish",
+  "+get +set +del +exists +pexpire +pttl +incr +zadd +zcard +zrange +zrangebyscore +zrank +zrem +zremrangebyrank +zscore",
+  "+hdel +hexists +hget +hgetall +hset +pubsub|numsub",
+].flatMap((line) => line.split(" "));
+
+const redis = await startRedis();
+afterAll(() => redis.stop());
+const open = opener((close) => onTestFinished(close));
+const asFirst = () => open(redis.url.replace("//", "//first:secret@"));
+beforeAll(async () => void (await redis.client.acl("SETUSER", "first", "reset", "on", ">secret", ...firstRights)));
+
+test.each([{}, { mode: "shared" }] as const)(
+  "a user with the rights of the first release locks, and hears what to grant: %j",
+  async (terms) => {
+    const key = name();
+    const holder = asFirst();
+    const held = holder.claim(key, terms);
+    const token = await win(held);
+    // Users with all rights keep out, and wait in the same order.
+    const sides = [asFirst(), open(redis.url), asFirst()];
+    const claims = sides.map((side) => side.claim(key));
+    for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
+    await held.release();
+    for (const claim of claims) {
+      expect(await win(claim, 10_000)).toBeGreaterThan(token);
+      await claim.release();
+    }
+    const told = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
+    expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([told, told, [], told]);
+  },
+);
+
+test("a user without any right to locks hears of the present ones only", async () => {
+  await redis.client.acl("SETUSER", "nobody", "reset", "on", ">secret", "~other:*", "&*", "+@all");
+  const { claim, notices } = open(redis.url.replace("//", "//nobody:secret@"));
+  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("~{*}?dlock:*");
+  expect(notices).toEqual([]);
+});
+
+test("a user with the rights of the first release sees its readers, also by several calls at once", async () => {
+  const key = name();
+  const token = await win(asFirst().claim(key, { mode: "shared" }));
+  const { provider } = asFirst();
+  const shown = { holders: [{ mode: "shared", fencingToken: token }] };
+  expect(await Promise.all([provider.inspect(key), provider.inspect(key)])).toMatchObject([shown, shown]);
+  expect(await provider.forceRelease(key)).toBe(true);
+});
+
+test("an error that is not about the keys of this release does not lead to those of the first one", async () => {
+  await redis.client.acl("SETUSER", "halfway", "reset", "on", ">secret", "~*", "&*", "+@all", "-hset");
+  const { claim, notices } = open(redis.url.replace("//", "//halfway:secret@"));
+  await expect(claim(name(), { mode: "shared" }).tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  const key = name();
+  await win(claim(key, { limit: 1 }));
+  await expect(claim(key, { limit: 2 }).tryAcquire(soon())).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    message: expect.stringContaining("2"),
+  });
+  expect(notices).toEqual([]);
+});
+
+test("a claim that was made before the rights were known follows, and rights that are taken away are an error", async () => {
+  await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...firstRights);
+  const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
+  for (const one of [claim(name()), claim(name())]) await win(one);
+  await redis.client.acl("SETUSER", "shrinks", "resetkeys");
+  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("NOPERM");
+});

@@ -1,0 +1,48 @@
+// Records, asserts nothing: how the cost of some calls grows with their work.
+//   pnpm --filter bench growth [--only routes,sqlite*] [--rounds 3] [--write]
+import { randomUUID } from "node:crypto";
+import { type GrowthCase, growthCases, type Measure } from "./growth/cases.js";
+import { formatRatio } from "./report/format-figure.js";
+import { writePage } from "./report/page.js";
+import { printTable } from "./report/print-table.js";
+import { writeTable } from "./report/results.js";
+import { isWanted, readSettings } from "./run/settings.js";
+import { startServer } from "./servers/start-server.js";
+
+const { only, rounds, write } = readSettings(process.argv.slice(2));
+if (write && only.length > 0) throw new Error("--write replaces the whole table: leave out --only");
+const table = [["case", "cost", "smaller", "ms", "larger", "ms", "ratio"]];
+for (const each of growthCases) if (isWanted(each.name, only)) table.push(await rowOf(each));
+printTable("Growth", table);
+if (write) {
+  writeTable("growth", table);
+  writePage();
+}
+
+/** Takes the least cost of all rounds: the first one warms up, and other programs only add to it. */
+async function rowOf({ name, server: serverName, sizes, cost, run }: GrowthCase): Promise<string[]> {
+  const clock = cost === "elapsed" ? () => performance.now() : processorTime;
+  const measure: Measure = async (work) => {
+    globalThis.gc?.();
+    const before = clock();
+    await work();
+    return clock() - before;
+  };
+  const server = await startServer(serverName);
+  let [small, large] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+  try {
+    for (let round = 0; round < rounds; round++) {
+      small = Math.min(small, await run(server.url, sizes[0], randomUUID(), measure));
+      large = Math.min(large, await run(server.url, sizes[1], randomUUID(), measure));
+    }
+  } finally {
+    await server.stop();
+  }
+  const figures = [sizes[0], Math.round(small), sizes[1], Math.round(large), formatRatio(large / small)];
+  return [name, cost ?? "processor", ...figures.map(String)];
+}
+
+function processorTime(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}

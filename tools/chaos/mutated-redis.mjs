@@ -1,0 +1,54 @@
+// Which tests have to notice a mutant in which sources of the Redis lock. Each file of tests starts a server for each mutant, so they are few.
+
+/** `tests`: the files in the order in which they run, each with a pattern for the titles of the tests that count. */
+const part = (sources, tests) => ({
+  inOrder: true,
+  sources: sources.map((name) => `packages/redis/src/lock/${name}.ts`),
+  tests: Object.fromEntries(
+    Object.entries(tests).map(([name, titles]) => [`packages/redis/test/${name}.test.ts`, titles]),
+  ),
+});
+const all = "";
+
+export const redisParts = [
+  part(["acquisition"], {
+    "lock/attempts": all,
+    "lock/waiters": all,
+    "released/rights.slow": all,
+    "lock/hand-over": "never asked",
+    "lock/tokens": all,
+  }),
+  part(["redis-claim"], {
+    "lock/attempts": all,
+    "lock/hand-over": all,
+    "lock/waiters": "rests|gives up|order none|first release|its own layout|that release",
+    "lock/renewals": "set back|longer renewal|costs one",
+    "lock/inspection": "by their token",
+  }),
+  part(["lease", "renewals"], { "lock/renewals": "^(?!who waits)", "lock/notices": "by a renewal" }),
+  part(["queue-place"], { "lock/waiters": all, "lock/attempts": "leaves its place|subscribes anew" }),
+  part(["deployment"], {
+    "lock/waiters": all,
+    "released/rights.slow": all,
+    "lock/notices": all,
+    "lock/attempts": "free lock|taken back|for good|mistaken",
+    "redisson/layout": "a hash with one field",
+  }),
+  part(["lease-provider", "lock-names", "lock-status"], {
+    "lock/inspection": all,
+    "released/rights.slow": "sees its readers",
+  }),
+  part(["retry-delay"], { "lock/retry-delay": all }),
+  part(["script-error"], {
+    "lock/attempts": "another type|three times|no answer",
+    "released/rights.slow": "not about the keys",
+    "lock/renewals": "refuses to renew|trouble that passes",
+    "redisson/layout": "a counter that is no number",
+    "lock/poison.slow": '^"inf" grants|^a list grants|^alone, never, is|of another type',
+  }),
+  part(["open-provider", "redis-provider"], {
+    "servers/options": "unknown ones|which library|what is no client|is never used|key prefix|prefix as the namespace",
+    "laws/laws": "guarantees and offers",
+    "redisson/layout": "a hash with one field",
+  }),
+];

@@ -1,0 +1,87 @@
+import type { CellSummary } from "../run/cell-summary.js";
+import { checkerNames } from "./problems.js";
+
+/** The cells of the last report. */
+export const cellsFile: URL = new URL("../../results/cells.csv", import.meta.url);
+
+/** tools/chaos/README.md says what the columns mean. */
+const columns: Readonly<Record<string, (summary: CellSummary) => string | number>> = {
+  backend: ({ backend }) => backend,
+  fault: ({ fault }) => fault,
+  commit: ({ commit }) => commit,
+  begun: ({ begun }) => new Date(begun).toISOString(),
+  seconds: ({ seconds }) => Math.round(seconds),
+  attempts: ({ attempts }) => attempts,
+  sections: ({ sections }) => sections,
+  injected: ({ injected }) => injected,
+  effective: ({ effective }) => effective,
+  losses: ({ losses }) => losses,
+  unknown: ({ unknown }) => unknown,
+  announced: ({ announcedBy }) => byChecker((checker) => announcedBy[checker] ?? 0),
+  unannounced: ({ violations, announcedBy }) =>
+    byChecker((checker) => (violations[checker] ?? 0) - (announcedBy[checker] ?? 0)),
+  unfenced: ({ unfenced }) => unfenced,
+  refused: ({ refused }) => refused,
+  noticed: ({ noticeAfter }) => Math.round(noticeAfter) || "",
+  recovered: ({ recoveredAfter }) => Math.round(recoveredAfter) || "",
+};
+
+/** Returns a row of CSV for each cell. */
+export function cellsAsCsv(summaries: readonly CellSummary[]): string {
+  const rows = summaries.map((summary) => Object.values(columns).map((valueOf) => valueOf(summary)));
+  // The name of a nemesis may have commas.
+  const quoted = (value: string | number) => (String(value).includes(",") ? `"${value}"` : value);
+  return [Object.keys(columns), ...rows].map((values) => `${values.map(quoted).join(",")}\n`).join("");
+}
+
+/** Returns the summaries that `cellsAsCsv` wrote. They have no `findings`, and their times are rounded. */
+export function cellsFromCsv(csv: string): readonly CellSummary[] {
+  const [names = [], ...rows] = csv.trimEnd().split(/\r?\n/).map(valuesOf);
+  if (names.join() !== Object.keys(columns).join())
+    throw new Error("cells.csv has other columns: run without --resume");
+  return rows.map((row) => {
+    const text = (column: string): string => row[names.indexOf(column)] ?? "";
+    const number = (column: string): number => Number(text(column));
+    const announcedBy = countsOf(text("announced"));
+    return {
+      backend: text("backend"),
+      fault: text("fault"),
+      commit: text("commit"),
+      begun: Date.parse(text("begun")),
+      seconds: number("seconds"),
+      attempts: number("attempts"),
+      sections: number("sections"),
+      injected: number("injected"),
+      effective: number("effective"),
+      losses: number("losses"),
+      unknown: number("unknown"),
+      violations: countsOf(`${text("announced")}; ${text("unannounced")}`),
+      announced: Object.values(announcedBy).reduce((sum, count) => sum + count, 0),
+      announcedBy,
+      findings: [],
+      unfenced: number("unfenced"),
+      refused: number("refused"),
+      noticeAfter: number("noticed"),
+      recoveredAfter: number("recovered"),
+    };
+  });
+}
+
+function valuesOf(line: string): readonly string[] {
+  return [...line.matchAll(/(?:^|,)(?:"([^"]*)"|([^,]*))/g)].map(([, quoted, plain]) => quoted ?? plain ?? "");
+}
+
+/** Reads what `byChecker` wrote. The counts of a checker that is named twice are added up. */
+function countsOf(text: string): Readonly<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const [, checker = "", count] of text.matchAll(/([\w-]+) (\d+)/g))
+    counts[checker] = (counts[checker] ?? 0) + Number(count);
+  return counts;
+}
+
+function byChecker(count: (checker: string) => number): string {
+  return checkerNames
+    .filter((checker) => count(checker) > 0)
+    .map((checker) => `${checker} ${count(checker)}`)
+    .join("; ");
+}

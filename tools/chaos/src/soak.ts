@@ -1,0 +1,75 @@
+// Keeps all backends busy side by side, and looks for what grows: `pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak`.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { shareDataTemplates } from "@dlock/testbed";
+import { environmentNamed, environments } from "./environments/all-environments.js";
+import { withAllDrivers } from "./environments/environment.js";
+import { currentCommit } from "./run/build.js";
+import { measures, type Sample } from "./soak/sample.js";
+import { slopeOf, soakProblems, warm } from "./soak/slope.js";
+import { soak } from "./soak/soak-run.js";
+
+const { values } = parseArgs({
+  options: { backend: { type: "string" }, minutes: { type: "string", default: "120" }, results: { type: "string" } },
+});
+const seconds = 60 * Number(values.minutes);
+if (!(seconds > 0)) throw new Error("--minutes: a number above 0");
+/** These differ from another setup only in ways that matter under faults. */
+const alike = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
+const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !alike.test(name));
+const runs = [
+  ...names.map((name) => ({ name, open: environmentNamed(name), isControl: false })),
+  ...["redis", "postgres"].map((name) => ({ name: `${name}-control`, open: environmentNamed(name), isControl: true })),
+];
+const commit = currentCommit();
+console.log(`commit ${commit}, ${runs.length} setups for ${values.minutes} minutes`);
+
+const forgetTemplates = shareDataTemplates();
+const opened = [];
+// One after the other: so many servers that start together would not answer in time.
+for (const run of runs) opened.push({ ...run, environment: withAllDrivers(await run.open(2, false)) });
+const results = await Promise.all(
+  opened.map(async ({ name, environment, isControl }) => {
+    const samples: Sample[] = [];
+    try {
+      for await (const sample of soak(environment, seconds, isControl)) samples.push(sample);
+      return { name, samples, problems: soakProblems(samples, isControl) };
+    } catch (error) {
+      // The other setups go on.
+      return { name, samples, problems: [`ended after ${samples.length} samples: ${String(error)}`] };
+    }
+  }),
+);
+for (const { environment } of opened) await environment.stop();
+forgetTemplates();
+
+const slopes = results.map(({ name, samples }) => ({
+  setup: name,
+  commit,
+  minutes: values.minutes,
+  sections: samples.at(-1)?.sections ?? 0,
+  ...Object.fromEntries(
+    measures.flatMap((measure) => {
+      const { growth, noise } = slopeOf(warm(samples), measure);
+      return Object.entries({ [measure]: growth, [`${measure} noise`]: noise });
+    }),
+  ),
+}));
+console.table(slopes);
+writeCsv("slopes.csv", slopes);
+writeCsv(
+  "samples.csv",
+  results.flatMap(({ name, samples }) => samples.map((sample) => ({ setup: name, ...sample }))),
+);
+const failed = results.filter(({ problems }) => problems.length > 0);
+for (const { name, problems } of failed) console.log(`FAILED ${name}: ${problems.join("; ")}`);
+console.log(`${results.length - failed.length} passed, ${failed.length} failed`);
+process.exitCode = failed.length === 0 ? 0 : 1;
+
+function writeCsv(file: string, rows: readonly object[]): void {
+  if (values.results === undefined) return;
+  mkdirSync(values.results, { recursive: true });
+  const lines = [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))];
+  writeFileSync(join(values.results, file), lines.map((line) => `${line.join(",")}\n`).join(""));
+}

@@ -1,0 +1,22 @@
+import { existsSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { shortCells } from "../src/run/short-cells.js";
+
+interface Line {
+  name: string;
+  file: string;
+  edits: [string, string][];
+  test?: string;
+  backend?: string;
+  nemesis?: string;
+}
+
+const inRoot = (path: string) => new URL(`../../../${path}`, import.meta.url);
+const { lines } = (await import(inRoot("tools/chaos/sabotage-lines.mjs").href)) as { lines: Line[] };
+
+test.each(lines)("the entry $name names a line that exists once, and what has to notice its loss", (line) => {
+  const source = readFileSync(inRoot(line.file), "utf8");
+  for (const [text] of line.edits) expect(source.split(text).length - 1, text).toBe(1);
+  if (line.test !== undefined) expect(existsSync(inRoot(line.test)), line.test).toBe(true);
+  else expect(shortCells[line.backend!]?.map(({ nemesis }) => nemesis)).toContain(line.nemesis);
+});

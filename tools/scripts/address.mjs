@@ -1,0 +1,22 @@
+// Copies the public address of the project from `repository` in the root package.json, such as
+// "https://github.com/OWNER/NAME", to the manifests of the packages and to `helpUrl`. Without it they name no address.
+import { readFileSync } from "node:fs";
+import { update } from "./generated-file.mjs";
+import { published } from "./tarballs.mjs";
+
+const { repository } = JSON.parse(readFileSync("package.json", "utf8"));
+
+const errorReference = repository ? `${repository}/blob/main/docs/errors.md` : "dlock:errors.md";
+await update("packages/core/src/errors/help-url.ts", (text) =>
+  text.replace(/(?<=^const page = ).*;$/m, () => `${JSON.stringify(errorReference)};`),
+);
+
+for (const name of published) {
+  const directory = `packages/${name}`;
+  const links = {
+    homepage: repository && `${repository}/tree/main/${directory}#readme`,
+    bugs: repository && `${repository}/issues`,
+    repository: repository && { type: "git", url: `git+${repository}.git`, directory },
+  };
+  await update(`${directory}/package.json`, (text) => JSON.stringify({ ...JSON.parse(text), ...links }, null, 2));
+}

@@ -1,0 +1,155 @@
+// Installs dlock from its tarballs into small applications, as different teams have them, and uses it there on a real server:
+// `pnpm --filter scripts test:apps`, or `pnpm --filter scripts test:apps pnpm next` for some of them.
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { openPostgres, openRedis } from "@dlock/testbed";
+import { packInto } from "./tarballs.mjs";
+import { root, run } from "./run.mjs";
+
+const npm = "npm install --prefer-offline --no-audit --no-fund --loglevel=error";
+const jest = "node --experimental-vm-modules node_modules/jest/bin/jest.js --ci";
+const tsc =
+  "node node_modules/typescript/bin/tsc --strict --skipLibCheck --target es2022 --experimentalDecorators --emitDecoratorMetadata";
+const asEsm = `${tsc} --module es2022 --moduleResolution bundler --outDir esm`;
+const node = (major) => ({ with: { ioredis: "6", node: major }, steps: ["node_modules/.bin/node sell.mjs"] });
+
+/** `with`: what the application installs beside dlock; `files`: its folders, laid over each other; `steps`: commands, the last of which says that a unit was sold; `shows`: its words are printed. */
+const apps = {
+  "node-redis": { with: { redis: "6" } },
+  bullmq: { with: { bullmq: "5" }, files: ["tools/scripts/apps/bullmq"] },
+  pnpm: { with: { ioredis: "6" }, install: "pnpm install --ignore-workspace --prefer-offline" },
+  yarn: {
+    with: { ioredis: "6" },
+    install: "npx --yes --package=@yarnpkg/cli-dist@4 yarn install",
+    steps: ["npx --yes --package=@yarnpkg/cli-dist@4 yarn node sell.mjs"],
+    env: { YARN_NODE_LINKER: "pnp", YARN_ENABLE_GLOBAL_CACHE: "false", YARN_ENABLE_IMMUTABLE_INSTALLS: "false" },
+  },
+  next: nextApp("next build --webpack"),
+  turbopack: nextApp("next build --turbopack"),
+  "ts-jest": {
+    with: { ioredis: "6", jest: "29", "ts-jest": "29", typescript: "5.9", "@types/jest": "29", "@types/node": "20" },
+    files: ["tools/scripts/apps/ts-jest"],
+    steps: ["node node_modules/jest/bin/jest.js --ci"],
+    says: "1 passed",
+  },
+  "jest-esm": {
+    with: { ioredis: "6", jest: "30" },
+    files: ["tools/scripts/apps/esm-test"],
+    steps: [jest],
+    says: "1 passed",
+  },
+  vitest: {
+    with: { ioredis: "6", vitest: "4" },
+    files: ["tools/scripts/apps/esm-test"],
+    steps: ["node node_modules/vitest/vitest.mjs run --globals"],
+    says: "1 passed",
+  },
+  bun: { with: { ioredis: "6", bun: "1" }, steps: ["node_modules/.bin/bun sell.mjs"] },
+  deno: { with: { ioredis: "6", deno: "2" }, steps: ["node_modules/.bin/deno run --allow-all sell.mjs"] },
+  node20: node("20"),
+  node22: node("22"),
+  node24: node("24"),
+  nest10: nestApp("10", "4"),
+  nest11: nestApp("11", "6"),
+  nest: nestApp("latest", "latest"),
+  "node-cron": jobApp({ "node-cron": "4" }, [`${asEsm} node-cron.ts`, "node fleet.mjs esm/node-cron.js"]),
+  croner: jobApp({ croner: "latest" }, [`${asEsm} croner.ts`, "node fleet.mjs esm/croner.js"]),
+};
+
+/** A service of examples/scheduled, whose copies are killed and deployed for fifty ticks. */
+function jobApp(scheduler, steps) {
+  return {
+    with: { ...scheduler, ioredis: "6", pg: "8", typescript: "5.9", "@types/node": "20" },
+    files: ["examples/scheduled/src", "tools/scripts/apps/jobs"],
+    steps,
+    says: "ticks ran once",
+    shows: true,
+  };
+}
+
+/** The fleet has copies of both builds, CommonJS and ES modules. */
+function nestApp(version, schedule) {
+  const nest = ["common", "core", "terminus", "testing"].map((name) => [`@nestjs/${name}`, version]);
+  return jobApp({ ...Object.fromEntries(nest), "@nestjs/schedule": schedule, "reflect-metadata": "0.2", rxjs: "7" }, [
+    `${tsc} --module nodenext --outDir cjs nest.ts health.ts`,
+    `${asEsm} nest.ts health.ts`,
+    // Without this, Node takes the ES modules of dlock, which Jest does not. NestJS 12 has nothing else.
+    version === "latest" ? "node cjs/health.js" : "node --no-experimental-require-module cjs/health.js",
+    "node esm/health.js",
+    "node fleet.mjs cjs/nest.js esm/nest.js",
+  ]);
+}
+
+/** The example, and a route with a provider made by hand, which Next.js bundles with its driver. */
+function nextApp(build) {
+  const { dependencies } = JSON.parse(readFileSync(join(root, "examples/next/package.json"), "utf8"));
+  return {
+    with: { ...dependencies, ioredis: "6" },
+    files: ["examples/next", "tools/scripts/apps/next"],
+    steps: [`node node_modules/next/dist/bin/${build}`, "node visit.mjs"],
+    says: "sold true, bought, 9 left",
+  };
+}
+
+const names = process.argv.slice(2);
+const unknown = names.filter((name) => !(name in apps));
+if (unknown.length > 0) throw new Error(`there is no ${unknown.join()}; there are ${Object.keys(apps).join(", ")}`);
+const work = mkdtempSync(join(tmpdir(), "dlock-apps-"));
+const [redis, postgres] = await Promise.all([openRedis(), openPostgres()]);
+let failed = 0;
+try {
+  const dlock = await packInto(work, ["core", "redis", "sql", "nestjs"]);
+  // One after the other: some need much memory.
+  for (const name of names.length > 0 ? names : Object.keys(apps)) {
+    const start = performance.now();
+    const problem = await use(name, apps[name], dlock);
+    if (problem !== undefined) failed += 1;
+    console.log(
+      `${problem === undefined ? "ok    " : "FAILED"} ${name} (${((performance.now() - start) / 1_000).toFixed(0)} s)`,
+    );
+    if (problem !== undefined) console.log(problem);
+  }
+} finally {
+  await Promise.all([redis.stop(), postgres.stop()]);
+  rmSync(work, { recursive: true, force: true });
+}
+process.exitCode = failed === 0 ? 0 : 1;
+
+/** Installs, builds and starts an application. Resolves with what it said if that was not what it should say. */
+async function use(
+  name,
+  {
+    with: others,
+    files = ["tools/scripts/apps/shared"],
+    install = npm,
+    steps = ["node sell.mjs"],
+    says = "sold true",
+    shows,
+    env,
+  },
+  dlock,
+) {
+  const folder = join(work, name);
+  mkdirSync(folder);
+  const isSource = (path) => !/^(?:node_modules|\.next|locks\.db.*)$/.test(basename(path));
+  for (const each of files) cpSync(join(root, each), folder, { recursive: true, filter: isSource });
+  const about = { name, private: true, version: "0.0.0", dependencies: { ...others, ...dlock } };
+  writeFileSync(join(folder, "package.json"), JSON.stringify(about));
+  let said = "";
+  for (const command of [install, ...steps]) {
+    const options = {
+      show: false,
+      cwd: folder,
+      timeout: 300_000,
+      env: { ...env, REDIS_URL: redis.url, POSTGRES_URL: postgres.url },
+    };
+    const [program, ...args] = command.split(" ");
+    const { status, output } = await run(program, args, options);
+    said = output;
+    if (status !== 0) return `${command}\n${output}`;
+  }
+  rmSync(folder, { recursive: true, force: true });
+  if (shows) console.log(said.trimEnd());
+  return said.includes(says) ? undefined : said;
+}

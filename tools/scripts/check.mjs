@@ -1,0 +1,59 @@
+import { run, scheduleAsBatch } from "./run.mjs";
+
+/** One page of each kind; `pnpm --filter docs look` opens all of them. */
+const somePages = "/ /docs/errors /docs/promises /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
+
+/**
+ * Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. `--only` keeps turbo
+ * from writing the built files again while other steps, or tests, read them.
+ */
+const sides = [
+  [
+    { name: "types", command: "turbo run typecheck --only --continue --concurrency=1 --output-logs=errors-only" },
+    { name: "lint", command: "oxlint" },
+    { name: "format", command: "oxfmt --check ." },
+    { name: "rooms", command: "node tools/scripts/rooms.mjs" },
+    { name: "repeated sentences", command: "node tools/scripts/repeated-sentences.mjs" },
+    { name: "unused code", command: "knip" },
+    { name: "generated files", command: "node tools/scripts/generate.mjs --check" },
+    { name: "what releases offered", command: "node tools/scripts/surface.mjs", show: true },
+    { name: "site, and its links", command: "turbo run api site --only --output-logs=errors-only" },
+    { name: "site in a browser", command: `node docs/site/look.mjs ${somePages}`, show: true },
+    { name: "examples in the documentation", command: "node tools/scripts/snippets.mjs", show: true },
+  ],
+  [
+    { name: "workspace", command: "sherif -i typescript@6.0.3 -r root-package-dependencies" },
+    // Without an answer of the registry it says so, and passes.
+    { name: "known vulnerabilities", command: "pnpm audit --prod --ignore-registry-errors", show: true },
+    { name: "cost of a lock", command: "node tools/scripts/cost.mjs", show: true },
+    { name: "package contents", command: "turbo run pack:check --only --output-logs=errors-only" },
+    { name: "installed sizes", command: "node tools/scripts/sizes.mjs", show: true },
+    { name: "tarballs", command: "node tools/scripts/pack-test.mjs", show: true },
+  ],
+];
+
+/** Runs every step, also after one has failed, and ends with how many passed. */
+export async function check() {
+  await scheduleAsBatch();
+  const results = (await Promise.all(sides.map(runInOrder))).flat();
+  const failed = results.filter((passed) => !passed).length;
+  console.log(`${results.length - failed} passed, ${failed} failed`);
+  return { status: failed === 0 ? 0 : 1 };
+}
+
+async function runInOrder(steps) {
+  const results = [];
+  for (const step of steps) results.push(await passes(step));
+  return results;
+}
+
+/** Prints the result of a step when it ends, so that the lines of two steps do not mix. */
+async function passes({ name, command, show = false }) {
+  const start = performance.now();
+  const [program, ...args] = command.split(" ");
+  const { status, output } = await run(program, args, { show: false, timeout: 1_200_000 });
+  if ((show || status !== 0) && output !== "") console.log(output.trimEnd());
+  const seconds = ((performance.now() - start) / 1000).toFixed(1);
+  console.log(`${status === 0 ? "ok    " : "FAILED"} ${name} (${seconds} s)`);
+  return status === 0;
+}

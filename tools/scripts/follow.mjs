@@ -1,0 +1,80 @@
+// Follows the README and the getting-started page as a new user would: with a fresh clone of the last commit and an
+// empty home folder, it runs each documented installation, then the page's first program, and compares the output.
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { root } from "./run.mjs";
+import { onServer, snippetsIn } from "./snippets/printed.mjs";
+
+/** With fewer, some installations were not found in the pages. */
+const minInstallations = 7;
+
+const work = mkdtempSync(join(tmpdir(), "dlock-commands-"));
+const [home, clone] = [join(work, "home"), join(work, "dlock")];
+/** What a new user has: Node, the programs of the system, and access to the registry. */
+const env = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => /proxy|cert|ssl_/i.test(name))),
+  PATH: `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
+  HOME: home,
+  clone,
+};
+const shell = (script, cwd) => promisify(execFile)("sh", ["-ec", script], { cwd, env, timeout: 1_200_000 });
+const emptyFolder = () => mkdtempSync(join(work, "project-"));
+
+/** Runs the commands and then the program in one shell, because the commands set variables and change the folder. */
+async function follow(commands, program, cwd) {
+  const { code: setup, stop } = await onServer(commands);
+  try {
+    writeFileSync(join(work, "program.mjs"), program.code);
+    const { stdout } = await shell(`{\n${setup}} >&2\ncp "${work}/program.mjs" .\nnode program.mjs`, cwd);
+    if (stdout !== program.output) throw new Error(`The program printed:\n${stdout}`);
+  } finally {
+    await stop();
+  }
+}
+
+async function explainsMissingBuild() {
+  const folder = emptyFolder();
+  await shell('npm install --ignore-scripts "git+file://$clone"', folder);
+  const program = `import { createLocks } from "@dlock/core"`;
+  for (const command of [`node --input-type=module -e '${program}'`, "node_modules/.bin/dlock --version"]) {
+    const { stderr } = await shell(command, folder).catch((failure) => failure);
+    if (!stderr.includes("dlock is not built")) throw new Error(`${command} printed:\n${stderr}`);
+  }
+}
+
+function installationsIn(page) {
+  const snippets = snippetsIn(page);
+  const program = snippets.find(({ runs }) => runs);
+  return snippets
+    .filter(({ language, code }) => language === "sh" && /^npm install .*\$clone/m.test(code))
+    .map(({ code, place }) => {
+      // Only the README starts in the clone. It comes first, and so writes the tarballs for the other page.
+      const cwd = code.includes("npm run pack") ? () => clone : emptyFolder;
+      const withCommand = code.replace(/^npm install .*\$clone.*\n/m, "$&test -x node_modules/.bin/dlock\n");
+      return [place, () => follow(withCommand, program, cwd())];
+    });
+}
+
+const installations = ["README.md", "docs/getting-started.md"].flatMap(installationsIn);
+const steps = [...installations, ["git with --ignore-scripts", explainsMissingBuild]];
+let failed = installations.length < minInstallations ? 1 : 0;
+try {
+  mkdirSync(home);
+  await promisify(execFile)("git", ["clone", "--quiet", root, clone]);
+  for (const [name, step] of steps) {
+    try {
+      await step();
+      console.log(`ok     ${name}`);
+    } catch (error) {
+      failed += 1;
+      console.log(`FAILED ${name}\n${error.message}`);
+    }
+  }
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
+console.log(`${steps.length - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,116 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { root, run } from "./run.mjs";
+
+const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+
+/** Names the folder of pnpm. npx needs three seconds to find it, also when it was fetched before. */
+const pnpmNote = join(root, "node_modules", ".cache", manifest.packageManager);
+
+/** One sentence that says what went wrong and what to do about it. */
+export class PreparationError extends Error {}
+
+export function say(step) {
+  console.log(`dlock: ${step} …`);
+}
+
+export function checkNode() {
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  const [wantedMajor, wantedMinor] = manifest.engines.node.match(/\d+/g).map(Number);
+  if (major > wantedMajor || (major === wantedMajor && minor >= wantedMinor)) return;
+  throw new PreparationError(
+    `Node ${manifest.engines.node} is needed, and this is ${process.versions.node}: install a newer one (https://nodejs.org) and try again.`,
+  );
+}
+
+/** Puts pnpm, at the version pinned in package.json, and the tools of the repository on the PATH of all that follows. Resolves with the folder of pnpm. */
+export async function getPnpm() {
+  const noted = existsSync(pnpmNote) ? readFileSync(pnpmNote, "utf8") : "";
+  const folder = hasPnpm(noted) ? noted : await fetchPnpm();
+  process.env.PATH = [join(root, "node_modules", ".bin"), folder, process.env.PATH].join(delimiter);
+  process.env.TURBO_TELEMETRY_DISABLED = "1";
+  // The compiler and the linter are Go programs, which run faster if they collect garbage less often.
+  process.env.GOGC ??= "400";
+  process.env.GOMEMLIMIT ??= "2GiB";
+  return folder;
+}
+
+function hasPnpm(folder) {
+  return folder !== "" && existsSync(join(folder, "pnpm"));
+}
+
+/** Resolves with the folder into which npx has put pnpm. */
+async function fetchPnpm() {
+  const pnpm = manifest.packageManager;
+  say(`getting ${pnpm}`);
+  const { status, output } = await npx(pnpm, ["node", "-p", "`PATH=${process.env.PATH}`"], { show: false });
+  const folder = /^PATH=(.*)$/m.exec(output)?.[1].split(delimiter).find(hasPnpm);
+  if (status !== 0 || folder === undefined) throw new PreparationError(explain(`${pnpm} could not be fetched`, output));
+  return folder;
+}
+
+/** Runs a command with a package of the registry on its PATH; asks the network only for what was never fetched before. */
+export function npx(spec, command, options = {}) {
+  const env = {
+    npm_config_prefer_offline: "true",
+    npm_config_update_notifier: "false",
+    npm_config_fetch_retry_mintimeout: "1000",
+    npm_config_fetch_retry_maxtimeout: "5000",
+  };
+  return run("npx", ["--yes", `--package=${spec}`, "--", ...command], { ...options, env });
+}
+
+/** Installs the dependencies, and notes the folder of pnpm beside them. */
+export async function install(pnpmFolder) {
+  say("installing dependencies");
+  // The lockfile is what was reviewed: asking the registry for the age of each package again would cost the offline run.
+  const config = {
+    minimumReleaseAge: 0,
+    confirmModulesPurge: false,
+    fetchRetryMintimeout: 1000,
+    fetchRetryMaxtimeout: 5000,
+  };
+  const options = Object.entries(config).map(([name, value]) => `--config.${name}=${value}`);
+  const { status, output } = await run("pnpm", ["install", "--frozen-lockfile", "--prefer-offline", ...options], {
+    show: false,
+    // The launcher builds by itself, if its command needs that.
+    env: { DLOCK_PREPARED: "true" },
+  });
+  if (status !== 0) throw new PreparationError(explain("the dependencies could not be installed", output));
+  try {
+    mkdirSync(dirname(pnpmNote), { recursive: true });
+    writeFileSync(pnpmNote, pnpmFolder);
+  } catch {
+    // The note only saves time.
+  }
+}
+
+export async function build() {
+  say("building");
+  const { status, output } = await run("turbo", ["run", "build", "--output-logs=errors-only"], { show: false });
+  if (status === 0) return;
+  if (denied.test(output)) throw new PreparationError(explain("the packages could not be built", output));
+  process.stderr.write(output);
+  throw new PreparationError("the packages could not be built: correct what the compiler says above and try again.");
+}
+
+const unreachable =
+  /EAI_AGAIN|ENOTFOUND|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|EHOSTUNREACH|ERR_SOCKET|failed to fetch/i;
+const denied = /EACCES|EPERM|EROFS|permission denied|read-only file system/i;
+
+function explain(what, output) {
+  if (unreachable.test(output)) {
+    return `${what}: the package registry cannot be reached; check the network and the proxy (npm config get registry proxy) and try again.`;
+  }
+  if (denied.test(output)) {
+    const folder = /^npm (?:error|ERR!) path (.+)$/m.exec(output)?.[1] ?? root;
+    return `${what}: this user may not write in ${folder}; give it to them (sudo chown -R "$USER" "${folder}") and try again.`;
+  }
+  if (/ENOSPC|no space left/i.test(output)) return `${what}: the disk is full; free some space and try again.`;
+  if (/OUTDATED_LOCKFILE/.test(output)) {
+    return `${what}: pnpm-lock.yaml does not match the package.json files; run "npm run pnpm -- install" and commit the lockfile.`;
+  }
+  const lines = output.split("\n").filter((line) => line.trim() !== "" && !/^npm (warn|notice)/.test(line));
+  const reason = lines.find((line) => /error|ERR_/i.test(line)) ?? lines.at(-1) ?? "no reason was given";
+  return `${what} (${reason.trim()}): correct that, or remove node_modules, and try again.`;
+}

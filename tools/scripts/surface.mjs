@@ -1,0 +1,181 @@
+// Fails if something is gone or narrower that a release offered: `released.txt` lists all of it. Each line is the name of a thing that programs rest
+// on, and what it may be or accepts. `--write` adds what the built packages offer now, for a release; a folder names another working copy.
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { root } from "./run.mjs";
+
+// The compiler of the root has no API.
+const ts = createRequire(join(root, "docs", "package.json"))("typescript");
+const record = join(root, "tools/scripts/released.txt");
+const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const ownFile = /\/packages\/\w+\/dist\//;
+
+/** Returns the declarations of the entry points below a folder, by the names that programs import. */
+function entryPoints(home) {
+  return packages.flatMap((name) => {
+    const folder = join(home, "packages", name);
+    const { exports } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    return Object.entries(exports)
+      .map(([path, entry]) => [join("@dlock", name, path), resolve(folder, entry.import ?? entry)])
+      .filter(([, file]) => file.endsWith(".js"))
+      .map(([path, file]) => [path, file.replace(/js$/, "d.ts")]);
+  });
+}
+
+/** What may be said of each name. */
+class Surface {
+  lines = new Map();
+
+  add(name, text = "") {
+    if (!this.lines.has(name)) this.lines.set(name, new Set());
+    if (text !== "") this.lines.get(name).add(text.replaceAll(" | ", " or "));
+  }
+}
+
+/** Adds the exported names with their types. An exported type is named, and described once; any other is described where it is used. */
+function addTypes(surface, home) {
+  const doors = entryPoints(home);
+  const files = doors.map(([, file]) => file);
+  const module = ts.ModuleKind.NodeNext;
+  const program = ts.createProgram(files, { strict: true, exactOptionalPropertyTypes: true, module, types: [] });
+  const types = program.getTypeChecker();
+  const original = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? types.getAliasedSymbol(symbol) : symbol);
+  const isOwn = ({ declarations = [] }) => declarations.some((node) => ownFile.test(node.getSourceFile().fileName));
+  const exported = doors.flatMap(([door, file]) =>
+    types
+      .getExportsOfModule(types.getSymbolAtLocation(program.getSourceFile(file)))
+      .map((symbol) => ({ door, name: symbol.name, symbol: original(symbol) })),
+  );
+  /** The names of each exported type: those that were given up stand for it too. */
+  const names = new Map();
+  for (const { name, symbol } of exported) {
+    const declared = symbol.flags & ts.SymbolFlags.Type ? types.getDeclaredTypeOfSymbol(symbol).symbol : undefined;
+    if (declared !== undefined && declared.name !== "__type")
+      names.set(declared, new Set(names.get(declared)).add(name));
+  }
+
+  function describe(type, path, inside) {
+    if (type.isUnionOrIntersection()) return type.types.forEach((each) => describe(each, path, inside));
+    // Its name is of no account.
+    if (type.isTypeParameter()) return surface.add(path, "any type");
+    const { symbol } = type;
+    if (!(type.flags & ts.TypeFlags.Object) || symbol === undefined) return surface.add(path, types.typeToString(type));
+    if (!names.has(symbol) && isOwn(symbol) && !inside.includes(symbol))
+      return members(type, path, [...inside, symbol]);
+    for (const name of names.get(symbol) ?? [isOwn(symbol) ? "itself" : symbol.name]) surface.add(path, name);
+    const parameters = type.target?.typeParameters?.length ?? 0;
+    const given = types.getTypeArguments(type).slice(0, parameters);
+    given.forEach((each, place) => describe(each, `${path}<${place}>`, inside));
+  }
+
+  function members(type, path, inside) {
+    for (const call of type.getCallSignatures()) signature(call, path, inside);
+    for (const call of type.getConstructSignatures()) signature(call, `new ${path}`, inside);
+    for (const { keyType, type: value } of types.getIndexInfosOfType(type))
+      describe(value, `${path}[${types.typeToString(keyType)}]`, inside);
+    for (const property of types.getPropertiesOfType(type).filter(isOwn)) {
+      const node = property.declarations[0];
+      if (property.name.startsWith("__#") || ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) continue;
+      const name = `${path}.${property.name.replace(/^__@(\w+)@\d+$/, "[$1]")}`;
+      if (property.flags & ts.SymbolFlags.Optional) surface.add(name, "left out");
+      const comment = ts.displayPartsToString(property.getDocumentationComment(types));
+      const [, value] = /\bdefault:? (`[^`]+`|true|false|\d[\d ]*)/i.exec(comment) ?? [];
+      if (value !== undefined) surface.add(name, `default ${value.trim()}`);
+      describe(types.getTypeOfSymbol(property), name, inside);
+    }
+  }
+
+  function signature(call, path, inside) {
+    for (const [place, parameter] of call.parameters.entries()) {
+      if (types.isOptionalParameter(parameter.valueDeclaration)) surface.add(`${path}(${place})`, "left out");
+      describe(types.getTypeOfSymbol(parameter), `${path}(${place})`, inside);
+    }
+    describe(call.getReturnType(), `${path}()`, inside);
+  }
+
+  for (const { door, name, symbol } of exported) {
+    surface.add(`${door} exports`, name);
+    const path = `${door.split("/", 2).join("/")} ${name}`;
+    if (symbol.flags & ts.SymbolFlags.Value) members(types.getTypeOfSymbol(symbol), path, [symbol]);
+    if (!(symbol.flags & ts.SymbolFlags.Type)) continue;
+    const type = types.getDeclaredTypeOfSymbol(symbol);
+    if (type.flags & ts.TypeFlags.Object) members(type, `type ${path}`, [symbol]);
+    else describe(type, `type ${path}`, [symbol]);
+  }
+}
+
+/** Adds the options of a configuration, from its generated reference: their types, defaults and places. */
+function addConfiguration(surface, page) {
+  let section = "";
+  for (const line of page.split("\n")) {
+    section = /^## (.+)/.exec(line)?.[1] ?? section;
+    const [, name, type, value, , places = ""] = line.split(/ *(?<!\\)\| */);
+    if (!name?.startsWith("`")) continue;
+    const path = `${section}: ${name.replaceAll("`", "")}`;
+    for (const text of [...type.split(/, (?!at)| or /), ...places.split(", ")]) surface.add(path, text);
+    if (value !== "") surface.add(path, `default ${value}`);
+  }
+}
+
+/** Adds the codes of errors and warnings, each of which has a heading. */
+function addCodes(surface, page) {
+  for (const [, code] of page.matchAll(/^### ([A-Z_]+)$/gm)) surface.add("codes", code);
+}
+
+/** Adds the columns of the tables, which other versions read and write. */
+async function addTables(surface, home) {
+  const { schema } = await import(pathToFileURL(join(home, "packages", "sql", "dist", "index.js")).href);
+  for (const dialect of ["postgres", "mysql", "sqlite"])
+    for (const [, table, columns] of schema(dialect).matchAll(/CREATE TABLE IF NOT EXISTS (\S+) \(\n(.*?)\n\)/gs))
+      for (const column of columns.split("\n"))
+        surface.add(
+          `${dialect} table ${table}`,
+          column
+            .replace(/,? *(?:--.*)?$/, "")
+            .replaceAll(/ +/g, " ")
+            .trim(),
+        );
+}
+
+/** Returns the surface of the built packages in a folder. */
+async function surfaceOf(home) {
+  const surface = new Surface();
+  const page = (name) => (existsSync(join(home, "docs", name)) ? readFileSync(join(home, "docs", name), "utf8") : "");
+  addTypes(surface, home);
+  addConfiguration(surface, page("configuration-reference.md"));
+  addCodes(surface, page("errors.md"));
+  await addTables(surface, home);
+  return surface;
+}
+
+function recorded() {
+  const surface = new Surface();
+  for (const line of existsSync(record) ? readFileSync(record, "utf8").split("\n") : []) {
+    const [name, ...texts] = line.split(" | ");
+    for (const text of ["", ...texts]) if (name !== "") surface.add(name, text);
+  }
+  return surface;
+}
+
+const byText = (one, other) => (one < other ? -1 : 1);
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: "boolean" } } });
+const [now, released] = [await surfaceOf(resolve(positionals[0] ?? root)), recorded()];
+if (values.write) {
+  for (const [name, texts] of now.lines) for (const text of ["", ...texts]) released.add(name, text);
+  const lines = [...released.lines].map(([name, texts]) => [name, ...[...texts].toSorted(byText)].join(" | "));
+  writeFileSync(record, `${lines.toSorted(byText).join("\n")}\n`);
+} else {
+  const problems = [...released.lines].flatMap(([name, texts]) => {
+    const found = now.lines.get(name);
+    if (found === undefined) return [`gone: ${name}`];
+    const missing = [...texts].filter((text) => !found.has(text));
+    return missing.length === 0 ? [] : [`narrower: ${name}, without ${missing.join(" | ")}`];
+  });
+  for (const problem of problems) console.log(problem);
+  // A compiler that finds no types finds nothing wrong.
+  if (released.lines.size < 1_000) console.log(`${record} has only ${released.lines.size} lines`);
+  process.exitCode = problems.length === 0 && released.lines.size >= 1_000 ? 0 : 1;
+}
