@@ -24,7 +24,8 @@ const fresh: Readonly<Record<string, () => Promise<string>>> = {
 /** Who makes the tables. The first release knows no other tables than its own. */
 const makers: readonly (readonly [Release, "old" | "new"])[] = [
   ...releases.map((release) => [release, "old"] as const),
-  ["8d56bfed", "new"],
+  ["0.2.0", "new"],
+  ["0.3.0", "new"],
 ];
 
 describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {

@@ -13,9 +13,12 @@ import { createRequire } from "node:module";
 import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The commits that count as released. */
-export const releases = ["6afe1c5", "8d56bfed"] as const;
+/** The released versions, oldest first. */
+export const releases = ["0.1.0", "0.2.0", "0.3.0"] as const;
 export type Release = (typeof releases)[number];
+
+/** As in the table of SUPPORT.md. */
+const commits: Readonly<Record<Release, string>> = { "0.1.0": "6afe1c5", "0.2.0": "8d56bfed", "0.3.0": "c93a9afb" };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const cache = join(root, "node_modules", ".cache", "dlock-released");
@@ -23,7 +26,7 @@ const cache = join(root, "node_modules", ".cache", "dlock-released");
 const packages = ["core", "conformance", "redis", "sql", "zookeeper"];
 
 /**
- * Returns a `require` that finds the packages of a release. Where the history is not there, it says so and returns undefined.
+ * Returns a `require` that finds the packages of a release, or of any commit. Where the history is not there, it says so and returns undefined.
  *
  * ```ts
  * describe.each(releases)("a fleet with %s", (release) => {
@@ -34,23 +37,24 @@ const packages = ["core", "conformance", "redis", "sql", "zookeeper"];
  *
  * A child process can import `old.resolve("@dlock/core")`. The first call builds the packages, the next ones find them.
  */
-export function released(release: Release): NodeJS.Require | undefined {
-  const folder = join(cache, release);
+export function released(release: string): NodeJS.Require | undefined {
+  const commit = commits[release as Release] ?? release;
+  const folder = join(cache, commit);
   if (!existsSync(folder)) {
-    if (!isInHistory(release)) {
+    if (!isInHistory(commit)) {
       console.warn(
         `skipped: what runs beside ${release}, which is not in this copy's history; git fetch --unshallow gets it`,
       );
       return undefined;
     }
-    build(release, folder);
+    build(commit, folder);
   }
   return createRequire(join(folder, "package.json"));
 }
 
-function isInHistory(release: Release): boolean {
+function isInHistory(commit: string): boolean {
   try {
-    execFileSync("git", ["cat-file", "-e", `${release}^{commit}`], { cwd: root, stdio: "ignore" });
+    execFileSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root, stdio: "ignore" });
     return true;
   } catch {
     return false;
@@ -58,12 +62,15 @@ function isInHistory(release: Release): boolean {
 }
 
 /** Builds in a folder of its own, since several test processes may do this at the same time. */
-function build(release: Release, target: string): void {
+function build(commit: string, target: string): void {
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, "building-"));
   try {
-    const sources = ["packages", "scripts", "tsconfig.base.json"];
-    const archive = execFileSync("git", ["archive", release, ...sources], { cwd: root, maxBuffer: 2 ** 30 });
+    // The build scripts are in `scripts` up to 0.3.0, and in `tools/scripts` after it.
+    const candidates = ["packages", "scripts", "tools/scripts", "tsconfig.base.json"];
+    const listing = execFileSync("git", ["ls-tree", "--name-only", commit, ...candidates], { cwd: root });
+    const sources = listing.toString().trim().split("\n");
+    const archive = execFileSync("git", ["archive", commit, ...sources], { cwd: root, maxBuffer: 2 ** 30 });
     execFileSync("tar", ["x"], { cwd: folder, input: archive });
     for (const name of packages) link(folder, `@dlock/${name}`, join(folder, "packages", name));
     for (const name of packages) {
@@ -72,7 +79,7 @@ function build(release: Release, target: string): void {
       linkDrivers(folder, { ...manifest.devDependencies, ...manifest.dependencies });
       const PATH = [join(root, "node_modules", ".bin"), process.env["PATH"]].join(delimiter);
       // Its types were checked when it was released.
-      const command = manifest.scripts.build.replace(/^tsc /, "tsc --noCheck ");
+      const command = manifest.scripts.build.replace(/^.*?\btsc /, "tsc --noCheck ");
       execFileSync("sh", ["-c", command], { cwd, env: { ...process.env, PATH }, encoding: "utf8" });
     }
     renameSync(folder, target);
