@@ -13,7 +13,7 @@ import {
 } from "@dlock/core";
 import { asLockError } from "@dlock/core/adapter";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { faulty } from "../support.js";
+import { faulty, useOwnTime } from "../support.js";
 import { body, everyView, failureOf, secrets } from "./secrets.js";
 
 let folder: string;
@@ -86,27 +86,31 @@ describe("an error of other software shows no secret", () => {
     }
   });
 
-  test("to a listener", async () => {
-    const heard: unknown[] = [];
-    const said = "cannot reach redis://me:hunter2@host";
-    const events = ["warning", "backendFailed", "renewFailed", "releaseFailed"] as const;
-    const on = Object.fromEntries(events.map((name) => [name, (event: unknown) => void heard.push(name, event)]));
-    let tries = 0;
-    const provider = faulty({
-      tryAcquire: async (inner) => {
-        if ((tries += 1) === 1) throw Object.assign(new Error(said), { retryable: true });
-        return inner();
-      },
-      renew: () => Promise.reject(new Error(said)),
-      release: () => Promise.reject(new Error(said)),
+  describe("in virtual time, because a stall would use up the short ttl", () => {
+    useOwnTime();
+
+    test("to a listener", async () => {
+      const heard: unknown[] = [];
+      const said = "cannot reach redis://me:hunter2@host";
+      const events = ["warning", "backendFailed", "renewFailed", "releaseFailed"] as const;
+      const on = Object.fromEntries(events.map((name) => [name, (event: unknown) => void heard.push(name, event)]));
+      let tries = 0;
+      const provider = faulty({
+        tryAcquire: async (inner) => {
+          if ((tries += 1) === 1) throw Object.assign(new Error(said), { retryable: true });
+          return inner();
+        },
+        renew: () => Promise.reject(new Error(said)),
+        release: () => Promise.reject(new Error(said)),
+      });
+      await using locks = await createLocks(provider, { on, ttl: 60, backendTimeout: 2_000 });
+      const lock = await locks.acquire("key");
+      await new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
+      await lock.release();
+      await vi.waitFor(() => expect(heard).toEqual(expect.arrayContaining(["backendFailed", "renewFailed"])));
+      expect(everyView(heard)).toContain("redis://…@host");
+      expect(everyView(heard)).not.toContain("hunter2");
     });
-    await using locks = await createLocks(provider, { on, ttl: 60, backendTimeout: 2_000 });
-    const lock = await locks.acquire("key");
-    await new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
-    await lock.release();
-    await vi.waitFor(() => expect(heard).toEqual(expect.arrayContaining(["backendFailed", "renewFailed"])));
-    expect(everyView(heard)).toContain("redis://…@host");
-    expect(everyView(heard)).not.toContain("hunter2");
   });
 
   test("in a notice of an adapter, or in what the adapter throws", async () => {
