@@ -2,7 +2,7 @@
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates nodejs npm && rm -rf /var/lib/apt/lists/*
-# The servers that the tests and the pages for new users need: without root, nobody can install them later.
+# The servers that the tests need: without root, nobody can install them later.
 RUN apt-get update && apt-get install -y --no-install-recommends \
   redis-server zookeeper postgresql pgbouncer mariadb-server-core mariadb-client-core && rm -rf /var/lib/apt/lists/*
 RUN useradd --create-home guest

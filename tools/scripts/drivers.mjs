@@ -1,6 +1,6 @@
 // Runs the laws and the tests of connections on the newest version of each driver that its peer range accepts, and on the oldest that the
 // documentation names: `pnpm --filter scripts test:drivers`. Everything else runs on the versions of the lockfile. The repository stays as it is: the tests run in a copy.
-// Arguments choose a part: `-- redis`, `-- oldest`, `-- oldest packages/sql/test/server/rotation`. From the first option on, they are for vitest.
+// Arguments choose a part: `redis`, `oldest`, `oldest packages/sql/test/server/rotation`. From the first option on, they are for vitest.
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";

@@ -17,7 +17,7 @@ const commands = {
 };
 
 /** These need no build, or build what they need themselves. They also have to work while the code does not compile. */
-const needsNoBuild = new Set(["pnpm", "turbo", "oxfmt"]);
+const needsNoBuild = new Set(["pnpm", "turbo"]);
 
 /** Also fails if a process that the program started, and may have forgotten, ended with an uncaught error. */
 async function failOnUncaught(program) {

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -130,6 +131,8 @@ async function main(): Promise<void> {
   if (values.report !== undefined) {
     problems.push(...reportProblems(summaries, controls), ...oldBuilds(summaries, commit));
     writeReport(values.report, { ...minimum, summaries, controls, setups: Object.keys(environments), seed, commit });
+    // `npm run check` requires formatted pages.
+    spawnSync("oxfmt", [values.report]);
   }
   // Said at the end once more: a run of several cells prints a lot.
   for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary)))

@@ -49,6 +49,12 @@ export class Verdict implements Reporter {
     ];
     // Vitest has set it for what has passed since.
     if (harmless.length > 0 && defects.length === 0) process.exitCode = 0;
+    // A mistyped path, or files whose tests all need a missing server, must not look like success. With
+    // DLOCK_TEST_BACKENDS the user has left those tests out on purpose.
+    if (passed + failures.length === 0 && !process.env["DLOCK_TEST_BACKENDS"]) {
+      console.log("dlock: no test ran.");
+      process.exitCode = 1;
+    }
     // Then the servers have ended, and have said what child processes did not catch.
     process.once("exit", (status) => {
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);

@@ -43,6 +43,13 @@ describe("on a machine without servers", () => {
     expect(status).toBe(1);
   });
 
+  test("a run fails if all its tests need a missing server", async () => {
+    const onlyRedis = `${imports} test.runIf(isSelected("redis"))("needs Redis", () => startRedis());`;
+    const { status, output } = await runVitest(onlyRedis, withoutServers, "it.test");
+    expect(output).toMatch(/no test ran[^]*Not tested.*redis/);
+    expect(status).toBe(1);
+  });
+
   test("in CI, a run of one file fails only if that file needs a server", async () => {
     const inCi = { ...withoutServers, CI: "true" };
     expect(await runVitest(plainTest, inCi, "it.test")).toMatchObject({ status: 0 });

@@ -7,10 +7,10 @@ import type { OpenEnvironment } from "./environment.js";
 /** A mixed fleet shows what is stored and sent. How an earlier release bears other faults is not a promise of this one. */
 const only = ["holder-paused", "holder-killed", "waiter-killed", "link-cut", "server-killed", "leader-killed"];
 
-/** Returns the same environment for a fleet in which each release has one worker. The others are of this build. */
+/** Returns the same environment for a fleet in which each release has one worker. At least two more are of this build. */
 export function withReleases(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
-    const environment = await open(workers, clock);
+    const environment = await open(Math.max(workers, releases.length + 2), clock);
     try {
       // On tables that a later version made, the first release would have exclusive locks only.
       const { locks, close } = await openLocks(entryFor(releases[0], environment.directEntry));
