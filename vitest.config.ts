@@ -47,6 +47,8 @@ const shared = {
   hookTimeout: 300_000,
   // Conditions become true late on a busy machine. A test that is about time sets its own limit.
   expect: { poll: { timeout: 20_000 } },
+  // In some files every test needs a server that is left out.
+  passWithNoTests: Boolean(process.env["DLOCK_TEST_BACKENDS"] || process.env["DLOCK_TEST_MISSING"]),
   // A message shows the wrong values in full: it is often all that is left of a run elsewhere.
   chaiConfig: { truncateThreshold: 0 },
 } satisfies TestUserConfig;
@@ -84,8 +86,8 @@ export default defineConfig({
         },
       },
     ],
-    // In some files every test needs a server that is left out.
-    passWithNoTests: Boolean(process.env["DLOCK_TEST_BACKENDS"] ?? process.env["DLOCK_TEST_MISSING"]),
+    // DLOCK_TEST_BACKENDS can leave out all files of a package.
+    passWithNoTests: Boolean(process.env["DLOCK_TEST_BACKENDS"]),
     // Tests wait more than they work, so three keep a CPU busy. There are ports for twenty processes, child processes included.
     maxWorkers: Math.min(10, 3 * availableParallelism()),
     sequence: { sequencer: ConformanceFirst },
