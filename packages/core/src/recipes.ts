@@ -1,4 +1,5 @@
 export { type Election, leader, type LeaderOptions, type Term } from "./recipes/leader.js";
-export { once } from "./recipes/once.js";
-export type { OnceOptions } from "./recipes/once-options.js";
+export { once } from "./recipes/jobs/once.js";
+export { checkOnceOptions, type OnceOptions } from "./recipes/jobs/once-options.js";
+export { runNow, type RunNowOptions } from "./recipes/jobs/run-now.js";
 export { nextStripe, striped, type Striped, type StripeTask } from "./recipes/striped.js";

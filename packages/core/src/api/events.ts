@@ -40,7 +40,7 @@ export interface LockEvents {
   /** The backend failed, and the call goes on waiting. */
   backendFailed: CallInfo & { readonly error: unknown };
   /**
-   * A call of `once` has ended, after `took`. `"ran"`: this process ran the task. `"skipped"`: the lock was not free.
+   * A call of `once` or `runNow` has ended, after `took`. `"ran"`: this process ran the task. `"skipped"`: the lock was not free.
    * `"failed"`: the call rejected with `error`, which is that of the task, of the backend, or of a lost lock.
    */
   tickEnded: Pick<CallInfo, "key" | "owner"> & {

@@ -6,6 +6,7 @@ import { LockConfigError } from "../errors/errors.js";
 import { defaultBackendTimeout } from "../time/default-timeout.js";
 import type { AcquireOptions, LocksOptions } from "./options.js";
 import { processLabel } from "./process-label.js";
+import { type TryPlan, tryPlan } from "./try-plan.js";
 
 /** One call, checked and with its defaults filled in. The fields are those of `AcquireOptions`. */
 export interface LockRequest {
@@ -25,6 +26,8 @@ export interface LockRequest {
   readonly alive: "lease" | undefined;
   /** `handoff.local` of the options; 0 without it. */
   readonly localHandoffs: number;
+  /** Set for the single try of a job. */
+  readonly plan?: TryPlan | undefined;
 }
 
 /** The values for the options that a call leaves out. */
@@ -86,6 +89,7 @@ export function checkLockRequest(key: string, options: AcquireOptions, defaults:
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),
     localHandoffs,
+    plan: once ? (options as { readonly [tryPlan]?: TryPlan })[tryPlan] : undefined,
   };
 }
 

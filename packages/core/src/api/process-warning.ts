@@ -1,6 +1,6 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
-/** The codes of notices about locks that may exclude nobody, or about a wait that may never end. */
+/** The codes of notices about locks that may exclude nobody, a wait that may never end, or a job that does not run. */
 const grave: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
@@ -9,6 +9,7 @@ const grave: ReadonlySet<string> = new Set([
   "EVICTION",
   "GALERA",
   "GROUP_REPLICATION",
+  "JOB_BLOCKED",
   "MANY_LOCKS",
   "MIXED_NODE_NAMES",
   "NO_ANSWER",

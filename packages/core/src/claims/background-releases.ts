@@ -21,10 +21,12 @@ export class BackgroundReleases {
   }
 
   /**
-   * Abandons the claim at `at` (monotonic ms). Nothing waits for that, `close` neither: the claim ends by itself
-   * anyway.
+   * Abandons the claim at `at` (monotonic ms), if it needs that. Nothing waits for it, `close` neither: the claim ends
+   * by itself anyway.
    */
   abandonAt(at: number, claim: TrackedClaim, backendTimeout: number): void {
+    // The timer keeps the whole claim in memory, for a day in the case of a daily job.
+    if (!claim.needsLateRelease) return;
     const { signal } = this.#closed;
     void delay(at - monotonicNow(), { background: true, signal }).then(
       () => signal.aborted || this.abandon(claim, backendTimeout),

@@ -20,6 +20,8 @@ export interface ClaimTerms {
   readonly ttl: number;
   /** ms that one call to the backend may take. */
   readonly backendTimeout: number;
+  /** 0 for a single try, which never joins a queue. */
+  readonly waitTimeout?: number | undefined;
 }
 
 /** A successful attempt to acquire. */
@@ -66,6 +68,14 @@ export class TrackedClaim {
     this.claim = claim;
     this.#terms = terms;
     this.#latency = latency;
+  }
+
+  /**
+   * After `expire`: true if the claim has to be released when its lease is over. The adapter may keep state for a claim that
+   * waited, and a lease whose end was not confirmed may last too long.
+   */
+  get needsLateRelease(): boolean {
+    return this.#terms.waitTimeout !== 0 || this.releaseFailure !== undefined;
   }
 
   /**

@@ -72,7 +72,10 @@ export interface BaseClaim {
   readonly downgrade?: (() => Promise<boolean>) | undefined;
 }
 
-/** A claim whose hold lives as long as its lease is renewed. */
+/**
+ * A claim whose hold lives as long as its lease is renewed. One with `join: false` may be left to expire without a `release`,
+ * so its provider must not keep it in memory until that call.
+ */
 export interface LeaseClaim extends BaseClaim {
   /** Restarts the lease at `ttl` ms. Resolves with false when the hold is certainly gone; rejects when nobody knows. */
   renew(ttl: number): Promise<boolean>;

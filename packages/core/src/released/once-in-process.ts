@@ -3,8 +3,6 @@ import type { Locks } from "../api/locks.js";
 import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { hasCode } from "../errors/errors.js";
-import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
 
 /** The locks whose listeners were told. */
 const told = new WeakSet<Locks>();
@@ -16,13 +14,13 @@ export function endsWithProcess(error: unknown): boolean {
 
 /**
  * Does what `tryWithLock` does for `once`, on a backend that ends every hold with its process: settles as `run` does, and this process keeps the
- * lock for the ms that `run` gave to `expireIn`.
+ * lock until the promise resolves that `run` gave to `keep`.
  */
 export function tryInProcess<Result>(
   locks: Locks,
   key: string,
   options: TryOptions,
-  run: (lock: Lock, expireIn: (ms: number) => void) => Promise<Result>,
+  run: (lock: Lock, keep: (over: Promise<void>) => void) => Promise<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   if (!told.has(locks)) {
     const message = `once() keeps "${key}" only as long as this process runs; a backend with leases keeps it without: Redis, or SQL with the strategy "version"`;
@@ -31,16 +29,18 @@ export function tryInProcess<Result>(
   }
   return new Promise((resolve, reject) => {
     const section = locks.tryWithLock(key, options, async (lock) => {
-      let until = 0;
+      let kept: Promise<void> | undefined;
       try {
-        const result = await run(lock, (ms) => void (until = monotonicNow() + ms));
+        const result = await run(lock, (over) => {
+          kept = over;
+        });
         // If the lock was lost, the section rejects with that.
         if (!lock.signal.aborted) resolve({ result });
         return result;
       } catch (error) {
         return reject(error as Error);
       } finally {
-        await delay(until - monotonicNow(), { background: false, signal: lock.signal });
+        await kept;
       }
     });
     section.then((ran) => ran ?? resolve(undefined), reject);

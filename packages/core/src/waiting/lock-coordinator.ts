@@ -15,6 +15,7 @@ import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { safeTtl, shortTtl } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
+import { PlannedTry } from "./planned-try.js";
 import type { FirstAttempt } from "./queued-claim.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
@@ -143,8 +144,9 @@ export class LockCoordinator {
   }
 
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
-    const { key, waitTimeout } = waiter.request;
+    const { key, waitTimeout, plan } = waiter.request;
     if (section !== undefined) return section.join(waiter);
+    if (plan !== undefined) return new PlannedTry(this.#holds, waiter, plan).start();
     if (waitTimeout === 0) return void tryOnce(this.#holds, waiter);
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {

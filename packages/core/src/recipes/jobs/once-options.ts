@@ -1,9 +1,12 @@
-import { checkDuration, checkEnd, checkFields, checkOneOf, checkTtl, longestTimer } from "../contract/check.js";
-import { LockConfigError } from "../errors/errors.js";
-import { defaultBackendTimeout } from "../time/default-timeout.js";
+import { checkDuration, checkEnd, checkFields, checkOneOf, checkTtl, longestTimer } from "../../contract/check.js";
+import { checkText } from "../../contract/text.js";
+import { LockConfigError } from "../../errors/errors.js";
+import { defaultBackendTimeout } from "../../time/default-timeout.js";
 
 /** The shortest `every`, in ms. */
 const shortestPeriod = 20;
+/** The longest default of `atLeast`: 24 days, which every backend and Node's timers can keep. */
+const maxAtLeastMs = 24 * 86_400_000;
 
 /** The options of `once`. One of `next`, `every` and `ttl` has to be there. All times are ms. */
 export interface OnceOptions {
@@ -12,11 +15,15 @@ export interface OnceOptions {
    * most, so the ticks need not be regular. `null`: there is no next tick, and `every` is 30 000.
    */
   readonly next?: { getTime(): number } | null | undefined;
-  /** ms from one tick to the next. At most one process runs the task in that time. */
+  /**
+   * ms from one tick to the next. At most one process runs the task in that time, or in 24 days if that is shorter: a
+   * monthly job needs a scheduler that calls it monthly.
+   */
   readonly every?: number | undefined;
   /**
    * ms from the start for which the other processes are kept out, also when the task or its process has ended. Default:
-   * `every` less a tenth; 0 without `every`.
+   * `every` less a tenth, and 24 days at most; 0 without `every`. A later tick may cut the default short, but never a
+   * value that you give.
    */
   readonly atLeast?: number | undefined;
   /**
@@ -39,6 +46,12 @@ export interface OnceOptions {
 export interface OnceTerms {
   readonly ttl: number;
   readonly atLeast: number;
+  /** True if the caller gave `atLeast`. */
+  readonly isStrict: boolean;
+  /** The time until the caller's next tick; `undefined` if the options do not tell it. */
+  readonly periodMs: number | undefined;
+  /** True if the period comes from `next`, and so depends on how late in its tick the call comes. */
+  readonly hasNext: boolean;
   readonly maxHold: number;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
@@ -48,8 +61,22 @@ export interface OnceTerms {
   readonly outage: number;
 }
 
+/**
+ * Throws the `LockConfigError` with which `once` would reject these options, so that a mistake shows at start-up and not at
+ * the first tick.
+ *
+ * @example
+ * ```ts
+ * checkOnceOptions({ every: Number(process.env.REPORT_EVERY) }, "report");
+ * ```
+ */
+export function checkOnceOptions(options: OnceOptions, key?: string): void {
+  const { owner } = checkOnce(options, key);
+  if ((owner ?? undefined) !== undefined) checkText("owner", owner, key);
+}
+
 /** Throws `LockConfigError`. */
-export function checkOnce(options: OnceOptions, key: string): OnceTerms {
+export function checkOnce(options: OnceOptions, key: string | undefined): OnceTerms {
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
   const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
   if (next !== undefined && options.every !== undefined)
@@ -57,14 +84,16 @@ export function checkOnce(options: OnceOptions, key: string): OnceTerms {
   const every = next === undefined ? options.every : timeUntil(next, key);
   if (every === undefined && options.ttl === undefined)
     throw new LockConfigError("every", every, "the ms between two ticks, or next, or a ttl", key);
-  if (every !== undefined && every > longestTimer && every < Number.POSITIVE_INFINITY) {
-    const accepted = `${longestTimer} ms (24 days) at most; for a job that runs more seldom 3600000 is enough: all processes call within that hour`;
-    throw new LockConfigError("every", every, accepted, key);
+  if (every !== undefined && !(typeof every === "number" && every >= shortestPeriod)) {
+    throw new LockConfigError("every", every, `${shortestPeriod} milliseconds or more`, key);
   }
-  if (every !== undefined) checkDuration("every", every, shortestPeriod, key);
   // The tenth is for clocks that differ, and for the day that has 23 hours.
   const tick = 0.9 * (every ?? Number.POSITIVE_INFINITY);
-  const atLeast = checkEnd("atLeast", options.atLeast ?? (every === undefined ? 0 : tick), key);
+  // `every: Infinity` has no default, and is refused here.
+  const defaultAtLeast = Number.isFinite(tick) ? Math.min(tick, maxAtLeastMs) : (every ?? 0);
+  const atLeast = checkEnd("atLeast", options.atLeast ?? defaultAtLeast, key);
+  // A scheduler that reports no next tick, or the current one, says nothing about the period.
+  const knowsPeriod = Number.isFinite(every) && next !== null && (next === undefined || every !== shortestPeriod);
   if (options.every !== undefined && atLeast >= options.every) {
     throw new LockConfigError("atLeast", atLeast, `less than every (${every}): the next tick would be missed`, key);
   }
@@ -75,6 +104,9 @@ export function checkOnce(options: OnceOptions, key: string): OnceTerms {
     ttl: checkTtl(ttl, key),
     // The caller cannot know how late in its tick the call comes.
     atLeast: next === undefined ? atLeast : Math.min(atLeast, tick),
+    isStrict: (options.atLeast ?? undefined) !== undefined,
+    periodMs: knowsPeriod ? every : undefined,
+    hasNext: next !== undefined,
     maxHold: checkDuration("maxHold", maxHold, 1, key),
     retryFailed: checkOneOf("retryFailed", retryFailed, [true, false], key),
     owner,
@@ -85,7 +117,7 @@ export function checkOnce(options: OnceOptions, key: string): OnceTerms {
 }
 
 /** Returns the ms until the next tick. Schedulers go by the wall clock, so this does too. */
-function timeUntil(next: { getTime(): number } | null, key: string): number {
+function timeUntil(next: { getTime(): number } | null, key: string | undefined): number {
   if (next === null) return 30_000;
   const time = typeof next.getTime === "function" ? next.getTime() : Number.NaN;
   if (!Number.isFinite(time)) throw new LockConfigError("next", next, "the Date of the next tick, or null", key);

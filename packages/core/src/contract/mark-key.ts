@@ -1,0 +1,24 @@
+import type { LockStatus } from "./lock-status.js";
+
+/** Ends the key of the lock that marks a job's run as finished, and begins its owner label. */
+export const markTag = "#dlock:finished";
+/** A longer key of a job is cut, so that the key of its mark stays within the 1,024 bytes of a key. */
+const maxJobKeyBytes = 1_024 - markTag.length;
+const cutBytes = 900;
+
+/** Returns the key of a job's mark. It begins with the job's key, so that prefixes and permissions cover both. */
+export function markKeyOf(key: string): string {
+  if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;
+  const hash = process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest("hex");
+  return `${Buffer.from(key).toString("utf8", 0, cutBytes)}~${hash}${markTag}`;
+}
+
+/** Returns the key of the job for the key of a mark, and any other key unchanged. A mark belongs on the backend of its job. */
+export function withoutMarkTag(key: string): string {
+  return key.endsWith(markTag) ? key.slice(0, -markTag.length) : key;
+}
+
+/** Returns true for the lock of a mark, which is bookkeeping and excludes no caller. */
+export function isMark({ key, keyIsCut, holders }: LockStatus): boolean {
+  return key.endsWith(markTag) || (keyIsCut === true && holders.some(({ owner }) => owner.startsWith(markTag)));
+}

@@ -1,0 +1,125 @@
+import type { Lock } from "../../api/lock.js";
+import { KeepAlive } from "../../claims/keep-alive.js";
+import { type Grant, TrackedClaim } from "../../claims/tracked-claim.js";
+import { shortestTtl } from "../../contract/check.js";
+import { newClaimId } from "../../contract/claim-id.js";
+import { isLease } from "../../contract/claim.js";
+import { markKeyOf } from "../../contract/mark-key.js";
+import { isRetryable } from "../../errors/errors.js";
+import type { Hold } from "../../holds/hold.js";
+import { LockHandle } from "../../holds/lock-handle.js";
+import { backoff } from "../../time/backoff.js";
+import { monotonicNow } from "../../time/clock.js";
+import { delay } from "../../time/delay.js";
+import { onAbort } from "../../time/on-abort.js";
+import { silenceError, withDeadline } from "../../time/with-deadline.js";
+import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
+
+/** A run without a mark only cannot be replaced, so a failing backend does not get more time than this. */
+const markTimeoutMs = 3_000;
+/** The holder of a connection lock learns of a revocation at its next heartbeat, after a third of this. */
+const connectionMarkTtlMs = 9_000;
+
+/** Leaves the lease of a run to expire at the end of its span, and marks it as finished. Never rejects. */
+export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
+  const hold = markableHold(lock, span);
+  const left = lock.expireIn(Math.max(0, span.until - monotonicNow())).catch(() => false);
+  // A section that the task left running still shares the hold, so the run is not finished.
+  if (hold === undefined || hold.shares > 0) return;
+  const { provider, releases } = hold.context;
+  // The mark names the lease by its token, so no later lease may have the same one.
+  if (provider.evict === undefined || provider.guarantees.fencing === "best-effort") return;
+  const done = releases.begin();
+  if (await left) await retry((deadline) => writeLeaseMark(hold, span, deadline));
+  done();
+}
+
+/**
+ * Marks a run as finished on a backend that ends a lock with its process. `over` resolves when the process should release the
+ * lock: at the end of the span, or when another caller has revoked the mark. Neither promise rejects.
+ */
+export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
+  const ended = new AbortController();
+  const stopListening = onAbort(lock.signal, () => ended.abort());
+  const over = delay(span.until - monotonicNow(), { background: false, signal: ended.signal }).then(stopListening);
+  const hold = markableHold(lock, span);
+  const provider = hold?.context.provider;
+  // Where each lock takes one of a limited number of connections, marks would take them from the application's locks.
+  const canMark = provider?.revoke !== undefined && provider.capacityFor?.(lock.key) === undefined;
+  if (hold === undefined || !canMark) return { marked: Promise.resolve(), over };
+  const marked = retry((deadline) => holdMark(hold, span, deadline, () => ended.abort()));
+  return { marked, over };
+}
+
+/** Returns `undefined` for a lock that has ended or is about to, and for one of another copy of this package. */
+function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
+  if (!(lock instanceof LockHandle) || lock.ended || until - monotonicNow() < shortestTtl) return undefined;
+  return lock.hold.context.provider.inspect === undefined ? undefined : lock.hold;
+}
+
+/** Resolves with false if it removed the mark of an earlier run instead, and has to be called again. */
+async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Promise<boolean> {
+  const { key, fencingToken, context } = hold;
+  const ttl = Math.ceil(span.until - monotonicNow());
+  if (ttl < shortestTtl) return true;
+  const claim = markClaim(hold, markLabel(span, fencingToken), ttl);
+  // A route has sent the mark to another kind of backend.
+  if (!isLease(claim.claim)) return true;
+  if ((await acquire(hold, claim, deadline)) !== undefined) return true;
+  const removeEarlier = async (): Promise<boolean> => {
+    const other = await readMark(context.provider, key);
+    if (other?.leaseToken !== undefined && other.leaseToken >= fencingToken) return true;
+    if (other !== undefined) await context.provider.evict?.(markKeyOf(key), other.token);
+    return false;
+  };
+  const sentAt = monotonicNow();
+  return withDeadline(removeEarlier, deadline, () => silenceError(key, sentAt), { background: false });
+}
+
+/** Holds the mark until the hold ends. Resolves with false while the previous run has not released its mark yet. */
+async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: () => void): Promise<boolean> {
+  if (hold.keepAlive.ended) return true;
+  const { provider, releases } = hold.context;
+  const { backendTimeout } = hold.request;
+  // A session has one timeout for all its locks, and a shorter ttl causes a warning.
+  const maxTtlMs = provider.guarantees.alive === "session" ? Number.POSITIVE_INFINITY : connectionMarkTtlMs;
+  const ttl = Math.min(hold.keepAlive.ttl, maxTtlMs);
+  const claim = markClaim(hold, markLabel(span, undefined), ttl);
+  const grant = await acquire(hold, claim, deadline);
+  if (grant === undefined) return false;
+  const terms = { key: markKeyOf(hold.key), ttl, backendTimeout };
+  const keepAlive = new KeepAlive(claim.claim, grant, terms, {
+    lost({ revoked }) {
+      if (revoked) onRevoked();
+    },
+  });
+  hold.onEnd(() => {
+    keepAlive.giveUp();
+    releases.abandon(claim, backendTimeout);
+  });
+  return true;
+}
+
+function markClaim({ key, context, request }: Hold, owner: string, ttl: number): TrackedClaim {
+  const terms = { key: markKeyOf(key), ttl, backendTimeout: request.backendTimeout };
+  const wanted = { key: terms.key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false } as const;
+  return new TrackedClaim(context.provider.claim(wanted), terms);
+}
+
+async function acquire({ context }: Hold, claim: TrackedClaim, deadline: number): Promise<Grant | undefined> {
+  try {
+    return await claim.tryAcquire(deadline);
+  } catch (error) {
+    context.releases.abandon(claim, markTimeoutMs);
+    throw error;
+  }
+}
+
+/** Repeats the step until it resolves with true. Never rejects: the job has run, with or without its mark. */
+async function retry(step: (deadline: number) => Promise<boolean>): Promise<void> {
+  const deadline = monotonicNow() + markTimeoutMs;
+  for (let tries = 0; monotonicNow() < deadline; tries++) {
+    if (await step(deadline).catch((error: unknown) => !isRetryable(error))) return;
+    await delay(backoff(tries, 250), { background: true });
+  }
+}

@@ -1,0 +1,124 @@
+import type { Lock } from "../../api/lock.js";
+import type { Locks, Task } from "../../api/locks.js";
+import { type TryPlan, tryPlan } from "../../api/try-plan.js";
+import { awaitConfirmation } from "../../claims/await-confirmation.js";
+import { ScopedLocks } from "../../client/scoped-locks.js";
+import type { Signal } from "../../contract/signal.js";
+import { hadNoEffect, isRetryable } from "../../errors/errors.js";
+import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
+import { backoff } from "../../time/backoff.js";
+import { monotonicNow } from "../../time/clock.js";
+import { delay } from "../../time/delay.js";
+import { keepFinished, leaveFinished } from "./finish-run.js";
+import type { RunSpan } from "./finished-mark.js";
+
+/** One call of `once` or `runNow`. */
+export interface Job {
+  readonly plan: TryPlan;
+  readonly ttl: number;
+  /** The ttl of the first request, which is in force if the process dies before it renews the lock. */
+  readonly firstTtl: number;
+  readonly maxHold: number;
+  readonly retryFailed: boolean;
+  readonly owner: string | undefined;
+  /** Called when the task begins. */
+  span(): RunSpan;
+}
+
+/** Runs the task if the job gets its lock, and emits `tickEnded`. Resolves with `undefined` if the lock is not free. */
+export async function runJob<Result>(
+  locks: Locks,
+  key: string,
+  job: Job,
+  task: Task<Result>,
+): Promise<{ readonly result: Result } | undefined> {
+  const calledAt = monotonicNow();
+  try {
+    const ran = await tryJob(locks, key, job, task);
+    ScopedLocks.endTick(locks, key, job.owner, { outcome: ran ? "ran" : "skipped", took: monotonicNow() - calledAt });
+    return ran;
+  } catch (error) {
+    ScopedLocks.endTick(locks, key, job.owner, { outcome: "failed", took: monotonicNow() - calledAt, error });
+    throw error;
+  }
+}
+
+async function tryJob<Result>(
+  locks: Locks,
+  key: string,
+  job: Job,
+  task: Task<Result>,
+): Promise<{ readonly result: Result } | undefined> {
+  const options = { ttl: job.firstTtl, maxHold: job.maxHold, owner: job.owner, [tryPlan]: job.plan };
+  let hasBegun = false;
+  let inProcess = false;
+  let marked: Promise<void> | undefined;
+  const runLeased = (lock: Lock): Promise<Result> => {
+    hasBegun = true;
+    return runTask(lock, job, task, (span) => {
+      marked = leaveFinished(lock, span);
+    });
+  };
+  const runInProcess = (lock: Lock, keep: (over: Promise<void>) => void): Promise<Result> => {
+    hasBegun = true;
+    return runTask(lock, job, task, (span) => {
+      const kept = keepFinished(lock, span);
+      marked = kept.marked;
+      keep(kept.over);
+    });
+  };
+  for (let failures = 0; ; failures++) {
+    try {
+      if (inProcess) return await tryInProcess(locks, key, options, runInProcess);
+      return await locks.tryWithLock(key, { ...options, alive: "lease" }, runLeased);
+    } catch (error) {
+      if (!hasBegun && !inProcess && endsWithProcess(error)) {
+        inProcess = true;
+        continue;
+      }
+      // Every process may have called at this moment, and there is no other call until the next tick.
+      const isOutage = !hasBegun && isRetryable(error) && hadNoEffect(error);
+      const leftMs = job.plan.retryUntil - monotonicNow();
+      if (!isOutage || leftMs <= 0) throw error;
+      await delay(Math.min(leftMs, backoff(failures)), { background: false });
+    } finally {
+      // The process may exit as soon as the call has settled.
+      if (marked !== undefined) await awaitConfirmation(marked);
+    }
+  }
+}
+
+/** Calls `finish` after the task, unless the lock is to be released for a retry. */
+async function runTask<Result>(
+  lock: Lock,
+  job: Job,
+  task: Task<Result>,
+  finish: (span: RunSpan) => void,
+): Promise<Result> {
+  const span = job.span();
+  const over = new AbortController();
+  const lastRenewalAt = Math.min(span.until - job.ttl, monotonicNow() + job.maxHold);
+  void keepUntil(lastRenewalAt, span.until, job.ttl, lock, over.signal);
+  let failed = true;
+  try {
+    const result = await task(lock);
+    failed = false;
+    return result;
+  } finally {
+    over.abort();
+    if (!failed || !job.retryFailed) finish(span);
+  }
+}
+
+/**
+ * Renews the lock until `last` (monotonic ms), so that it lasts until `until`, and for `ttl` from each renewal. The
+ * renewals of core would keep it beyond the tick. Never rejects.
+ */
+async function keepUntil(last: number, until: number, ttl: number, lock: Lock, over: Signal): Promise<void> {
+  while (monotonicNow() < last) {
+    await delay(ttl / 3, { background: true, signal: over });
+    if (over.aborted) return;
+    // A renewal that fails is tried again: the lease lasts that long, and the lock itself tells of a loss.
+    await lock.extend(Math.max(ttl, Math.ceil(until - monotonicNow()))).catch(() => {});
+  }
+}

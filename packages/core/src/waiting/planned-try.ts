@@ -1,0 +1,162 @@
+import type { Refusal, TryPlan } from "../api/try-plan.js";
+import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import { asLockError, hadNoEffect, isRetryable, LockClosedError } from "../errors/errors.js";
+import type { HoldRegistry } from "../holds/hold-registry.js";
+import { backoff } from "../time/backoff.js";
+import { monotonicNow } from "../time/clock.js";
+import { delay } from "../time/delay.js";
+import { silenceError, withDeadline } from "../time/with-deadline.js";
+import type { Waiter } from "./waiter.js";
+
+/** A connection that was idle since the last tick may be dead, and must not use up the whole retry window. */
+const firstAttemptMs = 5_000;
+/** The time that a request at the very end of the retry window has for its reply. */
+const lastAttemptMs = 2_000;
+/** The time in which other processes clean up after their failed requests: their backoff is a second at most. */
+const recheckMs = 2_000;
+
+/**
+ * A single try that follows a `TryPlan`. It retries a request of unknown outcome with the same claim, so the backend recognises
+ * a grant whose reply was lost. A new claim would be refused because of that grant, like those of all other processes.
+ */
+export class PlannedTry {
+  readonly #holds: HoldRegistry;
+  readonly #waiter: Waiter;
+  readonly #plan: TryPlan;
+  #claim: TrackedClaim;
+  /** The error of the first request whose outcome is unknown. */
+  #doubt: unknown;
+
+  constructor(holds: HoldRegistry, waiter: Waiter, plan: TryPlan) {
+    this.#holds = holds;
+    this.#waiter = waiter;
+    this.#plan = plan;
+    this.#claim = holds.open(waiter.request, { join: false });
+  }
+
+  /** Sends the first request, and settles the waiter in the end. */
+  start(): void {
+    void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    const [holds, waiter] = [this.#holds, this.#waiter];
+    const { request } = waiter;
+    waiter.servedBy(
+      () => holds.notFree(request, this.#claim.claim.holder),
+      (took) => {
+        if (!took) this.#abandon();
+      },
+    );
+    try {
+      const grant = await this.#acquire();
+      if (grant !== undefined) {
+        waiter.take(() => holds.grant(request, this.#claim, grant));
+        return;
+      }
+      waiter.reportContended(holds.emitter);
+      // A claim that was only refused has left nothing to release.
+      if (this.#doubt === undefined) waiter.left = undefined;
+      waiter.refuse();
+    } catch (error) {
+      waiter.fail(asLockError(error, request.key));
+    }
+  }
+
+  async #acquire(): Promise<Grant | undefined> {
+    const { provider, emitter } = this.#holds;
+    const refusal: Refusal = {
+      provider,
+      key: this.#waiter.request.key,
+      send: (request) => this.#send(request),
+      warn: (notice) => emitter.warn(notice),
+    };
+    for (;;) {
+      const grant = (await this.#attemptUntilReply()) ?? (await this.#recheck());
+      if (grant !== undefined || !(await this.#plan.onRefusal(refusal))) return grant;
+    }
+  }
+
+  /**
+   * In a quorum, and in the queue of ZooKeeper, the remains of failed requests can refuse every process although none holds
+   * the lock. A process that had such a failure therefore outwaits them.
+   */
+  async #recheck(): Promise<Grant | undefined> {
+    if (this.#doubt === undefined) return undefined;
+    const until = Math.min(monotonicNow() + recheckMs, this.#plan.recheckUntil);
+    for (let rechecks = 3; ; rechecks++) {
+      await delay(Math.min(backoff(rechecks, 500), until - monotonicNow()), { background: true });
+      if (monotonicNow() >= until) return undefined;
+      const grant = await this.#attemptUntilReply();
+      if (grant !== undefined) return grant;
+    }
+  }
+
+  async #attemptUntilReply(): Promise<Grant | undefined> {
+    const { retryUntil } = this.#plan;
+    const { request } = this.#waiter;
+    const since = monotonicNow();
+    const giveUpAt = Math.max(retryUntil, since + request.backendTimeout) + lastAttemptMs;
+    const hasTimeToRetry = since + firstAttemptMs < retryUntil;
+    for (let failures = 0; ; failures++) {
+      const limit = failures === 0 && hasTimeToRetry ? since + firstAttemptMs : giveUpAt;
+      const deadline = Math.min(monotonicNow() + request.backendTimeout, limit);
+      try {
+        return await this.#attempt(deadline);
+      } catch (error) {
+        if (!hadNoEffect(error)) this.#doubt ??= error;
+        // The caller repeats a try that certainly had no effect.
+        if (this.#doubt === undefined) throw error;
+        // However short the window is, a connection that broke gets one retry, as in every single try.
+        const until = failures === 0 ? Math.max(retryUntil, deadline) : retryUntil;
+        // A later error must not hide that the earlier request may have taken the lock.
+        if (!(await this.#backOff(error, failures, until))) throw hadNoEffect(error) ? this.#doubt : error;
+      }
+    }
+  }
+
+  async #attempt(deadline: number): Promise<Grant | undefined> {
+    this.#checkWaiting();
+    if (this.#claim.claim.lost?.aborted) {
+      // The claim has ended with its session, and so has any grant that it had.
+      const next = this.#holds.open(this.#waiter.request, { join: false });
+      this.#abandon();
+      this.#claim = next;
+    }
+    const grant = await this.#claim.tryAcquireAfresh(deadline);
+    if (grant !== undefined) this.#claim.checkCertain(grant);
+    return grant;
+  }
+
+  async #send<Reply>(call: () => Promise<Reply>): Promise<Reply> {
+    const { key, backendTimeout } = this.#waiter.request;
+    for (let failures = 0; ; failures++) {
+      this.#checkWaiting();
+      const sentAt = monotonicNow();
+      const silent = (): Error => silenceError(key, sentAt);
+      try {
+        return await withDeadline(call, sentAt + backendTimeout, silent, { background: true });
+      } catch (error) {
+        if (!(await this.#backOff(error, failures, this.#plan.retryUntil))) throw asLockError(error, key);
+      }
+    }
+  }
+
+  /** Resolves with true after a delay, or with false if the request must not be retried. */
+  async #backOff(error: unknown, failures: number, until: number): Promise<boolean> {
+    const leftMs = until - monotonicNow();
+    if (!this.#waiter.waiting || !isRetryable(error) || leftMs <= 0) return false;
+    this.#holds.reportFailure(this.#waiter.request, error);
+    await delay(Math.min(leftMs, backoff(failures)), { background: true });
+    return true;
+  }
+
+  /** Stops the loops after `close`: a request would open a connection again. */
+  #checkWaiting(): void {
+    if (!this.#waiter.waiting) throw new LockClosedError(this.#waiter.request.key);
+  }
+
+  #abandon(): void {
+    this.#holds.releases.abandon(this.#claim, this.#waiter.request.backendTimeout);
+  }
+}
