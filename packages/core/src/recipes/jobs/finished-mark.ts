@@ -3,6 +3,7 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { markKeyOf, markTag } from "../../contract/mark-key.js";
 import type { LockProvider } from "../../contract/provider.js";
+import { LockBackendError } from "../../errors/errors.js";
 import { backoff } from "../../time/backoff.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
@@ -65,7 +66,7 @@ export async function readMark(provider: LockProvider, key: string): Promise<Fin
 
 /**
  * Frees the lock of the run that wrote the mark. Never affects another run, however old the mark is: both requests name a
- * token. Waits until `waitUntil` (monotonic ms) for a process that holds the lock itself.
+ * token. Waits until `waitUntil` (monotonic ms) for a process that holds the lock itself, and rejects after that.
  */
 export async function endFinishedRun(refusal: Refusal, mark: FinishedMark, waitUntil: number): Promise<void> {
   const { provider, key } = refusal;
@@ -78,4 +79,6 @@ export async function endFinishedRun(refusal: Refusal, mark: FinishedMark, waitU
     const current = await refusal.send(() => readMark(provider, key));
     if (current?.token !== token) return;
   }
+  const what = `The process that finished the last run of "${key}" was asked to release its lock, and has not done so yet.`;
+  throw new LockBackendError(`${what} Try again after its next heartbeat.`, { key, retryable: true });
 }

@@ -62,13 +62,18 @@ export class TickPlan implements TryPlan {
     const { ttl, hasNext } = this.#terms;
     const leaseToken = mark?.leaseToken ?? holder.fencingToken;
     const run = holder.tokenMayDiffer || leaseToken === holder.fencingToken ? mark : undefined;
-    const blockedMs = run === undefined ? (holder.expiresIn ?? 0) : run.until - monotonicNow();
+    const blockedMs = run === undefined ? holder.expiresIn : run.until - monotonicNow();
     // A job that is still running renews its lease for a ttl, which may be longer than the period.
-    const blocksNextTick = blockedMs > (run === undefined ? Math.max(periodMs, ttl) : periodMs);
-    const isOfEarlierTick = hasNext && run !== undefined && this.#calledAt - run.since > sameTickMs;
+    const usualMs = run === undefined ? Math.max(periodMs, ttl) : periodMs;
+    // A lock that ends with its process has no known end, so only its age shows that it has outlasted a tick.
+    const heldMs = blockedMs === undefined ? Date.now() - (holder.since ?? Date.now()) : 0;
+    const ageMs = run === undefined ? heldMs : this.#calledAt - run.since;
+    const blocksNextTick = (blockedMs ?? heldMs) > usualMs;
+    const isOfEarlierTick = hasNext && ageMs > sameTickMs;
     if (!blocksNextTick && !isOfEarlierTick) return;
     const { key } = refusal;
-    const blocked = Number.isFinite(blockedMs) ? `for ${readableDuration(blockedMs)}` : "until its lock is released";
+    const hasEnd = blockedMs !== undefined && Number.isFinite(blockedMs);
+    const blocked = hasEnd ? `for ${readableDuration(blockedMs)}` : "until its lock is released";
     const nextTick = blocksNextTick ? `, although its next tick is in ${readableDuration(periodMs)}` : "";
     const what = `"${key}" was skipped and stays blocked ${blocked}${nextTick}.`;
     refusal.warn({ code: "JOB_BLOCKED", message: `${what} ${explain(holder, run)}`, key });

@@ -1,0 +1,99 @@
+import { createLocks, LockBackendError } from "@dlock/core";
+import { memoryProvider, memoryStore } from "@dlock/core/memory";
+import { once } from "@dlock/core/recipes";
+import { expect, test, vi } from "vitest";
+import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
+
+const daily = { every: 86_400_000 };
+const broken = new LockBackendError("the connection broke", { retryable: true });
+const refused = new LockBackendError("connection refused", { retryable: true, noEffect: true });
+
+type Fault = (send: () => Promise<bigint | undefined>) => Promise<bigint | undefined>;
+const losesRequests: Fault = () => Promise.reject(broken);
+const losesReplies: Fault = (send) => send().then(() => Promise.reject(broken));
+const isSilent: Fault = (send) => send().then(never<undefined>);
+
+/** Every request in the next `outageMs` meets the fault. */
+function outage(fault: Fault, outageMs: number): Faults {
+  const until = performance.now() + outageMs;
+  return { tryAcquire: (send) => (performance.now() < until ? fault(send) : send()) };
+}
+
+test.for<[string, Fault, number]>([
+  ["loses requests", losesRequests, 9_900],
+  ["loses replies", losesReplies, 9_900],
+  ["never replies on its old connections", isSilent, 4_000],
+])("one of three instances runs the job if the backend %s for a while", async ([, fault, outageMs]) => {
+  const store = memoryStore();
+  const provider = () => faulty(outage(fault, outageMs), memoryProvider({ store }));
+  const fleet = await Promise.all([1, 2, 3].map(() => createLocks(provider())));
+  const outcomes = await Promise.all(fleet.map((locks) => once(locks, "job", daily, () => "ran")));
+  expect(outcomes.filter((outcome) => outcome !== undefined)).toEqual([{ result: "ran" }]);
+});
+
+test.for<[string, Fault, number]>([
+  ["loses replies", losesReplies, 10_000],
+  ["is silent", isSilent, 12_000],
+])("a backend that %s for too long makes the call reject, and its grant is released", async ([, fault, tookMs]) => {
+  const store = memoryStore();
+  const locks = await createLocks(faulty(outage(fault, 60_000), memoryProvider({ store })));
+  const since = performance.now();
+  await expect(once(locks, "job", daily, () => "ran")).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: false });
+  expect((performance.now() - since) / tookMs).toBeCloseTo(1, 2);
+  await sleep(100);
+  expect(store.size).toBe(0);
+});
+
+test("refused connections do not hide that an earlier request may have taken the lock", async () => {
+  let requests = 0;
+  const locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(requests++ === 0 ? broken : refused) }));
+  await expect(once(locks, "job", daily, () => "ran")).rejects.toBe(broken);
+  expect(requests).toBeGreaterThan(10);
+});
+
+test("a claim whose session ended in the outage is replaced", async () => {
+  const backend = memoryProvider();
+  let claims = 0;
+  const provider = faulty({
+    claim(request) {
+      if (claims++ > 0) return backend.claim(request);
+      const session = new AbortController();
+      const tryAcquire = () => {
+        session.abort();
+        return Promise.reject(broken);
+      };
+      return Object.assign(backend.claim(request), { lost: session.signal, tryAcquire });
+    },
+  });
+  expect(await once(await createLocks(provider), "job", daily, () => "ran")).toEqual({ result: "ran" });
+});
+
+test("after a failure, the remains of another failed request do not cost the tick", async () => {
+  const store = memoryStore();
+  const remains = await (await createLocks(memoryProvider({ store }))).acquire("job");
+  setTimeout(() => void remains.release(), 1_000);
+  const locks = await createLocks(faulty(outage(losesRequests, 1), memoryProvider({ store })));
+  expect(await once(locks, "job", daily, () => "ran")).toEqual({ result: "ran" });
+});
+
+test("after a failure, a refused call does not wait for the end of a short lock to run the job again", async () => {
+  const store = memoryStore();
+  const options = { every: 60_000, atLeast: 500 };
+  await once(await createLocks(memoryProvider({ store })), "job", options, () => "ran");
+  const locks = await createLocks(faulty(outage(losesRequests, 1), memoryProvider({ store })));
+  expect(await once(locks, "job", options, () => "again")).toBeUndefined();
+});
+
+test("close ends the retries", async () => {
+  const tryAcquire = vi.fn(() => Promise.reject(broken));
+  const locks = await createLocks(faulty({ tryAcquire }));
+  const tick = once(locks, "job", daily, () => "ran").catch((error: unknown) => error);
+  await sleep(2_000);
+  await locks.close();
+  tryAcquire.mockClear();
+  expect(await tick).toMatchObject({ code: "LOCK_CLOSED" });
+  await sleep(10_000);
+  expect(tryAcquire).not.toHaveBeenCalled();
+});
