@@ -2,7 +2,9 @@ import { type AcquireOptions, LockConfigError } from "@dlock/core";
 import { checkKey } from "@dlock/core/adapter";
 import type { OnceOptions } from "@dlock/core/recipes";
 import { Inject } from "@nestjs/common";
+import { addJob } from "./jobs.js";
 import { MethodRunner } from "./method-runner.js";
+import { takeRunNow } from "./run-now.js";
 
 /** The key of a lock, or a function that makes it of the first arguments of the method. */
 export type MethodKey<Args extends unknown[]> = string | ((...args: Args) => string);
@@ -24,19 +26,28 @@ export function WithLock<Args extends unknown[] = []>(
   key: MethodKey<Args>,
   options: AcquireOptions = {},
 ): Decorator<Args, PromiseLike<unknown>> {
+  if (typeof key !== "function") checkKey(key);
   return decorator("@WithLock", key, (runner, key, _, body) => runner.withLock(key, options, body));
 }
 
 /**
  * Runs a method in one copy of the application at each tick, as `once` does. In the other copies, and during a
  * shutdown, the method resolves with `undefined` and does nothing. The period is that of `@Cron` or `@Interval`, above
- * or below this decorator, unless the options have `every`.
+ * or below this decorator, unless the options have `every`. Without a period, or with options that `once` refuses, the
+ * application fails to start. `runNow` runs the method between two ticks.
  */
 export function Once<Args extends unknown[] = []>(
   key: MethodKey<Args>,
   options: OnceOptions = {},
 ): Decorator<Args, PromiseLike<unknown> | void> {
-  return decorator("@Once", key, (runner, key, method, body) => runner.once(key, options, method, body));
+  if (typeof key !== "function") checkKey(key);
+  return (target, name, descriptor) => {
+    const decorate = decorator("@Once", key, (runner, key, method, body) =>
+      takeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, method, body),
+    );
+    decorate(target, name, descriptor);
+    addJob(target, name, options);
+  };
 }
 
 function decorator<Args extends unknown[]>(
@@ -44,7 +55,6 @@ function decorator<Args extends unknown[]>(
   key: MethodKey<Args>,
   run: (runner: MethodRunner, key: string, method: object, body: () => unknown) => Promise<unknown>,
 ): (target: object, name: string | symbol, descriptor?: PropertyDescriptor) => void {
-  if (typeof key !== "function") checkKey(key);
   return (target, name, descriptor) => {
     const original: unknown = descriptor?.value;
     if (descriptor === undefined || typeof original !== "function" || typeof target === "function")

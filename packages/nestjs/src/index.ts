@@ -3,3 +3,4 @@ export { type MethodKey, Once, WithLock } from "./decorators.js";
 export { type DlockAsyncOptions, DlockModule, type DlockOptions } from "./dlock-module.js";
 export { DlockHealthIndicator, type LockHealth, type PingOptions } from "./health-indicator.js";
 export { Locks } from "./locks.js";
+export { runNow } from "./run-now.js";

@@ -1,14 +1,15 @@
 import { type AcquireOptions, LockClosedError } from "@dlock/core";
 import { delay, monotonicNow } from "@dlock/core/adapter";
-import { once, type OnceOptions } from "@dlock/core/recipes";
-import type { OnApplicationShutdown, OnModuleDestroy } from "@nestjs/common";
+import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
+import type { OnApplicationShutdown, OnModuleDestroy, OnModuleInit } from "@nestjs/common";
 import type { ModulesContainer } from "@nestjs/core";
 import { runWithLock } from "./current-lock.js";
+import { checkJobs } from "./jobs.js";
 import type { Locks } from "./locks.js";
-import { periodOf } from "./schedule.js";
+import { optionsForTick } from "./schedule.js";
 
 /** Runs the decorated methods of one application under their locks, and ends them when the application shuts down. */
-export class MethodRunner implements OnModuleDestroy, OnApplicationShutdown {
+export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
   readonly #grace: number;
@@ -30,8 +31,7 @@ export class MethodRunner implements OnModuleDestroy, OnApplicationShutdown {
   async once(key: string, options: OnceOptions, method: object, body: () => unknown): Promise<unknown> {
     // The scheduler stops later than this module. Another copy takes the tick.
     if (this.#deadline !== undefined) return undefined;
-    const hasPeriod = options.every !== undefined || options.next !== undefined;
-    const terms = hasPeriod ? options : { ...options, ...periodOf(method, this.#modules) };
+    const terms = optionsForTick(options, method, this.#modules);
     let hasBegun = false;
     const job = once(this.#locks, key, terms, (lock) => {
       hasBegun = true;
@@ -46,6 +46,18 @@ export class MethodRunner implements OnModuleDestroy, OnApplicationShutdown {
     } finally {
       this.#jobs.delete(job);
     }
+  }
+
+  async runNow(key: string, { ttl, maxHold, owner }: OnceOptions, body: () => unknown): Promise<unknown> {
+    // Unlike a tick, this call is not made in any other instance, so it must not end silently.
+    if (this.#deadline !== undefined) throw new LockClosedError(key);
+    const job = runNow(this.#locks, key, { ttl, maxHold, owner }, (lock) => runWithLock(lock, body));
+    this.#jobs.add(job);
+    return job.finally(() => this.#jobs.delete(job));
+  }
+
+  onModuleInit(): void {
+    checkJobs(this.#modules);
   }
 
   /** The first hook of a shutdown: starts no further job, and waits for those that run. */

@@ -16,8 +16,14 @@ interface CronMetadata {
   readonly name?: string;
 }
 
+/** Returns the options of `@Once` with the period of the method's schedule, unless they have a period of their own. */
+export function optionsForTick(options: OnceOptions, method: object, modules: ModulesContainer): OnceOptions {
+  const hasPeriod = options.every !== undefined || options.next !== undefined;
+  return hasPeriod ? options : { ...options, ...periodOf(method, modules) };
+}
+
 /** Returns the period that `@Cron` or `@Interval` gives the method now; nothing for a method that has neither. */
-export function periodOf(method: object, modules: ModulesContainer): Pick<OnceOptions, "every" | "next"> {
+function periodOf(method: object, modules: ModulesContainer): Pick<OnceOptions, "every" | "next"> {
   const cron = Reflect.getMetadata("SCHEDULE_CRON_OPTIONS", method) as CronMetadata | undefined;
   if (cron !== undefined) return { next: nextTick(cron, modules) };
   const interval = Reflect.getMetadata("SCHEDULE_INTERVAL_OPTIONS", method) as { timeout: number } | undefined;

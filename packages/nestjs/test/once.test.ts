@@ -1,7 +1,7 @@
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { currentLock, Locks, Once } from "@dlock/nestjs";
-import { Injectable } from "@nestjs/common";
-import { Cron, Interval, ScheduleModule, SchedulerRegistry } from "@nestjs/schedule";
+import { currentLock, Locks, Once, runNow } from "@dlock/nestjs";
+import { Injectable, type ModuleMetadata, Scope } from "@nestjs/common";
+import { Cron, Interval, ScheduleModule, SchedulerRegistry, Timeout } from "@nestjs/schedule";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { gate, start } from "./support.js";
 
@@ -36,9 +36,6 @@ class Jobs {
   @Once("own", { every: 3 * hour })
   @Cron(inHours(20), utc)
   own(): void {}
-
-  @Once("unscheduled")
-  async unscheduled(): Promise<void> {}
 }
 const scheduled = { imports: [ScheduleModule.forRoot()], providers: [Jobs] };
 
@@ -71,10 +68,120 @@ test("the period is found when a bundler has renamed the classes of the schedule
   expect(Math.round(holders[0]!.expiresIn! / 0.9 / hour)).toBe(5);
 });
 
-test("a job runs in a test without the scheduler; one without any period says what it needs", async () => {
+test("a job runs in a test without the scheduler", async () => {
   const jobs = (await start({ providers: [Jobs] })).get(Jobs);
   expect([await jobs.below(), await jobs.below()]).toEqual(["ran", undefined]);
-  await expect(jobs.unscheduled()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "every" });
+});
+
+describe("the start of an application", () => {
+  class Unscheduled {
+    @Once("job")
+    async send(): Promise<void> {}
+  }
+  class Inherited extends Unscheduled {}
+  class Delayed {
+    @Timeout(hour)
+    @Once("job")
+    async send(): Promise<void> {}
+  }
+  class Overlong {
+    @Once("job", { atLeast: 2 * hour })
+    @Interval(hour)
+    async send(): Promise<void> {}
+  }
+  class Misspelt {
+    @Cron("0 3 * * *")
+    @Once("job", { atleast: hour } as never)
+    async send(): Promise<void> {}
+  }
+
+  test.each<[string, ModuleMetadata, RegExp]>([
+    ["no schedule", { providers: [Unscheduled] }, /Unscheduled\.send.*@Cron or @Interval/],
+    ["no schedule, in a controller", { controllers: [Unscheduled] }, /Unscheduled\.send/],
+    ["no schedule, in a base class", { providers: [Inherited] }, /Inherited\.send/],
+    [
+      "no schedule, in a request-scoped provider",
+      { providers: [{ provide: "jobs", useClass: Unscheduled, scope: Scope.REQUEST }] },
+      /Unscheduled\.send/,
+    ],
+    ["only @Timeout", { providers: [Delayed] }, /Delayed\.send.*@Cron or @Interval/],
+    ["an atLeast beyond its interval", { providers: [Overlong] }, /Overlong\.send: atLeast/],
+    ["an unknown option", { providers: [Misspelt] }, /Misspelt\.send: options/],
+  ])("fails for a job with %s", async (_, metadata, message) => {
+    await expect(start(metadata)).rejects.toMatchObject({
+      code: "LOCK_CONFIG",
+      message: expect.stringMatching(message),
+    });
+  });
+
+  test("succeeds for a job with only a ttl, and for one that a subclass schedules", async () => {
+    class Scheduled extends Unscheduled {
+      @Interval(hour)
+      override send(): Promise<void> {
+        return super.send();
+      }
+
+      @Once("other", { ttl: hour })
+      async other(): Promise<string> {
+        return "ran";
+      }
+    }
+    const app = await start({ providers: [Scheduled] });
+    await app.get(Scheduled).send();
+    expect((await app.get(Locks).inspect("job")).holders).toHaveLength(1);
+    expect(await app.get(Scheduled).other()).toBe("ran");
+  });
+});
+
+describe("runNow", () => {
+  class Reports {
+    readonly end = gate();
+
+    @Once((customer: string) => `report:${customer}`, { every: hour })
+    async send(customer: string, how: "fails" | "waits" | "nests" | "succeeds"): Promise<unknown> {
+      if (how === "fails") throw new Error("boom");
+      if (how === "waits") await this.end.opened;
+      return how === "nests" ? this.send("other", "succeeds") : `sent under ${currentLock().key}`;
+    }
+
+    plain(): void {}
+  }
+  const reports = async () => (await start({ providers: [Reports] })).get(Reports);
+
+  test("reruns a failed job with its arguments, which a plain call skips before and after", async () => {
+    const jobs = await reports();
+    await expect(jobs.send("ada", "fails")).rejects.toThrow("boom");
+    expect(await jobs.send("ada", "succeeds")).toBeUndefined();
+    expect(await runNow(jobs, "send", "ada", "succeeds")).toBe("sent under report:ada");
+    expect(await jobs.send("ada", "succeeds")).toBeUndefined();
+  });
+
+  test("is refused while the job runs", async () => {
+    const jobs = await reports();
+    const running = jobs.send("ada", "waits");
+    await expect(runNow(jobs, "send", "ada", "succeeds")).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    jobs.end.open();
+    await running;
+  });
+
+  test("leaves the jobs that the method calls to their schedule", async () => {
+    const jobs = await reports();
+    await jobs.send("other", "succeeds");
+    expect(await runNow(jobs, "send", "ada", "nests")).toBeUndefined();
+  });
+
+  test("refuses a method without @Once, and a call during the shutdown, which waits for an earlier one", async () => {
+    const app = await start({ providers: [Reports] });
+    const jobs = app.get(Reports);
+    await expect(runNow(jobs, "plain")).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "runNow" });
+    const earlier = runNow(jobs, "send", "ada", "waits");
+    const closed = app.close();
+    await expect.poll(() => runNow(jobs, "send", "grace", "succeeds").catch(String)).toMatch("LockClosedError");
+    expect(await app.get(Locks).withLock("request", () => "served")).toBe("served");
+    jobs.end.open();
+    expect(await earlier).toBe("sent under report:ada");
+    await closed;
+  });
 });
 
 describe("a shutdown", () => {

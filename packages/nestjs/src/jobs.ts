@@ -1,0 +1,50 @@
+import { LockConfigError } from "@dlock/core";
+import { checkOnceOptions, type OnceOptions } from "@dlock/core/recipes";
+import type { ModulesContainer } from "@nestjs/core";
+import { optionsForTick } from "./schedule.js";
+
+/** The options of each `@Once`, by the prototype and the name of its method. */
+const jobs = new WeakMap<object, Map<string | symbol, OnceOptions>>();
+
+export function addJob(prototype: object, name: string | symbol, options: OnceOptions): void {
+  jobs.set(prototype, (jobs.get(prototype) ?? new Map<string | symbol, OnceOptions>()).set(name, options));
+}
+
+/** Returns true if the method of this object, or one that it overrides, has `@Once`. */
+export function isJob(object: object, name: string | symbol): boolean {
+  return chainOf(object).some((prototype) => jobs.get(prototype)?.has(name));
+}
+
+/** Throws `LockConfigError` for the first `@Once` method of the application that would reject at every tick. */
+export function checkJobs(modules: ModulesContainer): void {
+  const wrappers = [...modules.values()].flatMap((module) => [
+    ...module.providers.values(),
+    ...module.controllers.values(),
+  ]);
+  for (const { metatype } of wrappers) {
+    const chain = chainOf(metatype?.prototype);
+    for (const prototype of chain) {
+      for (const [name, options] of jobs.get(prototype) ?? []) {
+        const isOverridden = chain.find((each) => Object.hasOwn(each, name)) !== prototype;
+        if (isOverridden) continue;
+        checkJob(`${metatype?.name}.${String(name)}`, options, Reflect.get(prototype, name) as object, modules);
+      }
+    }
+  }
+}
+
+function checkJob(name: string, options: OnceOptions, method: object, modules: ModulesContainer): void {
+  try {
+    checkOnceOptions(optionsForTick(options, method, modules));
+  } catch (error) {
+    if (!(error instanceof LockConfigError)) throw error;
+    if (error.field !== "every" || error.value !== undefined) throw error.within(`@Once of ${name}: `);
+    const accepted = "a method that also has @Cron or @Interval, or the period as an option: @Once(key, { every })";
+    throw new LockConfigError("@Once", name, accepted);
+  }
+}
+
+/** Returns the object and its prototypes, the nearest first. A factory has no prototype. */
+function chainOf(object: unknown): readonly object[] {
+  return typeof object === "object" && object !== null ? [object, ...chainOf(Object.getPrototypeOf(object))] : [];
+}

@@ -1,0 +1,42 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { LockConfigError } from "@dlock/core";
+import { isJob } from "./jobs.js";
+
+/** The call of `runNow` that this async context is in. It has to pass the decorators above `@Once`. */
+const requests = new AsyncLocalStorage<{ readonly name: string | symbol; isTaken: boolean }>();
+
+type MethodName<Provider> = {
+  [Name in keyof Provider]: Provider[Name] extends (...args: never[]) => unknown ? Name : never;
+}[keyof Provider];
+type ArgumentsOf<Method> = Method extends (...args: infer Args) => unknown ? Args : never;
+type ResultOf<Method> = Method extends (...args: never[]) => infer Result ? Awaited<Result> : never;
+
+/**
+ * Runs a `@Once` method outside of its schedule, and resolves with its result. A plain call would be skipped until the next
+ * tick. It never overlaps another run: like `runNow` of `@dlock/core/recipes`, it rejects with `LockTimeoutError` unless the
+ * lock is free or its run has finished.
+ *
+ * @example
+ * ```ts
+ * await runNow(this.reports, "send");
+ * ```
+ */
+export async function runNow<Provider extends object, Name extends MethodName<Provider>>(
+  provider: Provider,
+  name: Name,
+  ...args: ArgumentsOf<Provider[Name]>
+): Promise<ResultOf<Provider[Name]>> {
+  if (typeof name === "number" || !isJob(provider, name)) {
+    throw new LockConfigError("runNow", name, 'a provider and the name of its @Once method: runNow(reports, "send")');
+  }
+  const method = provider[name] as (...given: unknown[]) => ResultOf<Provider[Name]>;
+  return requests.run({ name, isTaken: false }, () => Reflect.apply(method, provider, args));
+}
+
+/** Returns true if `runNow` has called this method. It does so only once, so jobs that the method calls keep their schedule. */
+export function takeRunNow(name: string | symbol): boolean {
+  const request = requests.getStore();
+  if (request?.name !== name || request.isTaken) return false;
+  request.isTaken = true;
+  return true;
+}
