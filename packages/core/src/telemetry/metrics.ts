@@ -5,6 +5,7 @@ import type { Attributes, MeterLike } from "./open-telemetry.js";
 
 /** Seconds. The default buckets of OpenTelemetry are made for ms. */
 const buckets = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
+const outcomes = ["ran", "skipped", "failed"] as const;
 
 /** Returns listeners that count and time the events of locks. */
 export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockListeners {
@@ -26,6 +27,9 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
 
   // Prometheus sees a counter grow only if it was there before.
   for (const request of ["acquire", "renew", "release"]) failures.add(0, { "dlock.request": request });
+  for (const pattern of patterns.given) {
+    for (const outcome of outcomes) ticks.add(0, { "dlock.pattern": pattern, "dlock.outcome": outcome });
+  }
   return {
     acquired({ key, waited }) {
       const attributes = about(key);
@@ -46,8 +50,7 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     backendFailed: () => failures.add(1, { "dlock.request": "acquire" }),
     renewFailed: () => failures.add(1, { "dlock.request": "renew" }),
     tickEnded({ key, outcome }) {
-      for (const each of ["ran", "skipped", "failed"])
-        ticks.add(each === outcome ? 1 : 0, { ...about(key), "dlock.outcome": each });
+      for (const each of outcomes) ticks.add(each === outcome ? 1 : 0, { ...about(key), "dlock.outcome": each });
       if (outcome === "ran") lastSuccess.record(Date.now() / 1_000, about(key));
     },
   };

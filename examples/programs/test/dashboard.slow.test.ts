@@ -1,0 +1,135 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createLocks, LockBackendError, type Locks } from "@dlock/core";
+import { memoryProvider } from "@dlock/core/memory";
+import { once } from "@dlock/core/recipes";
+import { telemetry } from "@dlock/core/telemetry";
+import { ensureInstalled } from "@dlock/testbed";
+import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
+import { MeterProvider } from "@opentelemetry/sdk-metrics";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+
+const promtool = "/usr/bin/promtool";
+beforeAll(() => ensureInstalled({ name: "promtool", files: [promtool], apt: ["prometheus"] }));
+
+const { panels } = JSON.parse(readFileSync(new URL("../dashboard.json", import.meta.url), "utf8")) as {
+  panels: { title: string; targets: { expr: string }[] }[];
+};
+const queryOf = (title: string): string => panels.find((panel) => panel.title === title)?.targets[0]?.expr ?? "";
+
+/** One step before each scrape. "restart" starts a new process at the same address, and "down" is a scrape that fails. */
+type Minute = ((locks: Locks) => Promise<unknown>) | "idle" | "restart" | "down";
+const idle = (minutes: number): Minute[] => Array.from({ length: minutes }, () => "idle");
+
+async function startProcess(patterns: string[]): Promise<{ locks: Locks; scrape(): Promise<string> }> {
+  const exporter = new PrometheusExporter({ preventServerStart: true });
+  const meter = new MeterProvider({ readers: [exporter] }).getMeter("dlock");
+  const provider = memoryProvider();
+  const claim = provider.claim.bind(provider);
+  const failure = new LockBackendError("the backend failed");
+  provider.claim = (request) =>
+    Object.assign(claim(request), request.key === "broken" && { release: () => Promise.reject(failure) });
+  const locks = await createLocks(provider, { on: telemetry({ meter, patterns }) });
+  onTestFinished(() => locks.close());
+  const scrape = async () => new PrometheusSerializer().serialize((await exporter.collect()).resourceMetrics);
+  return { locks, scrape };
+}
+
+/** Returns what Prometheus stores at its default interval of a minute, as input series of promtool. */
+async function scraped(minutes: readonly Minute[], patterns: string[] = []): Promise<object[]> {
+  const scrapes: Map<string, string>[] = [];
+  let service = await startProcess(patterns);
+  for (const minute of minutes) {
+    if (minute === "restart") service = await startProcess(patterns);
+    if (typeof minute === "function") await minute(service.locks);
+    const text = minute === "down" ? "" : await service.scrape();
+    scrapes.push(new Map([...text.matchAll(/^(dlock_.+) (\S+)$/gm)].map(([, name = "", value = ""]) => [name, value])));
+  }
+  const names = new Set(scrapes.flatMap((scrape) => [...scrape.keys()]));
+  const valueAt = (name: string, minute: number): string =>
+    scrapes[minute]?.get(name) ?? (scrapes[minute - 1]?.has(name) ? "stale" : "_");
+  return [...names].map((series) => ({ series, values: scrapes.map((_, at) => valueAt(series, at)).join(" ") }));
+}
+
+/** Each check is a time, a query and the samples that it has to return, by their labels. */
+function expectQueries(series: object[], checks: readonly [string, string, Record<string, number>][]): void {
+  const folder = mkdtempSync(join(tmpdir(), "dlock-promtool-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const queries = checks.map(([time, expr, samples]) => ({
+    expr,
+    eval_time: time,
+    exp_samples: Object.entries(samples).map(([labels, value]) => ({ labels, value })),
+  }));
+  const file = join(folder, "test.json");
+  writeFileSync(file, JSON.stringify({ tests: [{ interval: "1m", input_series: series, promql_expr_test: queries }] }));
+  const { status, stdout, stderr } = spawnSync(promtool, ["test", "rules", file], { encoding: "utf8" });
+  expect(status, stdout + stderr).toBe(0);
+}
+
+const fails = (key: string) => (locks: Locks) =>
+  once(locks, key, { every: 86_400_000 }, () => Promise.reject(new Error("boom"))).catch(() => {});
+
+async function everything(locks: Locks): Promise<void> {
+  await once(locks, "report", { ttl: 30_000 }, () => {});
+  await locks.withLock("broken", { limit: 100 }, () => {});
+  const lock = await locks.acquire("stock:1");
+  await locks.acquire("stock:1", { waitTimeout: 0 }).catch(() => {});
+  await locks.forceRelease(lock.key, { any: true, grace: 0 });
+}
+
+test("every query shows a busy service that is scraped once a minute", async () => {
+  const series = await scraped(Array.from({ length: 15 }, () => everything));
+  const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
+  expect(queries).toHaveLength(9);
+  // promtool's clock begins in 1970, so the time since a real run is negative.
+  const showsSomething = (expr: string): string => `count(abs(${expr}) > 0) > bool 0`;
+  expectQueries(
+    series,
+    queries.map((expr) => ["13m30s", showsSomething(expr), { "{}": 1 }]),
+  );
+});
+
+test.for<[string, Minute[], string[], string]>([
+  ["before its first scrape", [fails("report"), ...idle(12)], ["report"], "report"],
+  ["long after its start", [...idle(20), fails("report"), ...idle(12)], ["report"], "report"],
+  ["of a job that is not among the patterns", [...idle(20), fails("mail:1"), ...idle(12)], [], "mail:*"],
+  ["just before it dies", [...idle(20), fails("mail:1"), ...idle(12).fill("down")], [], "mail:*"],
+  [
+    "after a restart, when the previous process had failed as often",
+    [fails("report"), ...idle(20), "restart", fails("report"), ...idle(12)],
+    ["report"],
+    "report",
+  ],
+])("the first tick of a process shows for five minutes: %s", async ([, minutes, patterns, pattern]) => {
+  const at = minutes.findLastIndex((minute) => typeof minute === "function");
+  // increase() extrapolates one tick to 1.25.
+  const ticks = `round(${queryOf("Ticks of jobs")})`;
+  const failed = { [`{dlock_pattern="${pattern}", dlock_outcome="failed"}`]: 1 };
+  expectQueries(await scraped(minutes, patterns), [
+    [`${at}m30s`, ticks, failed],
+    [`${at + 3}m30s`, ticks, failed],
+    [`${at + 6}m30s`, ticks, {}],
+  ]);
+});
+
+test("the first lost lock, timeout and backend failure of a process show too", async () => {
+  const series = await scraped([everything, ...idle(3)]);
+  expectQueries(
+    series,
+    ["Lost locks", "Calls without the lock", "Failures of the backend"].map((title) => [
+      "2m30s",
+      `count((${queryOf(title)}) > 0)`,
+      { "{}": 1 },
+    ]),
+  );
+});
+
+test("a failed scrape does not make an old tick look new", async () => {
+  const series = await scraped([fails("report"), ...idle(20), "down", ...idle(10)]);
+  expectQueries(
+    series,
+    [22, 26, 27].map((minute) => [`${minute}m30s`, queryOf("Ticks of jobs"), {}]),
+  );
+});
