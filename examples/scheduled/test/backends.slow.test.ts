@@ -197,8 +197,8 @@ test.runIf(old)("0.2.0 skips the tick of a marked run, and a run of 0.2.0 is nev
   onTestFinished(() => redis.stop());
   const current = new Instance(redis.url);
   onTestFinished(() => current.kill());
-  const { createLocks } = old?.("@dlock/core") as typeof import("@dlock/core");
-  const { once } = old?.("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
+  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
+  const { once } = old!("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
   await using locks = await createLocks(redis.url);
 
   expect(await current.once("new", { every: day })).toBe("ran");

@@ -91,8 +91,8 @@ test("close ends the retries", async () => {
   const locks = await createLocks(faulty({ tryAcquire }));
   const tick = once(locks, "job", daily, () => "ran").catch((error: unknown) => error);
   await sleep(2_000);
-  await locks.close();
   tryAcquire.mockClear();
+  await locks.close();
   expect(await tick).toMatchObject({ code: "LOCK_CLOSED" });
   await sleep(10_000);
   expect(tryAcquire).not.toHaveBeenCalled();
