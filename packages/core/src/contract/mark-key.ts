@@ -15,7 +15,8 @@ export function markKeyOf(key: string): string {
 
 /** Returns the key of the job for the key of a mark, and any other key unchanged. A mark belongs on the backend of its job. */
 export function withoutMarkTag(key: string): string {
-  return key.endsWith(markTag) ? key.slice(0, -markTag.length) : key;
+  // A key that is no string has to reach the provider, which refuses it with a typed error.
+  return typeof key === "string" && key.endsWith(markTag) ? key.slice(0, -markTag.length) : key;
 }
 
 /** Returns true for the lock of a mark, which is bookkeeping and excludes no caller. */
