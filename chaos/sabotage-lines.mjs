@@ -250,8 +250,8 @@ export const lines = [
   },
   {
     name: "once keeps the tick",
-    file: "packages/core/src/recipes/once.ts",
-    edits: [["expireIn(Math.max(0, until - monotonicNow()));", ";"]],
+    file: "packages/core/src/recipes/jobs/run-job.ts",
+    edits: [["finish(span);", ";"]],
     test: "packages/core/test/recipes/once.test.ts",
     title: "of all who come in one tick, one runs",
   },

@@ -12,6 +12,7 @@ import { checkDuration, checkFields } from "../contract/check.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { fitsPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
+import { isMark } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
 import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
@@ -132,7 +133,7 @@ export class ScopedLocks implements Locks {
         // A star in the prefix is no wildcard.
         const isOurs =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isOurs && !isReceipt(status)) yield statusWithJson(status);
+        if (isOurs && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);

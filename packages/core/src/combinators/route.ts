@@ -1,4 +1,5 @@
 import type { LockStatus } from "../contract/lock-status.js";
+import { withoutMarkTag } from "../contract/mark-key.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
@@ -30,7 +31,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const index = new PatternIndex(patterns);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
   const find = (key: string): LockProvider => {
-    const pattern = index.mostSpecific(key);
+    const pattern = index.mostSpecific(withoutMarkTag(key));
     const provider = pattern === undefined ? fallback : table.get(pattern);
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
