@@ -7,6 +7,8 @@ export class Ballot {
   readonly stats: Promise<ExecutionStats>;
   /** Resolves as soon as a majority is certain, or can no longer be reached. */
   readonly passed: Promise<boolean>;
+  /** Resolves as soon as `isLocked` is true, which may be after `passed`, or never. */
+  readonly locked: Promise<void>;
   readonly #stats: ExecutionStats;
   readonly #votes: readonly Promise<ClientExecutionResult>[];
 
@@ -24,6 +26,13 @@ export class Ballot {
           if (stats.votesFor.size >= quorumSize) resolve(true);
           if (stats.votesAgainst.size > membershipSize - quorumSize) resolve(false);
         });
+    });
+    this.locked = new Promise((resolve) => {
+      for (const pending of this.#votes) {
+        void pending.then(() => {
+          if (this.isLocked) resolve();
+        });
+      }
     });
     this.stats = Promise.all(this.#votes).then(() => stats);
   }

@@ -4,7 +4,7 @@ import { Ballot } from "./ballot.js";
 import type { Emitting } from "./emitter.js";
 import { ExecutionError, ResourceLockedError } from "./errors.js";
 import type { Script, Scripts } from "./scripts.js";
-import { pauseOf, type Settings } from "./settings.js";
+import { pauseOf, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
 import { voteOf } from "./vote.js";
 
@@ -25,6 +25,8 @@ export class Ballots {
   readonly #clients: ReadonlySet<Client>;
   readonly #scripts: Scripts;
   readonly #events: Pick<Emitting, "emit">;
+  /** By the value of a lock. */
+  readonly #lossListeners = new Map<string, (error: ExecutionError) => void>();
 
   /** `events` hears of each vote against. */
   constructor(clients: ReadonlySet<Client>, scripts: Scripts, events: Pick<Emitting, "emit">) {
@@ -49,11 +51,23 @@ export class Ballots {
 
   async extend(resources: readonly string[], value: string, duration: number, settings: Settings): Promise<Agreement> {
     let end = 0;
-    const attempts = await this.#change(settings, () => {
+    const attempts = await this.#change(settings, (earlier) => {
       end = endOf(duration, settings);
-      return this.#ask(this.#scripts.extendScript, resources, [value, duration]);
+      const ballot = this.#ask(this.#scripts.extendScript, resources, [value, duration]);
+      const tried = [...earlier, ballot.stats];
+      void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, tried)));
+      return ballot;
     });
     return { value, attempts, end };
+  }
+
+  /**
+   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has rejected, if errors of other servers
+   * arrived first. Returns a function that removes the listener.
+   */
+  onLoss(value: string, listener: (error: ExecutionError) => void): () => void {
+    this.#lossListeners.set(value, listener);
+    return () => this.#lossListeners.delete(value);
   }
 
   release(resources: readonly string[], value: string, settings: Settings): Promise<Agreement["attempts"]> {
@@ -61,13 +75,15 @@ export class Ballots {
   }
 
   /** Does not ask again where a majority has said that the lock is somebody else's. */
-  async #change(settings: Settings, ask: () => Ballot): Promise<Agreement["attempts"]> {
+  async #change(settings: Settings, ask: (earlier: Agreement["attempts"]) => Ballot): Promise<Agreement["attempts"]> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
-      const ballot = ask();
+      const ballot = ask(attempts);
       attempts.push(ballot.stats);
       if (await ballot.passed) return attempts;
-      await pauseOrFail(attempts, ballot.isLocked ? { ...settings, retryCount: 0 } : settings);
+      if (!ballot.isLocked) await pauseOrFail(attempts, settings);
+      // The deciding reply may have arrived during the delay.
+      if (ballot.isLocked) throw new ExecutionError(noMajority, attempts);
     }
   }
 
@@ -83,9 +99,9 @@ export class Ballots {
   }
 }
 
-/** Returns the monotonic ms up to which a lock is certain that is asked for now. Two ms less for the precision of Redis. */
-function endOf(duration: number, { driftFactor }: Settings): number {
-  return monotonicNow() + duration - Math.round(driftFactor * duration) - 2;
+/** Returns the monotonic ms up to which a lock is certain that is asked for now. */
+function endOf(duration: number, settings: Settings): number {
+  return monotonicNow() + validityMsOf(duration, settings);
 }
 
 /** Waits for the next try. Throws `ExecutionError` when there is none. */

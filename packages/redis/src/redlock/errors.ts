@@ -2,18 +2,27 @@ import type { ExecutionStats } from "./stats.js";
 
 /** A server did not do what it was asked for, because somebody else has one of the resources. */
 export class ResourceLockedError extends Error {
-  override readonly name = "ResourceLockedError";
+  declare readonly name: "ResourceLockedError";
+
+  constructor(message?: string, options?: { cause?: unknown }) {
+    super(undefined, options);
+    // Assigned members are enumerable, so `JSON.stringify` logs the same as with redlock 5.
+    this.message = message ?? "";
+    this.name = "ResourceLockedError";
+  }
 }
 
 /** No majority of the servers did what they were asked for. */
 export class ExecutionError extends Error {
-  override readonly name = "ExecutionError";
+  declare readonly name: "ExecutionError";
   /** The votes of each try. */
-  readonly attempts: readonly Promise<ExecutionStats>[];
+  declare readonly attempts: readonly Promise<ExecutionStats>[];
 
   constructor(message: string, attempts: readonly Promise<ExecutionStats>[]) {
-    super(message);
+    super();
+    this.message = message;
     this.attempts = attempts;
+    this.name = "ExecutionError";
   }
 }
 

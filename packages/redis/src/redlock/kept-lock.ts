@@ -1,5 +1,6 @@
 import type { Signal } from "@dlock/core";
 import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import type { Ballots } from "./ballots.js";
 import { ExecutionError } from "./errors.js";
 import type { Lock } from "./lock.js";
 import type { Settings } from "./settings.js";
@@ -17,24 +18,27 @@ export class KeptLock {
   readonly #duration: number;
   readonly #settings: Settings;
   readonly #extensionTimer = new DeadlineTimer(() => void this.#extend(), { background: false });
-  readonly #endTimer = new DeadlineTimer(() => this.#lose(), { background: false });
+  readonly #endTimer = new DeadlineTimer(() => this.#lose(this.#failure), { background: false });
+  readonly #removeLossListener: () => void;
   #lock: Lock;
   /** Monotonic ms up to which the lock is certain. */
   #end = 0;
   #stopped = false;
   #failure: Error = new ExecutionError("The lock expired before it was extended.", []);
 
-  constructor(lock: Lock, duration: number, settings: Settings) {
+  constructor(lock: Lock, duration: number, settings: Settings, ballots: Pick<Ballots, "onLoss">) {
     this.signal = this.#controller.signal as RedlockAbortSignal;
     this.#duration = duration;
     this.#settings = settings;
     this.#lock = lock;
+    this.#removeLossListener = ballots.onLoss(lock.value, (error) => this.#lose(error));
     this.#keep(lock);
   }
 
   /** Returns the lock, which is not extended any more. */
   stop(): Lock {
     this.#stopped = true;
+    this.#removeLossListener();
     this.#extensionTimer.clear();
     this.#endTimer.clear();
     return this.#lock;
@@ -57,9 +61,9 @@ export class KeptLock {
     }
   }
 
-  #lose(): void {
+  #lose(error: Error): void {
     this.stop();
-    this.signal.error = this.#failure;
-    this.#controller.abort(this.#failure);
+    this.signal.error = error;
+    this.#controller.abort(error);
   }
 }

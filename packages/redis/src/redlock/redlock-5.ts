@@ -9,17 +9,22 @@ import { KeptLock, type RedlockAbortSignal } from "./kept-lock.js";
 import { type Callback, Lock } from "./lock.js";
 import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
 import { type Settings, settingsFrom } from "./settings.js";
-import type { Client, ExecutionResult } from "./stats.js";
+import type { Client, ExecutionResult, GivenClient } from "./stats.js";
 import { checkClient } from "./vote.js";
 
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
 /** The class of redlock 5. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
 export abstract class Redlock5 extends Emitter {
-  readonly clients: Set<Client>;
+  readonly clients: Set<GivenClient>;
   readonly settings: Settings;
   readonly scripts: Scripts;
   readonly #ballots: Ballots;
+  /** Locks whose resource was given as a string. Only programs for redlock 4 do that, and they extend the same object again and again. */
+  readonly #renewedInPlace = new WeakSet<Lock>();
+  /** Locks that `extend` has replaced with a new object. */
+  readonly #superseded = new WeakSet<Lock>();
+  #hasWarned = false;
   #locks: Promise<Locks> | undefined;
   /** Those of `locks`, which do not close them. */
   #providers: readonly RedisProvider[] = [];
@@ -49,7 +54,9 @@ export abstract class Redlock5 extends Emitter {
     checkDuration(duration);
     const all = [resources].flat();
     const { value, attempts, end } = await this.#ballots.acquire(all, duration, this.#settingsWith(settings));
-    return new Lock(this, all, value, attempts, epochOf(end));
+    const lock = new Lock(this, all, value, attempts, epochOf(end));
+    if (typeof resources === "string") this.#renewedInPlace.add(lock);
+    return lock;
   }
 
   /** Gives the lock up. Rejects with `ExecutionError` unless a majority had it. */
@@ -61,10 +68,16 @@ export abstract class Redlock5 extends Emitter {
   /** Resolves with a lock that lasts for `duration` ms from now. Rejects with `ExecutionError` when the lock is lost. */
   async extend(lock: Lock, duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
+    if (this.#superseded.has(lock)) this.#warnOfSuperseded(lock);
     if (lock.expiration < Date.now()) throw new ExecutionError("Cannot extend an already-expired lock.", []);
     const { resources, value } = lock;
     const { attempts, end } = await this.#ballots.extend(resources, value, duration, this.#settingsWith(settings));
+    if (this.#renewedInPlace.has(lock)) {
+      // A release during the extension has ended the lock.
+      return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: epochOf(end) });
+    }
     lock.expiration = 0;
+    this.#superseded.add(lock);
     return new Lock(this, resources, value, attempts, epochOf(end));
   }
 
@@ -77,7 +90,7 @@ export abstract class Redlock5 extends Emitter {
     resources: string[],
     duration: number,
     settings: Partial<Settings>,
-    routine: Routine<Result>,
+    routine?: Routine<Result>,
   ): Promise<Result>;
   async using<Result>(
     resources: string[],
@@ -94,11 +107,10 @@ export abstract class Redlock5 extends Emitter {
         "A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.",
       );
     }
-    const kept = new KeptLock(await this.acquire(resources, duration, settings), duration, settings);
+    const kept = new KeptLock(await this.acquire(resources, duration, settings), duration, settings, this.#ballots);
+    let result: Result;
     try {
-      const result = await routine(kept.signal);
-      await kept.stop().release();
-      return result;
+      result = await routine(kept.signal);
     } catch (error) {
       // The error of the routine says more than that of the release.
       await kept
@@ -107,6 +119,8 @@ export abstract class Redlock5 extends Emitter {
         .catch(() => {});
       throw error;
     }
+    await kept.stop().release();
+    return result;
   }
 
   /** A call of redlock 4, which locks have too. */
@@ -117,6 +131,17 @@ export abstract class Redlock5 extends Emitter {
     await (await this.#locks)?.close();
     await Promise.all(this.#providers.map((provider) => provider.close()));
     await Promise.all([...this.clients].map((client) => (client as { quit?(): unknown }).quit?.()));
+  }
+
+  /** The rejection alone is easy to miss: a renewal on a timer often ignores errors, and the lock then expires under the holder. */
+  #warnOfSuperseded({ resources }: Lock): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    process.emitWarning(
+      `The lock on "${resources.join()}" was not extended, because an earlier extend() replaced this object. ` +
+        'Write lock = await lock.extend(…), or import Redlock from "@dlock/redis/redlock4" if the program was written for redlock 4.',
+      { type: "DlockWarning", code: "DLOCK_SUPERSEDED_LOCK" },
+    );
   }
 
   #openLocks(): Promise<Locks> {

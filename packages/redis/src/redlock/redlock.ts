@@ -2,12 +2,14 @@ import { installedModule } from "../client/driver/driver-modules.js";
 import { ExecutionError, LockError } from "./errors.js";
 import { type Callback, Lock } from "./lock.js";
 import { Redlock5 } from "./redlock-5.js";
+import type { ScriptSettings } from "./scripts.js";
 import type { Settings } from "./settings.js";
 import type { ExecutionResult } from "./stats.js";
 
 /**
  * The class of redlock 5 with the calls of redlock 4 beside it, and with the same keys and values in Redis: processes with either of them and with this
- * class exclude each other. A lock that came from `lock` is extended and released as by redlock 4.
+ * class exclude each other. A lock that came from `lock` is extended and released as by redlock 4. Programs for
+ * redlock 4 should import `@dlock/redis/redlock4`, which has all of its behaviour.
  */
 export class Redlock extends Redlock5 {
   static readonly Lock: typeof Lock = Lock;
@@ -56,8 +58,7 @@ export class Redlock extends Redlock5 {
     const work = super
       .acquire(resource, ttl, options)
       .then(
-        ({ resources, value, attempts, expiration }) =>
-          new Lock(this, resources, value, (attempts as readonly unknown[]).length, expiration),
+        ({ resources, value, attempts, expiration }) => new Lock(this, resources, value, attempts.length, expiration),
         this.#asLockError([resource].flat(), options),
       );
     return answered(work, callback);
@@ -120,6 +121,22 @@ export class Redlock extends Redlock5 {
       throw new LockError(message, error.attempts.length);
     };
   }
+}
+
+type LockInstance = Lock;
+type LockErrorInstance = LockError;
+type CallbackOf<Value> = Callback<Value>;
+
+/** The types that programs for redlock 4 name most, such as `Redlock.Lock`. */
+export declare namespace Redlock {
+  type Lock = LockInstance;
+  type LockError = LockErrorInstance;
+  type Options = Partial<Settings> & ScriptSettings;
+  type Callback<Value> = CallbackOf<Value>;
+}
+
+declare module "./lock.js" {
+  interface LockOwner extends Redlock {}
 }
 
 interface Bluebird {

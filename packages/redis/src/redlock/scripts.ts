@@ -24,14 +24,18 @@ export interface Scripts {
   readonly releaseScript: Script;
 }
 
-// A lock of another try of the same caller is no obstacle: its answer may have been lost.
-const acquire = `
+const acquireUnless = (isTaken: string): string => `
 for _, key in ipairs(KEYS) do
-  local value = redis.call("get", key)
-  if value and value ~= ARGV[1] then return 0 end
+  if ${isTaken} then return 0 end
 end
 for _, key in ipairs(KEYS) do redis.call("set", key, ARGV[1], "PX", ARGV[2]) end
 return #KEYS`;
+
+// ioredis sends a command again if its reply was lost, so the key may already have the value of this attempt.
+const acquire = acquireUnless(`redis.call("exists", key) == 1 and redis.pcall("get", key) ~= ARGV[1]`);
+
+// A program for redlock 4 may override `_random`, so an equal value does not prove that the lock is the caller's.
+const lock = acquireUnless(`redis.call("exists", key) == 1`);
 
 const extend = `
 for _, key in ipairs(KEYS) do
@@ -53,6 +57,17 @@ export function scriptsOf(changes: ScriptSettings): Scripts {
     acquireScript: changed(acquire, changes.acquireScript ?? changes.lockScript),
     extendScript: changed(extend, changes.extendScript),
     releaseScript: changed(release, changes.releaseScript ?? changes.unlockScript),
+  };
+}
+
+/** Returns the scripts under their names in redlock 4, with the changes of the application. */
+export function version4ScriptsOf(
+  changes: ScriptSettings,
+): Record<"lockScript" | "unlockScript" | "extendScript", Script> {
+  return {
+    lockScript: changed(lock, changes.lockScript),
+    unlockScript: changed(release, changes.unlockScript),
+    extendScript: changed(extend, changes.extendScript),
   };
 }
 

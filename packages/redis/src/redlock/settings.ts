@@ -12,6 +12,8 @@ export interface Settings {
   readonly automaticExtensionThreshold: number;
 }
 
+type GivenSettings = { readonly [Name in keyof Settings]?: unknown };
+
 const defaults: Settings = {
   driftFactor: 0.01,
   retryCount: 10,
@@ -21,12 +23,19 @@ const defaults: Settings = {
 };
 
 /** Returns `base` with those of the settings that are numbers. */
-export function settingsFrom(given: Partial<Settings> = {}, base: Settings = defaults): Settings {
-  const own = Object.entries(given).filter(([name, value]) => name in defaults && typeof value === "number");
+export function settingsFrom(given: GivenSettings | null | undefined, base: Settings = defaults): Settings {
+  // By name, because a configuration object may inherit its members or have getters.
+  const names = Object.keys(defaults) as (keyof Settings)[];
+  const own = names.map((name) => [name, given?.[name]] as const).filter(([, value]) => typeof value === "number");
   return { ...base, ...Object.fromEntries(own) };
 }
 
+/** Returns for how long after the send a lock is certain. Two ms are subtracted for the precision of Redis. */
+export function validityMsOf(durationMs: number, { driftFactor }: Pick<Settings, "driftFactor">): number {
+  return durationMs - Math.round(driftFactor * durationMs) - 2;
+}
+
 /** Returns the ms until the next try. */
-export function pauseOf({ retryDelay, retryJitter }: Settings): number {
+export function pauseOf({ retryDelay, retryJitter }: Pick<Settings, "retryDelay" | "retryJitter">): number {
   return Math.max(0, retryDelay + Math.floor((Math.random() * 2 - 1) * retryJitter));
 }

@@ -1,22 +1,26 @@
 import type { RedisClient } from "../client/driver/redis-client.js";
 
-/** A client of ioredis 5 or later, or of node-redis 5 or later, that is connected to one server or cluster. */
+/** A client of ioredis, or of node-redis 4 or later, that is connected to one server or cluster. */
 export type Client = RedisClient;
+
+/** A client as the application gets it back. Programs for redlock 5 call methods of ioredis on it, whose types this package cannot depend on. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type GivenClient = any;
 
 /** The vote of one server. */
 export type ClientExecutionResult =
-  | { readonly client: Client; readonly vote: "for"; readonly value: number }
-  | { readonly client: Client; readonly vote: "against"; readonly error: Error };
+  | { readonly client: GivenClient; readonly vote: "for"; readonly value: number }
+  | { readonly client: GivenClient; readonly vote: "against"; readonly error: Error };
 
 /** The votes of one try. */
 export interface ExecutionStats {
   readonly membershipSize: number;
   readonly quorumSize: number;
-  readonly votesFor: Set<Client>;
-  readonly votesAgainst: Map<Client, Error>;
+  readonly votesFor: Set<GivenClient>;
+  readonly votesAgainst: Map<GivenClient, Error>;
 }
 
 /** What a call did, try by try. Each promise resolves when all servers have voted. */
 export interface ExecutionResult {
-  readonly attempts: readonly Promise<ExecutionStats>[];
+  attempts: readonly Promise<ExecutionStats>[];
 }

@@ -1,23 +1,22 @@
-import { isIoredis, isNodeRedis } from "../client/driver/redis-client.js";
+import { isCallbackNodeRedis, isPromiseNodeRedis, runOnNodeRedis, withScript } from "./clients.js";
 import { ResourceLockedError } from "./errors.js";
 import type { Script } from "./scripts.js";
 import type { Client, ClientExecutionResult } from "./stats.js";
 
-/** What the scripts need of the clients. */
-interface Ioredis {
-  evalsha(hash: string, count: number, ...rest: readonly (string | number)[]): Promise<unknown>;
-  eval(script: string, count: number, ...rest: readonly (string | number)[]): Promise<unknown>;
-}
-interface NodeRedis {
-  evalSha(hash: string, options: { readonly keys: readonly string[]; readonly arguments: readonly string[] }): unknown;
-  eval(script: string, options: { readonly keys: readonly string[]; readonly arguments: readonly string[] }): unknown;
+/** The calls that redlock 5 makes. Stubs in the tests of applications expect exactly these arguments. */
+interface PromiseClient {
+  evalsha(hash: string, keyCount: number, keysAndArgs: readonly (string | number)[]): Promise<unknown>;
+  eval(script: string, keyCount: number, keysAndArgs: readonly (string | number)[]): Promise<unknown>;
 }
 
-/** Throws for a client whose library is too old. */
+/** Throws for a client on which no script can be run. */
 export function checkClient(client: unknown): Client {
-  const isOld = isIoredis(client) && "dropBufferSupport" in client.options;
-  if ((isIoredis(client) && !isOld) || (isNodeRedis(client) && "evalSha" in client)) return client;
-  throw new Error("Redlock needs clients of ioredis 5 or later, or of node-redis 5 or later.");
+  if (isCallbackNodeRedis(client)) {
+    throw new Error('This client of node-redis takes callbacks. Import Redlock from "@dlock/redis/redlock4".');
+  }
+  const hasEvalsha = typeof (client as Partial<PromiseClient> | undefined)?.evalsha === "function";
+  if (hasEvalsha || isPromiseNodeRedis(client)) return client as Client;
+  throw new Error("Redlock needs clients of ioredis or node-redis, or stubs with evalsha and eval.");
 }
 
 /** Asks one server. Never rejects. */
@@ -28,7 +27,7 @@ export async function voteOf(
   args: readonly (string | number)[],
 ): Promise<ClientExecutionResult> {
   try {
-    const value = Number(await runScript(client, script, keys, args));
+    const value = countIn(await runScript(client, script, keys, args));
     if (value === keys.length) return { client, vote: "for", value };
     const message = `The operation was applied to: ${value} of the ${keys.length} requested resources.`;
     return { client, vote: "against", error: new ResourceLockedError(message) };
@@ -37,22 +36,22 @@ export async function voteOf(
   }
 }
 
-async function runScript(
-  client: Client,
-  { hash, value }: Script,
+/** ioredis with `stringNumbers` returns numbers as strings. */
+function countIn(reply: unknown): number {
+  if (typeof reply === "number" || (typeof reply === "string" && /^\d+$/.test(reply))) return Number(reply);
+  throw new Error(`Unexpected result of type ${typeof reply} returned from redis.`);
+}
+
+function runScript(
+  client: unknown,
+  script: Script,
   keys: readonly string[],
   args: readonly (string | number)[],
 ): Promise<unknown> {
-  const bySha = isIoredis(client)
-    ? () => (client as unknown as Ioredis).evalsha(hash, keys.length, ...keys, ...args)
-    : () => (client as unknown as NodeRedis).evalSha(hash, { keys, arguments: args.map(String) });
-  const whole = isIoredis(client)
-    ? () => (client as unknown as Ioredis).eval(value, keys.length, ...keys, ...args)
-    : () => (client as unknown as NodeRedis).eval(value, { keys, arguments: args.map(String) });
-  try {
-    return await bySha();
-  } catch (error) {
-    if (!String((error as Error | undefined)?.message).startsWith("NOSCRIPT")) throw error;
-    return whole();
-  }
+  if (isPromiseNodeRedis(client)) return runOnNodeRedis(client, script, keys, args);
+  const server = client as PromiseClient;
+  return withScript(
+    () => server.evalsha(script.hash, keys.length, [...keys, ...args]),
+    () => server.eval(script.value, keys.length, [...keys, ...args]),
+  );
 }

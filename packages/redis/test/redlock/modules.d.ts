@@ -1,7 +1,3 @@
-declare module "bluebird" {
-  export function using<Value>(disposer: never, work: (value: Value) => unknown): Promise<unknown>;
-}
-
 declare module "redlock-4" {
   interface Lock {
     unlock(): Promise<void>;

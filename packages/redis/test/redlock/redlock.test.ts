@@ -5,7 +5,7 @@ import "@dlock/redis";
 import Redlock, { ExecutionError, Lock, LockError, ResourceLockedError } from "@dlock/redis/redlock";
 import { openRedis } from "@dlock/testbed";
 import { name } from "@dlock/testbed/kit";
-import { using } from "bluebird";
+import Bluebird from "bluebird";
 import { Redis } from "ioredis";
 import { Redis as Ioredis5 } from "ioredis-5";
 import { createClient } from "redis";
@@ -115,7 +115,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
   test("`disposer` of version 4", async () => {
     const redlock = new Redlock(connect(), once);
     const [resource] = pair();
-    await using(redlock.disposer(resource, 1_000) as never, async () => {
+    await Bluebird.using(redlock.disposer(resource, 1_000) as never, async () => {
       await expect(redlock.lock(resource, 100)).rejects.toBeInstanceOf(LockError);
     });
     await (await redlock.lock(resource, 100)).unlock();
@@ -200,7 +200,7 @@ test("clients of ioredis 5 and of node-redis 5 and 6 do as well", async () => {
 
 test("what cannot work is refused as by redlock", async () => {
   expect(() => new Redlock([])).toThrow("at least one redis client");
-  expect(() => new Redlock([{} as never])).toThrow("clients of ioredis 5 or later, or of node-redis 5 or later");
+  expect(() => new Redlock([{} as never])).toThrow("clients of ioredis or node-redis");
   const redlock = new Redlock(one?.connect() ?? []);
   await expect(redlock.acquire(["a"], 1.5)).rejects.toThrow("Duration must be an integer value in milliseconds.");
   await expect(redlock.using(["a"], 550, async () => {})).rejects.toThrow("at least 100ms greater");

@@ -1,0 +1,48 @@
+import { isNodeRedis } from "../client/driver/redis-client.js";
+import type { Script } from "./scripts.js";
+
+interface ScriptOptions {
+  readonly keys: readonly string[];
+  readonly arguments: readonly string[];
+}
+
+/** A client of node-redis 4 or later. */
+export interface PromiseNodeRedis {
+  evalSha(hash: string, options: ScriptOptions): Promise<unknown>;
+  eval(script: string, options: ScriptOptions): Promise<unknown>;
+}
+
+/** False in the `legacyMode` of version 4, where the commands take callbacks. */
+export function isPromiseNodeRedis(client: unknown): client is PromiseNodeRedis {
+  return isNodeRedis(client) && "evalSha" in client && !isCallbackNodeRedis(client);
+}
+
+/** True for node-redis up to version 3, and for version 4 in `legacyMode`. */
+export function isCallbackNodeRedis(client: unknown): boolean {
+  const known = client as { command_queue?: unknown; options?: { legacyMode?: boolean } } | undefined;
+  return known?.command_queue !== undefined || known?.options?.legacyMode === true;
+}
+
+/** Resolves with the reply of the script. */
+export function runOnNodeRedis(
+  client: PromiseNodeRedis,
+  script: Script,
+  keys: readonly string[],
+  args: readonly unknown[],
+): Promise<unknown> {
+  const options = { keys: keys.map(String), arguments: args.map(String) };
+  return withScript(
+    () => client.evalSha(script.hash, options),
+    () => client.eval(script.value, options),
+  );
+}
+
+/** Runs a script by its hash, and sends its source only if the server does not know the hash. */
+export async function withScript(byHash: () => Promise<unknown>, bySource: () => Promise<unknown>): Promise<unknown> {
+  try {
+    return await byHash();
+  } catch (error) {
+    if (!String((error as Error | undefined)?.message).startsWith("NOSCRIPT")) throw error;
+    return bySource();
+  }
+}

@@ -1,0 +1,274 @@
+import { randomBytes } from "node:crypto";
+import { monotonicNow } from "@dlock/core/adapter";
+import Bluebird from "bluebird";
+import type { RedisClient } from "../../client/driver/redis-client.js";
+import { Emitter } from "../emitter.js";
+import { type Script, version4ScriptsOf } from "../scripts.js";
+import { pauseOf, settingsFrom, validityMsOf } from "../settings.js";
+import type * as clients from "./clients.js";
+import { checkClients, runScript } from "./clients.js";
+import type * as errors from "./lock-error.js";
+import { LockError } from "./lock-error.js";
+import type * as options from "./options.js";
+import type * as promise from "./promise.js";
+import type { BluebirdPromise, Callback, Disposer } from "./promise.js";
+
+type Resource = string | string[];
+type RetryOptions = Pick<options.Options, "retryCount" | "retryDelay">;
+
+/**
+ * A lock on one or more resources. Another process can rebuild it from its members:
+ *
+ * ```js
+ * await new Redlock.Lock(redlock, resource, value, expiration).unlock();
+ * ```
+ */
+export class Lock {
+  redlock: Redlock;
+  /** An array if the lock came from `lock`, as in redlock 4.2. The type is that of `@types/redlock`. */
+  resource: string;
+  /** The random string that is stored under each resource. */
+  value: string | null;
+  /** The `Date.now()` at which the lock expires, or 0 after `unlock`. */
+  expiration: number;
+  attempts: number;
+  attemptsRemaining?: number | undefined;
+
+  constructor(
+    redlock: Redlock,
+    resource: Resource,
+    value: string | null,
+    expiration: number,
+    attempts?: number,
+    attemptsRemaining?: number,
+  ) {
+    this.redlock = redlock;
+    this.resource = resource as string;
+    this.value = value;
+    this.expiration = expiration;
+    this.attempts = attempts as number;
+    this.attemptsRemaining = attemptsRemaining;
+  }
+
+  unlock(callback?: Callback<void>): BluebirdPromise<void> {
+    return this.redlock.unlock(this, callback);
+  }
+
+  /** Renews this object for `ttl` ms from now, and resolves with it. */
+  extend(ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
+    return this.redlock.extend(this, ttl, callback);
+  }
+}
+
+/**
+ * The class of redlock 4.2, with the same keys and values in Redis. Each call returns a promise of Bluebird, and also takes a callback.
+ *
+ * ```js
+ * const redlock = new Redlock([client], { retryCount: 3 });
+ * const lock = await redlock.lock("stock:42", 5_000);
+ * await lock.unlock();
+ * ```
+ */
+export class Redlock extends Emitter {
+  static Lock: typeof Lock = Lock;
+  static LockError: typeof LockError = LockError;
+
+  driftFactor: number;
+  retryCount: number;
+  retryDelay: number;
+  retryJitter: number;
+  lockScript: string;
+  unlockScript: string;
+  extendScript: string;
+  servers: clients.CompatibleRedisClient[];
+  scripts: Record<"lockScript" | "unlockScript" | "extendScript", Script>;
+
+  /** Takes one client for each independent server or cluster. */
+  constructor(servers: readonly (clients.CompatibleRedisClient | RedisClient)[], given?: options.Options | null) {
+    super();
+    if (servers.length === 0) throw new Error("Redlock must be instantiated with at least one redis server.");
+    const settings = settingsFrom(given);
+    this.driftFactor = settings.driftFactor;
+    this.retryCount = settings.retryCount;
+    this.retryDelay = settings.retryDelay;
+    this.retryJitter = settings.retryJitter;
+    this.scripts = version4ScriptsOf(given ?? {});
+    this.lockScript = this.scripts.lockScript.value;
+    this.unlockScript = this.scripts.unlockScript.value;
+    this.extendScript = this.scripts.extendScript.value;
+    // Not a copy: applications add their clients to the array later.
+    this.servers = servers as clients.CompatibleRedisClient[];
+  }
+
+  get Lock(): typeof Lock {
+    return Lock;
+  }
+
+  get LockError(): typeof LockError {
+    return LockError;
+  }
+
+  /** Locks all resources for `ttl` ms. Rejects with `LockError` after `retryCount` retries. */
+  lock(resource: Resource, ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
+    return this._lock(resource, null, ttl, {}, callback);
+  }
+
+  /** An alias of `lock`. */
+  acquire(resource: Resource, ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
+    return this._lock(resource, null, ttl, {}, callback);
+  }
+
+  /** `lock` with its own `retryCount` and `retryDelay`. As in redlock 4, 0 means the value of this instance. */
+  lockWithOptions(
+    resource: Resource,
+    ttl: number,
+    retry: options.Options | null,
+    callback?: Callback<Lock>,
+  ): BluebirdPromise<Lock> {
+    return this._lock(resource, null, ttl, retry, callback);
+  }
+
+  /** An alias of `lockWithOptions`. */
+  acquireWithOptions(
+    resource: Resource,
+    ttl: number,
+    retry: options.Options | null,
+    callback?: Callback<Lock>,
+  ): BluebirdPromise<Lock> {
+    return this._lock(resource, null, ttl, retry, callback);
+  }
+
+  /** A lock for `Bluebird.using`, which unlocks it. An error of that `unlock` goes to `onError`. */
+  disposer(resource: Resource, ttl: number, onError?: Callback<void>): Disposer<Lock> {
+    return this._lock(resource, null, ttl).disposer((lock) => lock.unlock().catch(onError ?? (() => {})));
+  }
+
+  /** Releases the lock in one attempt. Rejects with `LockError` unless a majority of the servers had it. */
+  unlock(
+    lock: { resource: Resource; value: string | null; expiration?: number },
+    callback?: Callback<void>,
+  ): BluebirdPromise<void> {
+    lock.expiration = 0;
+    return Bluebird.resolve(release(this, lock.resource, lock.value)).nodeify(callback as Callback<void>);
+  }
+
+  /** An alias of `unlock`. */
+  release(lock: Parameters<Redlock["unlock"]>[0], callback?: Callback<void>): BluebirdPromise<void> {
+    // Not `this.unlock`: a subclass may have an `unlock` that calls `release`.
+    return Redlock.prototype.unlock.call(this, lock, callback);
+  }
+
+  /** Renews the lock for `ttl` ms from now, and resolves with the same object. Rejects with `LockError` if the lock is lost. */
+  extend(lock: Lock, ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
+    if (lock.expiration < Date.now()) {
+      const message = `Cannot extend lock on resource "${lock.resource}" because the lock has already expired.`;
+      return Bluebird.reject(new LockError(message, 0)).nodeify(callback as Callback<Lock>);
+    }
+    return this._lock(lock.resource, lock.value, ttl)
+      .then(({ value, expiration }) => Object.assign(lock, { value, expiration }))
+      .nodeify(callback as Callback<Lock>);
+  }
+
+  /** Calls `quit` of each client, and resolves with an array of the replies. `@types/redlock` declares `void`, and `any` fits both. */
+  // oxlint-disable-next-line typescript/no-explicit-any
+  quit(callback?: Callback<any>): BluebirdPromise<any> {
+    const quit = (server: object): unknown => (server as { quit(): unknown }).quit();
+    return Bluebird.map(this.servers, quit).nodeify(callback as Callback<unknown>);
+  }
+
+  /** Acquires a lock, or extends the lock that has this `value`. Redlock 4 has it under this name, and programs call it. */
+  _lock(
+    resource: Resource,
+    value: string | null,
+    ttl: number,
+    retry?: RetryOptions | Callback<Lock> | null,
+    callback?: Callback<Lock>,
+  ): BluebirdPromise<Lock> {
+    const [own, done] = typeof retry === "function" ? [{}, retry] : [retry ?? {}, callback];
+    return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, own)).nodeify(done as Callback<Lock>);
+  }
+
+  /** Returns the value of a new lock. Programs override it to store the name of the holder. */
+  _random(): string {
+    return randomBytes(16).toString("hex");
+  }
+}
+
+type LockInstance = Lock;
+
+/** The types of `@types/redlock`, such as `Redlock.Lock`. */
+export declare namespace Redlock {
+  type Lock = LockInstance;
+  type LockError = errors.LockError;
+  type Options = options.Options;
+  type Callback<Value> = promise.Callback<Value>;
+  type LockScriptFunction = options.ScriptFunction;
+  type UnlockScriptFunction = options.ScriptFunction;
+  type ExtendScriptFunction = options.ScriptFunction;
+  type EvalArg = clients.EvalArg;
+  type CompatibleRedisClient = clients.CompatibleRedisClient;
+}
+
+async function lockOrExtend(
+  redlock: Redlock,
+  keys: string[],
+  heldValue: string | null,
+  ttl: number,
+  retry: RetryOptions,
+): Promise<Lock> {
+  const isNew = heldValue === null;
+  const value = isNew ? redlock._random() : heldValue;
+  const script = isNew ? redlock.scripts.lockScript : redlock.scripts.extendScript;
+  for (let attempts = 1; ; attempts++) {
+    const retryCount = retry.retryCount || redlock.retryCount;
+    const retryDelay = retry.retryDelay || redlock.retryDelay;
+    // A ttl from an environment variable is a string.
+    const validityMs = validityMsOf(Number(ttl), redlock);
+    const [expiration, deadline] = [Date.now() + validityMs, monotonicNow() + validityMs];
+    const { passed, refused } = await vote(redlock, script, keys, [value, ttl]);
+    const lock = new Lock(redlock, keys, value, expiration, attempts, retryCount - attempts);
+    if (passed && monotonicNow() < deadline && Date.now() < expiration) return lock;
+
+    // No retry brings a lost lock back, so without a limit the holder would never learn of the loss.
+    const isLost = !isNew && refused;
+    const isLast = retryCount === -1 ? isLost : !(attempts <= retryCount);
+    // After an extension that only met errors, the holder still relies on its lock until `expiration`.
+    if (isNew || (isLost && isLast)) await release(redlock, keys, value).catch(() => {});
+    if (isLast) throw new LockError(`Exceeded ${retryCount} attempts to lock the resource "${keys.join()}".`, attempts);
+    await new Promise((resolve) => setTimeout(resolve, pauseOf({ retryDelay, retryJitter: redlock.retryJitter })));
+  }
+}
+
+async function release(redlock: Redlock, resource: Resource, value: string | null): Promise<void> {
+  const keys = keysOf(resource);
+  const { passed } = await vote(redlock, redlock.scripts.unlockScript, keys, [value]);
+  if (!passed) throw new LockError(`Unable to fully release the lock on resource "${keys.join()}".`);
+}
+
+/** Runs the script on all servers, and waits for all of them. `refused`: so many replied with "no" that no majority is left. */
+async function vote(
+  redlock: Redlock,
+  script: Script,
+  keys: readonly string[],
+  args: readonly unknown[],
+): Promise<{ readonly passed: boolean; readonly refused: boolean }> {
+  checkClients(redlock.servers);
+  const votes = await Promise.all(
+    redlock.servers.map(async (server) => {
+      try {
+        // Some clients return numbers as strings.
+        return String(await runScript(server, script, keys, args)) === String(keys.length) ? "for" : "against";
+      } catch (error) {
+        redlock.emit("clientError", error);
+        return "unknown";
+      }
+    }),
+  );
+  const count = (kind: string): number => votes.filter((each) => each === kind).length;
+  const quorum = Math.floor(votes.length / 2) + 1;
+  return { passed: count("for") >= quorum, refused: count("against") > votes.length - quorum };
+}
+
+function keysOf(resource: Resource): string[] {
+  return Array.isArray(resource) ? resource : [resource];
+}
