@@ -1,8 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { redisProvider } from "@dlock/redis";
+import { CertificateAuthority, redisTls } from "@dlock/testbed";
 import { name, win } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis-5";
+import { Redis as Redis53 } from "ioredis-5.3";
 import { Redis as Valkey } from "iovalkey";
 import { createClient } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
@@ -20,6 +22,7 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof redisPro
   "node-redis, by a URL": (port) => ({ url: `redis://127.0.0.1:${port}?driver=node-redis` }),
   "a client of ioredis 6": (port) => new Redis({ port, ...lazy }),
   "a client of ioredis 5": (port) => new Redis5({ port, ...lazy }),
+  "a client of ioredis 5.3": (port) => new Redis53({ port, ...lazy }),
   "a client of iovalkey": (port) => new Valkey({ port, ...lazy }),
   "a client of node-redis 6 that wants none": (port) => createClient({ socket: { port, keepAlive: false } }),
   "a client of node-redis 5": (port) => createClient5({ socket: { port } }) as never,
@@ -30,16 +33,43 @@ test.runIf(process.platform === "linux").each(Object.entries(ways))(
   async (_, way) => {
     const redis = await start();
     await win(open(way(redis.port) as never).claim(name()));
-    // In the table of connections, the timer of kind 2 is that of the keepalive, in hundredths of a second. Connections of the testbed have no such timer.
-    const peer = `:${redis.port.toString(16).toUpperCase().padStart(4, "0")}`;
-    const tables = await Promise.all(["/proc/net/tcp", "/proc/net/tcp6"].map((file) => readFile(file, "utf8")));
-    const seconds = tables
-      .flatMap((table) => table.split("\n").map((line) => line.trim().split(/\s+/)))
-      .filter(([, , remote = "", , , timer = ""]) => remote.endsWith(peer) && timer.startsWith("02:"))
-      .map((columns) => parseInt(columns[5]?.slice(3) ?? "", 16) / 100);
-    expect(Math.min(...seconds)).toBeLessThanOrEqual(10);
+    expect(Math.min(...(await keepAliveSeconds(redis.port)))).toBeLessThanOrEqual(10);
   },
 );
+
+const secureWays: Readonly<Record<string, (port: number, ca: string) => Parameters<typeof redisProvider>[0]>> = {
+  "ioredis, by a URL": (port, ca) => ({ url: `rediss://127.0.0.1:${port}`, tls: { ca } }),
+  "node-redis, by a URL": (port, ca) => ({ url: `rediss://127.0.0.1:${port}?driver=node-redis`, tls: { ca } }),
+  "node-redis and a password that is not needed": (port, ca) => ({
+    url: `rediss://:unneeded@127.0.0.1:${port}?driver=node-redis`,
+    tls: { ca },
+  }),
+  "a client of node-redis 6": (port, ca) => createClient({ socket: { host: "127.0.0.1", port, tls: true, ca } }),
+  "a client of node-redis 5": (port, ca) =>
+    createClient5({ socket: { host: "127.0.0.1", port, tls: true, ca } }) as never,
+};
+
+test.runIf(process.platform === "linux").each(Object.entries(secureWays))(
+  "so does a connection over TLS, with %s",
+  async (_, way) => {
+    const authority = await CertificateAuthority.create();
+    const { config, extras } = redisTls(authority.ca, await authority.issue());
+    const { peerPort } = await start(config, extras);
+    await win(open(way(peerPort, authority.ca) as never).claim(name()));
+    await expect.poll(async () => Math.min(...(await keepAliveSeconds(peerPort)))).toBeLessThanOrEqual(10);
+  },
+);
+
+/** Resolves with the seconds until the next keepalive of each connection to the port. */
+async function keepAliveSeconds(port: number): Promise<number[]> {
+  // In the table of connections, the timer of kind 2 is that of the keepalive, in hundredths of a second. Connections of the testbed have no such timer.
+  const peer = `:${port.toString(16).toUpperCase().padStart(4, "0")}`;
+  const tables = await Promise.all(["/proc/net/tcp", "/proc/net/tcp6"].map((file) => readFile(file, "utf8")));
+  return tables
+    .flatMap((table) => table.split("\n").map((line) => line.trim().split(/\s+/)))
+    .filter(([, , remote = "", , , timer = ""]) => remote.endsWith(peer) && timer.startsWith("02:"))
+    .map((columns) => parseInt(columns[5]?.slice(3) ?? "", 16) / 100);
+}
 
 test("after a long time without questions, the first answer is waited for a second only", async () => {
   vi.useFakeTimers();

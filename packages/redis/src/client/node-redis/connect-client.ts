@@ -5,24 +5,34 @@ import type { SocketWatch } from "../sockets/guarded-socket.js";
 import { silenceError, silenceTimeout } from "../sockets/silence-timer.js";
 import { detectClearText } from "../sockets/probe.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
+import { connectTcp } from "./tcp-socket.js";
 
 /**
  * Connects a client. Rejects with the reason, at the latest when the server did not answer for `silenceTimeout`. Calls `hungUp` if the server
  * ended the connection without a word.
  */
 export async function connectClient(client: NodeRedisClient, hungUp: SocketWatch["hungUp"]): Promise<void> {
-  const { tls, path, host = "localhost", port = 6_379, ...options } = client.options?.socket ?? {};
+  const { tls, path, socket: tcp, host = "localhost", port = 6_379, ...options } = client.options?.socket ?? {};
   const peer = path === undefined ? { host, port } : undefined;
   let handshakeOver = (): void => {};
   const inClear = new Promise<never>((_, reject) => {
     if (tls && peer) handshakeOver = detectClearText(peer, () => reject(clearTextPortError()));
   });
-  const connected = () => Promise.race([connectSocket(client), inClear]);
+  const connect = async (): Promise<unknown> => {
+    if (tcp) await connectTcp(tcp, { ...options, host, port });
+    return connectSocket(client);
+  };
+  const connected = () => Promise.race([connect(), inClear]);
   const silent = silenceError();
+  const reportHangUp = (error: unknown): void => {
+    if (peer && error !== silent && isHangUp(error)) hungUp(peer, tls ? options : undefined);
+  };
   try {
     await withDeadline(connected, monotonicNow() + silenceTimeout, () => silent, { background: true });
+    // A proxy may hang up at the first command that dlock sends.
+    client.on("error", reportHangUp);
   } catch (error) {
-    if (peer && error !== silent && isHangUp(error)) hungUp(peer, tls ? options : undefined);
+    reportHangUp(error);
     throw error;
   } finally {
     handshakeOver();
@@ -49,6 +59,7 @@ export async function endClient(client: NodeRedisClient): Promise<void> {
   } catch {
     // It has ended already.
   }
+  client.options?.socket?.socket?.destroy();
   client.options?.credentialsProvider?.end?.();
 }
 

@@ -1,8 +1,10 @@
+import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
 import { silenceTimeout } from "../sockets/silence-timer.js";
 import { type OwnCredentials, ownCredentials } from "./credentials-subscription.js";
+import { withTcpSocket } from "./tcp-socket.js";
 
 /** The options of a client of node-redis that are used here. */
 export interface ClientOptions {
@@ -20,6 +22,8 @@ export interface ClientOptions {
 
 interface SocketOptions extends ConnectionOptions {
   readonly tls?: boolean | undefined;
+  /** See `withTcpSocket`. */
+  readonly socket?: Socket | undefined;
 }
 
 /** The members of a client of node-redis for one server that are used here. */
@@ -53,7 +57,7 @@ export function safeOptions(options: ClientOptions): object {
     url: undefined,
     name: undefined,
     connectionName: options.connectionName ?? options.name,
-    socket: {
+    socket: withTcpSocket({
       ...socket,
       ...(socket.tls ? tlsOptionsFor(socket.host, socket) : {}),
       reconnectStrategy: false,
@@ -61,7 +65,7 @@ export function safeOptions(options: ClientOptions): object {
       socketTimeout: undefined,
       keepAlive: true,
       keepAliveInitialDelay: tcpKeepAliveDelay,
-    },
+    }),
     database: 0,
     readonly: false,
     RESP: 2,

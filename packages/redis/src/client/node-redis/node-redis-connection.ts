@@ -7,6 +7,7 @@ import { silenceError, SilenceTimer, silenceTimeout } from "../sockets/silence-t
 import { connectClient, endClient } from "./connect-client.js";
 import { guardAnswers } from "./guard-answers.js";
 import { type ClientOptions, type NodeRedisClient, safeOptions } from "./node-redis-client.js";
+import { withTcpSocket } from "./tcp-socket.js";
 
 /** Returns the way to connections with these options, which are asked for anew each time: credentials and certificates change. */
 export function nodeRedisOpener(
@@ -50,7 +51,8 @@ class NodeRedisConnection implements SingleConnection {
       if (!isPasswordUnneeded(reason) || this.#ended) throw reason;
       // ioredis goes on too. The URL may come from a place where the server has a password.
       void endClient(this.#client);
-      this.#client = this.#client.duplicate({ password: undefined, credentialsProvider: undefined });
+      const socket = withTcpSocket(this.#client.options?.socket ?? {});
+      this.#client = this.#client.duplicate({ socket, password: undefined, credentialsProvider: undefined });
       await this.#connect();
     }
   }
