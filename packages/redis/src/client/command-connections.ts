@@ -16,6 +16,7 @@ import { wrongServerError } from "./errors/wrong-server.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script } from "./driver/script.js";
 import { ClusterNodes } from "./cluster-nodes.js";
+import { ClusterTopology } from "./cluster-topology.js";
 import { ConnectDiagnosis, type ConnectionHistory } from "./connect-diagnosis.js";
 import { setUpConnection } from "./connection-setup.js";
 import { KnownScripts } from "./known-scripts.js";
@@ -45,6 +46,7 @@ interface ConnectionsListener {
 export class CommandConnections implements Connectable {
   /** Monotonic ms of the last attempt to connect; 0: there was none. */
   triedAt = 0;
+  readonly topology: ClusterTopology;
   /** true: the present attempt to connect has named a server that refused. */
   #hasNamed = false;
   readonly #client: DriverClient;
@@ -78,6 +80,7 @@ export class CommandConnections implements Connectable {
       nodeFound: (node) => void this.#nodes.connect(node),
       serversChanged: () => listener?.serversChanged(),
     });
+    this.topology = new ClusterTopology(this.#client);
   }
 
   get closed(): boolean {

@@ -2,6 +2,7 @@ import { LockBackendError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection } from "./driver/driver.js";
 import { selectDatabase } from "./driver/select-database.js";
+import { errorCodeOf, isErrorReply, isNotLetIn, isTransient } from "./errors/error-reply.js";
 import { checkServerMode } from "./errors/wrong-server.js";
 import type { ServerClock } from "@dlock/core/adapter";
 
@@ -27,8 +28,16 @@ export async function setUpConnection(server: ServerConnection, database: number
 /** Asks the server for its time, and gives the answer to `clock`. */
 export async function learnTime(server: ServerConnection, clock: ServerClock): Promise<void> {
   const askedAt = monotonicNow();
-  const [seconds, micros] = (await server.send("time")) as readonly unknown[];
+  const [seconds, micros] = (await server.send("time").catch(nameTimeCommand)) as readonly unknown[];
   clock.learn(Number(seconds) * 1_000_000 + Number(micros), askedAt);
+}
+
+/** A proxy may refuse TIME with no more than "unsupported command". */
+function nameTimeCommand(error: unknown): never {
+  const isGenericRefusal = /^(?:ERR)?$/.test(errorCodeOf(error)) && !isTransient(error) && !isNotLetIn(error);
+  if (!isGenericRefusal || !isErrorReply(error) || /\btime\b/i.test(error.message)) throw error;
+  const message = `redis refuses the command TIME, which dlock needs. If it is behind a proxy, connect to it directly. It said: ${error.message}`;
+  throw new LockBackendError(message, { cause: error, retryable: false, noEffect: true });
 }
 
 function checkRole(replication: string): void {

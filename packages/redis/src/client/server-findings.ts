@@ -1,12 +1,17 @@
+import { randomUUID } from "node:crypto";
 import type { Finding } from "@dlock/core";
 import type { ServerConnection } from "./driver/driver.js";
 import { isErrorReply } from "./errors/error-reply.js";
 import { announcedAddressError, toLockError } from "./errors/lock-error.js";
 
-/** Resolves with what each primary says about itself in `INFO`. Rejects with an error of dlock. */
-export async function diagnoseServers(servers: readonly ServerConnection[]): Promise<readonly Finding[]> {
+/** Resolves with what each primary says about itself in `INFO`. `namespace`: that of the locks. Rejects with an error of dlock. */
+export async function diagnoseServers(
+  servers: readonly ServerConnection[],
+  namespace: string,
+): Promise<readonly Finding[]> {
   try {
-    return (await Promise.all(servers.map(servers.length === 1 ? ask : askNode))).flat();
+    const diagnose = servers.length === 1 ? ask : askNode;
+    return (await Promise.all(servers.map((server) => diagnose(server, namespace)))).flat();
   } catch (error) {
     throw toLockError(error);
   }
@@ -27,19 +32,20 @@ export function namedFindings(name: string, findings: readonly Finding[]): reado
 }
 
 /** A cluster counts as connected although some of its nodes cannot be reached. */
-async function askNode(node: ServerConnection): Promise<readonly Finding[]> {
+async function askNode(node: ServerConnection, namespace: string): Promise<readonly Finding[]> {
   try {
     await node.connect();
-    return namedFindings(node.address, await ask(node));
+    return namedFindings(node.address, await ask(node, namespace));
   } catch (error) {
     const { message } = toLockError(announcedAddressError(node.address, "the cluster announces", error));
     return [{ check: "reachable", level: "fail", message }];
   }
 }
 
-async function ask(server: ServerConnection): Promise<readonly Finding[]> {
+async function ask(server: ServerConnection, namespace: string): Promise<readonly Finding[]> {
   try {
-    return findingsIn(String(await server.send("info")));
+    const info = String(await server.send("info"));
+    return [await versionFinding(server, info, namespace), ...findingsIn(info)];
   } catch (error) {
     if (!isErrorReply(error)) throw error;
     const message = "the server refuses INFO, so eviction and persistence are not known: ACL SETUSER … +info";
@@ -47,23 +53,46 @@ async function ask(server: ServerConnection): Promise<readonly Finding[]> {
   }
 }
 
+/** Other implementations report a `redis_version` that says little about their commands: Kvrocks always reports 4.0.0. */
+async function versionFinding(server: ServerConnection, info: string, namespace: string): Promise<Finding> {
+  const check = "version";
+  const product = ["Valkey", "Kvrocks"].find((name) => fieldOf(info, `${name.toLowerCase()}_version`)) ?? "Redis";
+  const version = `${product} ${fieldOf(info, `${product.toLowerCase()}_version`)}`;
+  const [major = 0, minor = 0] = (fieldOf(info, "redis_version") ?? "").split(".").map(Number);
+  if (major * 100 + minor >= 602) return { check, level: "ok", message: version };
+  try {
+    // This is the newest command that the scripts use. With XX and a new key, it writes nothing.
+    await server.send("SET", `${namespace}dlock-doctor:${randomUUID()}`, "", "XX", "GET");
+  } catch (error) {
+    if (!isErrorReply(error)) throw error;
+    if (product === "Redis") return { check, level: "fail", message: `${version} is too old: use 6.2 or later` };
+    // A redirect or a missing permission says nothing about the command.
+    if (/syntax/i.test(error.message)) {
+      return { check, level: "fail", message: `${version} has no SET with the option GET: use a later version` };
+    }
+  }
+  return { check, level: "ok", message: version };
+}
+
 function findingsIn(info: string): readonly Finding[] {
-  const field = (name: string): string | undefined => new RegExp(`^${name}:(\\S+)`, "m").exec(info)?.[1];
-  const valkey = field("valkey_version");
-  const version = valkey === undefined ? `Redis ${field("redis_version")}` : `Valkey ${valkey}`;
-  const [major = 0, minor = 0] = (field("redis_version") ?? "").split(".").map(Number);
   const eviction = evictionRisk(info);
-  const forgets = "a restart forgets the locks: set appendonly yes, or wait for the longest ttl before a start";
   return [
-    major * 100 + minor < 602
-      ? { check: "version", level: "fail", message: `${version} is too old: use 6.2 or later` }
-      : { check: "version", level: "ok", message: version },
     { check: "eviction", level: eviction ? "fail" : "ok", message: eviction ?? "no key is evicted" },
-    field("aof_enabled") === "1"
-      ? { check: "persistence", level: "ok", message: "appendonly is on" }
-      : { check: "persistence", level: "warn", message: forgets },
-    replicaFinding(field("role"), Number(field("connected_slaves") ?? 0)),
+    persistenceFinding(info),
+    replicaFinding(fieldOf(info, "role"), Number(fieldOf(info, "connected_slaves") ?? 0)),
   ];
+}
+
+function persistenceFinding(info: string): Finding {
+  const check = "persistence";
+  if (fieldOf(info, "kvrocks_version")) return { check, level: "ok", message: "Kvrocks keeps its data on disk" };
+  if (fieldOf(info, "aof_enabled") === "1") return { check, level: "ok", message: "appendonly is on" };
+  const message = "a restart forgets the locks: set appendonly yes, or wait for the longest ttl before a start";
+  return { check, level: "warn", message };
+}
+
+function fieldOf(info: string, name: string): string | undefined {
+  return new RegExp(`^${name}:(\\S+)`, "m").exec(info)?.[1];
 }
 
 function replicaFinding(role: string | undefined, replicas: number): Finding {

@@ -89,8 +89,13 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
   }
 
   async diagnose(): Promise<readonly Finding[]> {
+    const { connections, settings } = this.deployment;
     await this.connect();
-    return keepProcessAlive(diagnoseServers(this.deployment.connections.primaries()));
+    const isCurrent = await keepProcessAlive(connections.topology.update());
+    const findings = await keepProcessAlive(diagnoseServers(connections.primaries(), settings.namespace));
+    if (isCurrent) return findings;
+    const message = "the nodes of the cluster disagree about the owners of slots: run redis-cli --cluster check";
+    return [...findings, { check: "cluster", level: "warn", message }];
   }
 
   async connect(): Promise<void> {
@@ -138,12 +143,19 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
   ): Promise<Reply> {
     const { connections } = this.deployment;
     const keys = this.keysOf(checkKey(key), layout);
+    const server = connections.serverOf(keys.slot);
     try {
       return await keepProcessAlive(connections.run(script, keys, args, monotonicNow() + defaultBackendTimeout));
     } catch (error) {
       if (await this.deployment.lacksNewRights(error, layout, keys.lock))
         return this.run(script, key, args, this.deployment.layout);
-      throw scriptError(error, keys, { key });
+      const failure = scriptError(error, keys, { key });
+      // A primary that is gone sends no redirect to its successor.
+      if (server !== "" && failure instanceof LockBackendError && failure.retryable && failure.noEffect) {
+        await keepProcessAlive(connections.topology.reload());
+        if (connections.serverOf(keys.slot) !== server) return this.run(script, key, args, layout);
+      }
+      throw failure;
     }
   }
 

@@ -1,6 +1,7 @@
+import { movingSlotsError } from "../client/cluster-topology.js";
 import type { CommandConnections } from "../client/command-connections.js";
 import type { ServerConnection } from "../client/driver/driver.js";
-import { isErrorReply } from "../client/errors/error-reply.js";
+import { errorCodeOf } from "../client/errors/error-reply.js";
 
 /** Names that the server looks at for one answer. It answers nobody else meanwhile. */
 const scanned = 1_000;
@@ -17,13 +18,13 @@ export async function* lockNames(
 ): AsyncGenerator<readonly string[], void> {
   // The pattern of Redis has more special characters than ours.
   const match = escaped(namespace) + pattern.split("*").map(escaped).join("*");
-  for (const server of connections.primaries()) {
+  for await (const server of connections.topology.everyPrimary()) {
     let cursor = "0";
     do {
       const reply = await server.send("SCAN", cursor, "MATCH", match, "COUNT", scanned);
       const [next, names] = reply as [string | number, readonly string[]];
       cursor = String(next);
-      const locks = await Promise.all(names.map((name) => isLock(server, name)));
+      const locks = await Promise.all(names.map((name) => isLock(server, name))).catch(explainRedirect);
       yield names.filter((_, index) => locks[index]).map((name) => name.slice(namespace.length));
     } while (cursor !== "0");
   }
@@ -34,10 +35,14 @@ export async function isLockString(server: ServerConnection, name: string): Prom
   try {
     return mark.test(String(await server.send("GETRANGE", name, 0, markLength - 1)));
   } catch (error) {
-    // It has no text, or has moved to another node.
-    if (isErrorReply(error) && /^(?:WRONGTYPE|MOVED|ASK)\b/.test(error.message)) return false;
+    if (errorCodeOf(error) === "WRONGTYPE") return false;
     throw error;
   }
+}
+
+/** A redirect says nothing about the key, and its new node may have been scanned already. */
+function explainRedirect(error: unknown): never {
+  throw ["MOVED", "ASK"].includes(errorCodeOf(error)) ? movingSlotsError(error) : error;
 }
 
 function escaped(text: string): string {

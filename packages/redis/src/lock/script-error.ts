@@ -5,6 +5,7 @@ import type { LockKeys } from "../client/keys/lock-keys.js";
 import { brokenCounterError } from "./scripts/lib/fencing-token.js";
 import { endlessHoldError } from "./scripts/lib/group-holds.js";
 import { otherLimitError, otherTypeError } from "./scripts/lib/lock-string.js";
+import { noTimeError } from "./scripts/lib/server-time.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
 import { toLockError } from "../client/errors/lock-error.js";
 
@@ -19,6 +20,9 @@ export function scriptError(
   { key, limit }: { readonly key: string; readonly limit?: number | undefined },
 ): LockError {
   const said = isNativeError(error) ? error.message : "";
+  if (said.startsWith(`${noTimeError} `)) return timeError(key, said.slice(noTimeError.length + 1), error);
+  // Servers that replicate the text of a script, and not its effects, refuse the first write after TIME.
+  if (said.includes("not allowed after non deterministic commands")) return timeError(key, said, error);
   const [, code, found = ""] = ownErrors.exec(said) ?? [];
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
   if (code === brokenCounterError) return counterError(key, keys.fence, found, error);
@@ -36,6 +40,13 @@ export function claimError(
   { retryable = true, noEffect = false }: { readonly retryable?: boolean; readonly noEffect?: boolean } = {},
 ): LockBackendError {
   return new LockBackendError(`redis ${what} about "${key}"`, { key, retryable, noEffect });
+}
+
+function timeError(key: string, said: string, cause: unknown): LockBackendError {
+  const message =
+    `Cannot use the lock "${key}": redis refuses the command TIME in scripts, and dlock needs it for leases and fencing tokens. ` +
+    `Allow the command, or use another server. The server said: ${said}`;
+  return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
 /** No token can follow the counter. Only people can repair it: they have to know how large the tokens were. */

@@ -1,7 +1,7 @@
 import type { Connection } from "./connection.js";
 import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
 import { addressOf, type ServerName } from "./server-name.js";
-import { addressOfNode, isSlotList, type SlotRange } from "./slot-list.js";
+import { addressOfNode, isSlotList, slotOwnersOf, type SlotRange } from "./slot-list.js";
 import { isErrorReply } from "../errors/error-reply.js";
 import { notConnectedError } from "../errors/lock-error.js";
 import { hashSlotCount } from "../keys/hash-slot.js";
@@ -32,6 +32,7 @@ export class ClusterClient implements DriverClient {
   readonly #kept = new Set<Connection>();
   /** Empty before the client connects, and after it was closed. */
   #slots: readonly ServerName[] = [];
+  #slotOwners = "";
   #refreshing = false;
   #ends = 0;
 
@@ -45,6 +46,10 @@ export class ClusterClient implements DriverClient {
   get connected(): boolean {
     for (const node of this.#nodes.values()) if (node.connected) return true;
     return false;
+  }
+
+  get slotOwners(): string {
+    return this.#slotOwners;
   }
 
   /** Asks one node after the other for the slots. Rejects with the reason of the last one if none answers. */
@@ -153,6 +158,7 @@ export class ClusterClient implements DriverClient {
       else setTimeout(() => node.end(), silenceTimeout).unref();
     }
     this.#slots = slots;
+    this.#slotOwners = slotOwnersOf(ranges);
     for (const server of servers) void this.#keep(this.#nodeOf(server));
     this.#watch.serversChanged();
   }

@@ -43,6 +43,8 @@ export interface Subscriber {
 export interface DriverClient extends Pick<ServerConnection, "connect" | "run"> {
   readonly isCluster: boolean;
   readonly connected: boolean;
+  /** Changes when the client learns that a slot has another primary. Empty without a cluster. */
+  readonly slotOwners: string;
   /** Ends the connections. Resolves when `connect` may be called again. */
   disconnect(): Promise<void>;
   /** Ends the connections for good. */

@@ -6,6 +6,7 @@ import type { OpenConnection } from "./single-connection.js";
 /** One server, or the primary that Sentinel names. */
 export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
+  readonly slotOwners = "";
   readonly #watch: DriverWatch;
   readonly #distrust: () => void;
 

@@ -12,7 +12,7 @@ export function isSlotList(answer: unknown): answer is readonly SlotRange[] {
 export type SlotRange = readonly [
   first: number,
   last: number,
-  ...nodes: (readonly [host: string | null, port: number])[],
+  ...nodes: (readonly [host: string | null, port: number, id?: string])[],
 ];
 
 /**
@@ -20,10 +20,16 @@ export type SlotRange = readonly [
  * reached where the answer came from, whatever port it names. Where the host is left out (null), all nodes are at the host of that one.
  */
 export function addressOfNode(
-  [host, port]: readonly [host: string | null, port: number],
+  [host, port]: readonly [host: string | null, port: number, id?: string],
   own: { readonly host?: string | undefined; readonly port?: number | undefined },
 ): readonly [host: string, port: number] {
   return host === "" ? [own.host ?? "", own.port ?? port] : [host ?? own.host ?? "", port];
+}
+
+/** Returns a string that is equal for two lists if they give each slot to the same primary. It has node ids, because nodes may see different addresses. */
+export function slotOwnersOf(ranges: readonly SlotRange[]): string {
+  const owners = ranges.map(([first, last, primary]) => `${first}-${last} ${primary?.[2] ?? primary?.join(":")}`);
+  return owners.toSorted().join();
 }
 
 function nodesIn(ranges: readonly SlotRange[]): ReadonlySet<string> {

@@ -3,6 +3,7 @@ import type { Address } from "@dlock/core/adapter";
 import { askInClear, probe, speaksTls } from "@dlock/core/tls";
 import { tlsLockError, tlsPortError } from "../errors/tls-error.js";
 import { FirstWords } from "./first-words.js";
+import { refusingProxyError } from "./proxy-probe.js";
 
 /** ms that a server has for its answer. */
 const timeout = 500;
@@ -12,11 +13,16 @@ const slowHandshake = 500;
 const certificateDemand = 250;
 
 /**
- * Finds out why a server ends connections: the client does not speak TLS, has no certificate, or nobody is let in. `tls`: the options of the
+ * Finds out why a server ends connections: the client does not speak TLS, has no certificate, nobody is let in, or a proxy refuses a command. `tls`: the options of the
  * connection that was ended. Resolves with the error, or with `undefined` if there is another reason. Never rejects.
  */
 export async function hangUpReason(peer: Address, tls: ConnectionOptions | undefined): Promise<unknown> {
-  if (tls !== undefined) return handshakeFailure(peer, tls);
+  return (
+    (await (tls === undefined ? plainFailure(peer) : handshakeFailure(peer, tls))) ?? refusingProxyError(peer, tls)
+  );
+}
+
+async function plainFailure(peer: Address): Promise<unknown> {
   const secure = speaksTls(peer, timeout);
   // Redis without TLS says nothing to a handshake, and answers a PING at once.
   const plain = speaksClearText(peer).then((clear) => !clear && secure);

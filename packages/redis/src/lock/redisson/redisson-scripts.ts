@@ -4,6 +4,7 @@ import type { ClaimScripts } from "../scripts/claim-scripts.js";
 import { fencingTokenLua, freshFenceLua } from "../scripts/lib/fencing-token.js";
 import { longestHold } from "../scripts/lib/group-holds.js";
 import { otherTypeError, revokedMark } from "../scripts/lib/lock-string.js";
+import { nowLua } from "../scripts/lib/server-time.js";
 import { decodeRenew } from "../scripts/renew.js";
 import { decodeTry } from "../scripts/try-reply.js";
 import { channelOf } from "./redisson-names.js";
@@ -102,7 +103,8 @@ local function isWaitedFor()
   return (redis.pcall('PUBSUB', '${terms.sharded ? "SHARDNUMSUB" : "NUMSUB"}', KEYS[2])[2] or 0) > 0
 end
 
-local claim, ttl, now = ARGV[1], tonumber(ARGV[2]), serverMicros()
+local claim, ttl = ARGV[1], tonumber(ARGV[2])
+${nowLua}
 if now > tonumber(ARGV[3]) then return {now} end
 local fence = fenceOf(KEYS[1], claim)
 if fence then
@@ -130,7 +132,8 @@ return fence`,
     }),
     renew: new Script({
       lua: `${tokens}
-local ttl, shortens, now = tonumber(ARGV[2]), ARGV[3] ~= '', serverMicros()
+local ttl, shortens = tonumber(ARGV[2]), ARGV[3] ~= ''
+${nowLua}
 if shortens and now > tonumber(ARGV[3]) then return now end
 local fence, revoked = fenceOf(KEYS[1], ARGV[1])
 if not fence then return 0 elseif revoked then return 'revoked' end

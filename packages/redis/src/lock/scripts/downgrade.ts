@@ -1,6 +1,7 @@
 import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** Arguments of the script `downgrade`. */
 export interface DowngradeArgs {
@@ -19,7 +20,7 @@ export interface DowngradeArgs {
 export const downgradeScript: Script<DowngradeArgs, boolean> = new Script({
   lua: `${lockStringLua}${queueLua}
 local claim = ARGV[1]
-local now = serverMicros()
+${nowLua}
 local value, other = lockString()
 if other then return other end
 value = removeExpiredHolds(value, now)

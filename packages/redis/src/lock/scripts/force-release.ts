@@ -1,6 +1,7 @@
 import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** Arguments of the script `force-release`. */
 export interface ForceReleaseArgs {
@@ -26,7 +27,7 @@ export const forceReleaseScript: Script<ForceReleaseArgs, number> = new Script({
   lua: `${lockStringLua}${queueLua}
 local value, other = lockString()
 if other then return other end
-local now = serverMicros()
+${nowLua}
 value = removeExpiredHolds(value, now)
 local ended, after, leave = 0
 for place = 1, #ARGV, 2 do

@@ -1,5 +1,6 @@
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** The lock and its queue, as the server has them. */
 export interface Inspection {
@@ -29,8 +30,7 @@ export const inspectScript: Script<void, Inspection> = new Script({
   lua: `${lockStringLua}
 local value, other = lockString()
 if other then return other end
-local time = redis.call('TIME')
-local now = time[1] * 1000000 + time[2]
+${nowLua}
 local ends = {}
 for _, item in ipairs(redis.call('ZRANGE', KEYS[4], 0, -1)) do
   ends[#ends + 1] = item

@@ -1,6 +1,7 @@
 import { longestWait, queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** Arguments of the script `release`. */
 export interface ReleaseArgs {
@@ -50,7 +51,7 @@ if other then
 end
 local held = fenceOf(value, claim)
 ${queueLua}
-local now = serverMicros()
+${nowLua}
 if held and successor and now <= tonumber(ARGV[4]) then
   local head = waiterAt(0)
   local fence = (not head or claimOf(head) == successor) and not neighbourWithTurn(now) and enter(successor, now, ARGV[3], '')

@@ -3,6 +3,7 @@ import { longestHold } from "./lib/group-holds.js";
 import { longestWait, queueLua } from "./lib/hand-over.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** Arguments of the script `renew`. */
 export interface RenewArgs {
@@ -42,8 +43,7 @@ export const renewScript: Script<RenewArgs, RenewReply> = new Script({
 local claim, ttl, shortens = ARGV[1], tonumber(ARGV[2]), ARGV[3] ~= ''
 local value, other = lockString()
 if other then return other end
-local time = redis.call('TIME')
-local now = time[1] * 1000000 + time[2]
+${nowLua}
 if shortens and now > tonumber(ARGV[3]) then return now end
 local alone = fenceOf(value, claim)
 if alone then

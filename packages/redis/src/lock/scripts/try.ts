@@ -5,6 +5,7 @@ import { handOverLua, longestWait } from "./lib/hand-over.js";
 import { lockStringLua, otherLimitError } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { decodeTry, farthestProposal, flagBits, type TryReply } from "./try-reply.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** µs for which the processes of another release are expected to come again. */
 const neighbourhood = 60_000_000;
@@ -51,8 +52,7 @@ export interface TryArgs {
 export const tryScript: Script<TryArgs, TryReply> = new Script({
   lua: `
 local claim, ttl = ARGV[1], ARGV[2]
-local time = redis.call('TIME')
-local now = time[1] * 1000000 + time[2]
+${nowLua}
 if now > tonumber(ARGV[3]) then return {now} end
 ${freshFenceLua}
 -- The usual case: one who will hold alone finds neither a holder nor a queue, and perhaps the counter of an earlier release.

@@ -1,6 +1,7 @@
 import { queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { nowLua } from "./lib/server-time.js";
 
 /** Arguments of the script `undo`. */
 export interface UndoArgs {
@@ -29,7 +30,7 @@ export interface UndoArgs {
 export const undoScript: Script<UndoArgs, boolean> = new Script({
   lua: `${lockStringLua}${queueLua}
 local claim, ticket, fence = ARGV[1], ARGV[2], ARGV[4]
-local now = serverMicros()
+${nowLua}
 local value, other = lockString()
 if other then return other end
 value = removeExpiredHolds(value, now)

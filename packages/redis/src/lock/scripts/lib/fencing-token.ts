@@ -39,14 +39,8 @@ local function freshFence(now, alone, proposed)
 end
 `;
 
-/** Lua functions for the server's clock and the next fencing token of the slot. They come after `freshFenceLua`. */
+/** Lua functions for the next fencing token of the slot. They come after `freshFenceLua`. */
 export const fencingTokenLua: string = `
--- Returns the server's time in µs.
-local function serverMicros()
-  local time = redis.call('TIME')
-  return time[1] * 1000000 + time[2]
-end
-
 local function isError(reply)
   return type(reply) == 'table' and reply.err ~= nil
 end

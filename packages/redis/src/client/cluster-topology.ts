@@ -1,0 +1,88 @@
+import { LockBackendError } from "@dlock/core";
+import { delay, monotonicNow } from "@dlock/core/adapter";
+import type { DriverClient, ServerConnection } from "./driver/driver.js";
+import { isSlotList, slotOwnersOf } from "./driver/slot-list.js";
+import { isErrorReply } from "./errors/error-reply.js";
+
+/** How long the nodes get to learn of a change from each other. */
+const gossipTimeoutMs = 5_000;
+const pollDelayMs = 100;
+
+/**
+ * Keeps the slot map of the client current for calls that visit every primary. A command about one key is redirected when the map is stale, but
+ * SCAN and INFO are not, and a new primary would never be visited. Without a cluster, the map is always current.
+ */
+export class ClusterTopology {
+  readonly #client: DriverClient;
+
+  constructor(client: DriverClient) {
+    this.#client = client;
+  }
+
+  /** Reads the slot map from any node. Never rejects. */
+  async reload(): Promise<void> {
+    // `connect` would open a client again that was closed.
+    if (this.#client.isCluster && this.#client.connected) await this.#client.connect().catch(() => {});
+  }
+
+  /** Reloads the slot map until all primaries confirm it. Resolves with false if they keep disagreeing. */
+  async update(): Promise<boolean> {
+    const deadline = monotonicNow() + gossipTimeoutMs;
+    for (let reloads = 0; !(await this.#isConfirmed()); reloads++) {
+      if (monotonicNow() >= deadline) return false;
+      if (reloads > 0) await delay(pollDelayMs, { background: true });
+      await this.reload();
+    }
+    return true;
+  }
+
+  /** Yields each primary. Throws a retryable `LockBackendError` if a key may have been on none of them while it was visited. */
+  async *everyPrimary(): AsyncGenerator<ServerConnection, void> {
+    const client = this.#client;
+    if (!client.isCluster) return yield* client.primaries();
+    if (!(await this.update())) throw movingSlotsError();
+    const { slotOwners } = client;
+    yield* client.primaries();
+    // The keys of a slot that is being moved are on two nodes, and a new node is in no slot map until it has its first slot.
+    const migrating = await Promise.all(client.primaries().map(isMigrating));
+    if (migrating.includes(true) || !(await this.#isConfirmed()) || client.slotOwners !== slotOwners) {
+      throw movingSlotsError();
+    }
+  }
+
+  /** One node is not enough: it may not know of a change yet. A primary that cannot be reached fails when it is visited. */
+  async #isConfirmed(): Promise<boolean> {
+    const client = this.#client;
+    if (!client.isCluster) return true;
+    const { slotOwners } = client;
+    const reported = await Promise.all(client.primaries().map(slotOwnersAt));
+    return client.slotOwners === slotOwners && reported.every((each) => each === undefined || each === slotOwners);
+  }
+}
+
+/** Returns the error for a listing that may be incomplete. */
+export function movingSlotsError(cause?: unknown): LockBackendError {
+  const message =
+    "Cannot list all locks: the redis cluster is moving slots or failing over. Try again when it has finished.";
+  return new LockBackendError(message, { cause, retryable: true, noEffect: true });
+}
+
+async function slotOwnersAt(node: ServerConnection): Promise<string | undefined> {
+  try {
+    await node.connect();
+    const ranges = await node.send("CLUSTER", "SLOTS");
+    return isSlotList(ranges) ? slotOwnersOf(ranges) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+async function isMigrating(node: ServerConnection): Promise<boolean> {
+  try {
+    return /\[\d+->-/.test(String(await node.send("CLUSTER", "NODES")));
+  } catch (error) {
+    // Earlier releases needed no permission for this command.
+    if (isErrorReply(error)) return false;
+    throw error;
+  }
+}
