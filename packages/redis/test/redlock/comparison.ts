@@ -53,6 +53,10 @@ export async function programRunner(): Promise<
           events.push(`${event}: ${error.name} ${error.message.split(" script: ")[0]}`),
         );
       }
+      // After NOSCRIPT, the script of a slow minority would arrive behind the next command of the program. One server covers that path.
+      for (const client of servers > 1 ? clients : []) {
+        for (const { value } of Object.values<Untyped>(redlock.scripts)) client.script("LOAD", value).catch(() => {});
+      }
       return redlock;
     };
     const see: Scene["see"] = async (pending) => {
