@@ -20,6 +20,7 @@ const subjects = {
   "@dlock/core/telemetry": "Metrics and traces of locks and jobs, for OpenTelemetry.",
   "@dlock/core/tls": "The checks of TLS options that all adapters share.",
   "@dlock/redis": "Locks on Redis and Valkey: one server, Sentinel, a cluster, or a majority of servers.",
+  "@dlock/redis/redlock4": "The drop-in replacement for redlock 4.",
   "@dlock/sql":
     "Locks on PostgreSQL, MySQL, MariaDB and SQLite, locks in your transactions, and writes under a fencing token.",
   "@dlock/sql/mysql": "The provider for MySQL and MariaDB alone, for bundles without the other drivers.",
