@@ -8,7 +8,7 @@ import {
   withDeadline,
 } from "@dlock/core/adapter";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
-import type { ServerVersion, SessionId, SessionSettings } from "../families/contract/session.js";
+import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
 import type { Strategy } from "../families/contract/strategy.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
@@ -46,6 +46,7 @@ export class Connector {
   #isProven = false;
   #hasInspected = false;
   #ownSessions: boolean | undefined;
+  #hasHiddenPooler: boolean | undefined;
   /** What a connection leads to, once a pooler was found in between. */
   #pooled: Omit<Opened, "connection"> | undefined;
   #closed = false;
@@ -162,9 +163,11 @@ export class Connector {
     // Each question would wait for a session of the pooler, as whoever opens a connection does already.
     if (this.#pooled !== undefined && settings.alone !== true) return { connection, ...this.#pooled };
     const { session } = this.source.family;
-    const { id, ...server } = await session.identify((sql) => connection.ask(sql));
-    const direct =
-      id.backend === String(driver.backend) || (settings.alone === true && (await this.#haveOwnSessions(failed)));
+    const identity = await session.identify((sql) => connection.ask(sql));
+    const { id, dialect, version } = identity;
+    const server = { dialect, version };
+    const direct = await this.#isDirect(identity, connection, driver, settings, failed);
+    if (identity.isShared) driver.sendAsText?.();
     if (direct || !session.isLentByPoolers) await this.source.prepare?.(driver.raw);
     if (direct) {
       driver.cancelBy?.(() => this.end(id));
@@ -178,8 +181,26 @@ export class Connector {
       }
     } else for (const sql of session.proxied) await connection.ask(sql);
     const found = { ...server, direct, id };
-    if (!direct && session.isLentByPoolers) this.#pooled = found;
+    if (!direct && session.isLentByPoolers && !identity.isShared) this.#pooled = found;
     return { connection, ...found };
+  }
+
+  /** Resolves with true if the session is dlock's own, as far as `settings` need it to be. */
+  async #isDirect(
+    { id, client, isShared }: SessionIdentity,
+    connection: Connection,
+    driver: DriverConnection,
+    { alone, holdsLocks }: SessionSettings,
+    failed: AbortSignal,
+  ): Promise<boolean> {
+    if (isShared) return false;
+    // A server that sees this very socket has nothing in front of it, and its log is spared the error of the probe.
+    if (holdsLocks && client !== driver.localAddress) {
+      const { session } = this.source.family;
+      this.#hasHiddenPooler ??= await session.hasHiddenPooler?.((sql) => connection.ask(sql));
+      if (this.#hasHiddenPooler) return false;
+    }
+    return id.backend === String(driver.backend) || (alone === true && (await this.#haveOwnSessions(failed)));
   }
 
   /** Resolves with true if no other client gets the sessions of these connections, although their numbers say so. */

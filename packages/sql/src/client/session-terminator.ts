@@ -1,3 +1,4 @@
+import { LockBackendError } from "@dlock/core";
 import { DeadlineTimer, delay, monotonicNow } from "@dlock/core/adapter";
 import type { SessionId, SessionStatements } from "../families/contract/session.js";
 import { hasCode } from "../families/transport/error-code.js";
@@ -58,6 +59,11 @@ export class SessionTerminator {
       throw error;
     }
     if (left > 0 && monotonicNow() >= since + this.#statements.endsWithin) {
+      // The address may lead to a pooler by now, which it did not when the session was opened.
+      if (await this.#statements.hasHiddenPooler?.((sql) => connection.ask(sql, deadline))) {
+        const message = "a session that may hold a lock has not ended, and cannot be terminated through a pooler";
+        throw new LockBackendError(message, { retryable: true });
+      }
       await connection.ask(kill, deadline).catch((error: unknown) => {
         if (!hasCode(error, this.#statements.unknownSession)) throw error;
       });

@@ -19,6 +19,12 @@ const ignored = [
   "pool_timeout",
   "socket_timeout",
   "statement_cache_size",
+  "max_connection_lifetime",
+  "max_idle_connection_lifetime",
+  "single_use_connections",
+  // dlock needs UTF-8 and UTC, and sets them itself.
+  "charset",
+  "timezone",
   "supa",
   "workaround",
   "reconnect",
@@ -46,10 +52,14 @@ function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
   const { address: place, query } = splitUrl(url);
   // If the query names a socket, tools leave the host out.
   const address =
-    query["host"] || query["socketPath"] ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : place;
+    query["host"] || query["socketPath"] || query["socket"]
+      ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost")
+      : place;
   if (address.includes("#")) return refuseUrl(url, "a # written as %23");
   const [, hosts = ""] = /^[^:]*:\/\/(?:[^/]*@)?([^/]*)/.exec(address) ?? [];
-  if (hosts.includes(",")) return refuseUrl(url, "one host: dlock does not choose among several");
+  // A path names the folder of a socket, and may have a comma.
+  if (hosts.includes(",") || /^[^/]*,/.test(query["host"] ?? ""))
+    return refuseUrl(url, "one host: dlock does not choose among several");
   if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, accepted);
   decode(url, url);
   if (!/^\/[^/@]+$/.test(new URL(address).pathname))

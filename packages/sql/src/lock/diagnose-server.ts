@@ -5,7 +5,8 @@ import type { StrategyParts } from "./strategy/strategy-parts.js";
 /** Resolves with the findings about a server, for which it opens a connection of its own. Rejects with an error of dlock. */
 export async function diagnoseServer({ connector, location, strategy }: StrategyParts): Promise<readonly Finding[]> {
   const deadline = monotonicNow() + defaultBackendTimeout;
-  const opened = await connector.open(deadline);
+  const holdsLocks = strategy !== "version";
+  const opened = await connector.open(deadline, { alone: holdsLocks, holdsLocks });
   try {
     const { table } = location;
     const schema = await location.find(opened, deadline);

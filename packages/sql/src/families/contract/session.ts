@@ -18,6 +18,8 @@ export interface SessionSettings {
   readonly lockWait?: number | undefined;
   /** true: the session is of use only if no other client gets it. */
   readonly alone?: boolean | undefined;
+  /** true: the session holds locks, so that it may have to be terminated from another one. */
+  readonly holdsLocks?: boolean | undefined;
 }
 
 /** The server of a session. */
@@ -37,10 +39,24 @@ export interface SessionId {
   readonly list?: string | undefined;
 }
 
+/** A session, as its server describes it. */
+export interface SessionIdentity extends ServerVersion {
+  readonly id: SessionId;
+  /** PostgreSQL: the address and port from which the server sees the connection come. */
+  readonly client?: string | undefined;
+  /** true: the server has one session for all its clients, as PGlite does. */
+  readonly isShared?: boolean | undefined;
+}
+
 /** The statements of one family of servers about sessions. */
 export interface SessionStatements {
   /** Resolves with the server and the session. Rejects with `LockConfigError` for a database that cannot keep keys apart. */
-  identify(ask: AskSession): Promise<ServerVersion & { readonly id: SessionId }>;
+  identify(ask: AskSession): Promise<SessionIdentity>;
+  /**
+   * Resolves with true if a pooler answers that passes the session numbers of its server on, so that they do not reveal it. May leave an
+   * error in the log of a server that has no such pooler.
+   */
+  hasHiddenPooler?(ask: AskSession): Promise<boolean>;
   /** Asks for the `name` with which a session began. Left out: the numbers of sessions tell whose they are. */
   readonly nameAtStart?: string | undefined;
   /** Returns the statements that end a session from another one: the first one counts what is `left_over`, the other one ends it. */

@@ -1,8 +1,10 @@
 import { LockConfigError } from "@dlock/core";
 import type { SessionStatements } from "../contract/session.js";
+import { codeOf } from "../transport/error-code.js";
 
 /** ms that a statement may go on whose client has ended. */
 const leftover = 10_000;
+const unknownSetting = "42704";
 
 /**
  * Returns a source that has the session of a process, as `session`. A role that `ALTER ROLE … SET role` has set may not see the sessions of its own
@@ -12,7 +14,8 @@ const sessionOf = (pid: string) => `(SELECT pg_catalog.set_config('role', 'none'
   LATERAL pg_catalog.pg_stat_get_activity(CASE login.role WHEN 'none' THEN ${pid} END) AS session`;
 
 const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.current_setting('server_version_num') AS version,
-  pg_catalog.current_setting('server_encoding') AS encoding,
+  pg_catalog.current_setting('server_encoding') AS encoding, pg_catalog.version() AS banner,
+  pg_catalog.host(pg_catalog.inet_client_addr()) || ':' || pg_catalog.inet_client_port() AS client,
   (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS mark`;
 
 /**
@@ -35,7 +38,19 @@ export const postgresSession: SessionStatements = {
     const [answer = {}] = await ask(identity);
     if (typeof answer["encoding"] === "string") checkEncoding(answer["encoding"]);
     const id = { backend: String(answer["backend"]), mark: String(answer["mark"]) };
-    return { dialect: "postgres", version: Number(answer["version"]), id };
+    // PGlite is PostgreSQL in single-user mode, compiled to WebAssembly. Early versions name only their compiler.
+    const isShared = /PGlite|Emscripten/i.test(String(answer["banner"]));
+    return { dialect: "postgres", version: Number(answer["version"]), id, client: String(answer["client"]), isShared };
+  },
+  // Pgpool-II answers this itself. It takes a terminated session for a server that shuts down, and detaches that server for all its clients.
+  async hasHiddenPooler(ask) {
+    try {
+      await ask("SHOW pool_version /* dlock looks for Pgpool-II: an error is expected without it */");
+      return true;
+    } catch (error) {
+      if (codeOf(error) === unknownSetting) return false;
+      throw error;
+    }
   },
   // The start tells it from a later session, since numbers of processes come again. Without a start it is the session of another login: nobody
   // knows if it is the one.

@@ -123,7 +123,7 @@ export class SessionPool {
   }
 
   async #open(idle: number, deadline: number): Promise<Opened> {
-    const opened = await this.#connector.open(deadline, { idle, lockWait: waitSlice, alone: true });
+    const opened = await this.#connector.open(deadline, { idle, lockWait: waitSlice, alone: true, holdsLocks: true });
     const { connection, dialect, version, direct } = opened;
     const oldest = this.#connector.source.family.session.oldest[dialect]?.sessions;
     if (direct && (oldest === undefined || version >= oldest.version)) return opened;
@@ -132,7 +132,7 @@ export class SessionPool {
     throw new LockConfigError(
       "strategy",
       this.#strategy,
-      '"version" behind a connection pooler such as pgbouncer: it lends one connection to many, and this strategy\'s locks belong to a connection. Or name the server itself',
+      "\"version\" behind a connection pooler such as pgbouncer or Pgpool-II, and on PGlite: this strategy's locks belong to a session, and the sessions there are not dlock's own. Or name the server itself",
     );
   }
 }

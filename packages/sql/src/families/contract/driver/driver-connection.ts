@@ -6,6 +6,8 @@ export interface DriverConnection {
   readonly backend: number | null;
   /** Host and port that it connects to; `undefined` for a Unix socket or a stream of a knex of the application. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
+  /** PostgreSQL: the address and port of this end of the connection; `undefined` for a Unix socket. */
+  readonly localAddress?: string | undefined;
   /** true: the server has said something since it was connected to. */
   readonly heard: boolean;
   /** The driver's own connection object, for what a knex of the application does to its connections. */
@@ -23,6 +25,8 @@ export interface DriverConnection {
   cancelBy?(terminate: () => Promise<void>): void;
   /** PostgreSQL: to be called when no pooler stands between. Statements that come again are prepared by name from then on. */
   prepareByName?(): void;
+  /** PostgreSQL: to be called when other clients share the session at the same time. Each call is one message from then on. */
+  sendAsText?(): void;
   end(): Promise<void>;
   destroy(): void;
   /** Calls back once it has ended, for whatever reason. */

@@ -27,6 +27,8 @@ const staleStatement: readonly unknown[] = ["0A000", "26000"];
 /** ms that a cancel request may take. */
 const cancelTimeout = 1_000;
 
+const quotedOrPlaceholder = /"[^"]*"|'[^']*'|\$(\d+)/g;
+
 const ignore = (): void => {};
 
 /** A connection of `pg`, over a stream that looks at all that the server says. */
@@ -37,6 +39,7 @@ export class PostgresDriverConnection implements DriverConnection {
   /** true: a knex of the application has one socket, and no other can be made. */
   readonly #single: boolean;
   #names: StatementNames | undefined;
+  #sendsText = false;
   #ended: unknown;
   /** The answer to the last statements. */
   #answer: Promise<unknown> = Promise.resolve();
@@ -71,6 +74,10 @@ export class PostgresDriverConnection implements DriverConnection {
     return dial || host.startsWith("/") ? undefined : { host, port };
   }
 
+  get localAddress(): string | undefined {
+    return this.#stream.localAddress;
+  }
+
   get heard(): boolean {
     return this.#stream.heard;
   }
@@ -84,6 +91,10 @@ export class PostgresDriverConnection implements DriverConnection {
     this.#names = new StatementNames();
   }
 
+  sendAsText(): void {
+    this.#sendsText = true;
+  }
+
   query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     return (this.#answer = this.#query(statements));
   }
@@ -92,6 +103,7 @@ export class PostgresDriverConnection implements DriverConnection {
     const [first] = statements;
     // Without values the text may be several statements, in one transaction.
     if (first?.values.length === 0 && statements.length === 1) return [await this.#runText(first.text)];
+    if (this.#sendsText) return this.#runInline(statements);
     try {
       return await this.#runBatch(statements);
     } catch (error) {
@@ -105,6 +117,16 @@ export class PostgresDriverConnection implements DriverConnection {
 
   async #runText(text: string): Promise<Reply> {
     return replyOf(await this.raw.query({ text, types }));
+  }
+
+  /** PGlite's socket server mixes the messages of its clients, so values that are sent apart may be bound to the statement of another client. */
+  async #runInline(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
+    const inline = ({ text, values }: BoundStatement): string =>
+      text.replaceAll(quotedOrPlaceholder, (found, index?: string) =>
+        index === undefined ? found : this.raw.escapeLiteral(String(values[Number(index) - 1])),
+      );
+    const results = await this.raw.query({ text: statements.map(inline).join(";\n"), types });
+    return [results].flat().map(replyOf);
   }
 
   #runBatch(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {

@@ -23,6 +23,7 @@ export interface PgClient {
   connect(): Promise<unknown>;
   query(query: PgQuery): unknown;
   query(query: { readonly text: string; readonly types: object }): Promise<PgResult | PgResult[]>;
+  escapeLiteral(text: string): string;
   end(): Promise<void>;
   on(event: "error" | "end", listener: (error?: unknown) => void): unknown;
   on(

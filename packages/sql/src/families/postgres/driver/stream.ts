@@ -7,6 +7,11 @@ import { openSocket, type PostgresAddress } from "./socket.js";
 export class PostgresStream extends DriverStream<PostgresReplyGuard> {
   /** The address to connect to. It is set before `pg` calls `connect`, whose arguments say less. */
   address: PostgresAddress | undefined;
+  #localAddress: string | undefined;
+
+  get localAddress(): string | undefined {
+    return this.#localAddress;
+  }
 
   connect(): this {
     const opening = this.address === undefined ? Promise.reject(new Error("no address")) : this.#open(this.address);
@@ -19,6 +24,7 @@ export class PostgresStream extends DriverStream<PostgresReplyGuard> {
     // The driver looks for it, where a knex of the application binds the log-in to the certificate.
     if (socket instanceof TLSSocket)
       Object.assign(this, { getPeerCertificate: (detailed: boolean) => socket.getPeerCertificate(detailed) });
+    if (socket.localPort !== undefined) this.#localAddress = `${socket.localAddress}:${socket.localPort}`;
     this.attach(socket);
     this.emit("connect");
   }
