@@ -2,6 +2,8 @@
 import { setImmediate } from "node:timers";
 import { LockConfigError } from "@dlock/core";
 import { commitFailure } from "./commit-failure.js";
+import { type CommitProgress, watchCommit } from "./commit-hooks.js";
+import { nestedTransaction, nestingOf } from "./nesting.js";
 
 /** Begins a transaction, calls `scope`, and commits when that resolves. Most libraries have a function like this. */
 export type Begin<Transaction> = (scope: (trx: Transaction) => Promise<void>) => Promise<void>;
@@ -19,12 +21,19 @@ export async function workInScope<Transaction, Result>(
   let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
   /** Settles when the statements of the last attempt are over. */
   let working: Promise<void> | undefined;
+  let commit: CommitProgress | undefined;
+  let isOpen = (): boolean => false;
   try {
     await begin(library, async (trx) => {
       let isOver = () => {};
       working = new Promise((resolve) => (isOver = resolve));
       try {
+        const nesting = nestingOf(trx);
+        if (nesting.isSavepoint) throw nestedTransaction();
+        isOpen = () => nesting.isOpen();
         outcome = { result: await work(trx, isOver) };
+        commit?.stop();
+        commit = watchCommit(trx);
       } catch (error) {
         outcome = { error };
         throw error;
@@ -35,11 +44,14 @@ export async function workInScope<Transaction, Result>(
   } catch (error) {
     if (outcome === undefined) throw error;
     // The library may have put another error around that of the work.
-    throw "error" in outcome ? outcome.error : commitFailure(error, key);
+    throw "error" in outcome ? outcome.error : commitFailure(error, key, commit?.state());
   } finally {
+    commit?.stop();
     // Some libraries reject as soon as the connection breaks. The lock has to stay for as long as the work goes on.
     await working;
   }
+  // A wrapper has joined an open transaction. The error lets its owner roll back what was written.
+  if (isOpen()) throw nestedTransaction();
   if (outcome && "result" in outcome) return outcome.result;
   const accepted = "one that resolves after COMMIT, and calls the scope before";
   throw new LockConfigError("transaction", "a function that resolved early", accepted);

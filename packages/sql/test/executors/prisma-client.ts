@@ -2,7 +2,7 @@ import { PrismaMariaDb } from "@prisma/adapter-mariadb";
 import { PrismaPg } from "@prisma/adapter-pg";
 import { getPrismaClient } from "@prisma/client/runtime/client";
 
-interface RawClient {
+export interface RawClient {
   $queryRawUnsafe(sql: string, ...values: unknown[]): Promise<unknown>;
   $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
 }
@@ -15,7 +15,7 @@ export interface PrismaClient extends RawClient {
   $disconnect(): Promise<void>;
   $transaction<Result>(
     work: (tx: RawClient) => Promise<Result>,
-    options?: { readonly timeout: number },
+    options?: { readonly timeout?: number; readonly isolationLevel?: string },
   ): Promise<Result>;
 }
 

@@ -1,0 +1,122 @@
+import { LockConfigError } from "@dlock/core";
+import { checkFields } from "@dlock/core/adapter";
+import { inKnex } from "./knex-transaction.js";
+import { nestedTransaction } from "./nesting.js";
+import { beginOnMysql, beginOnPg, type MysqlTransactionPool, type PgTransactionPool } from "./pool-transaction.js";
+import type { Begin } from "./scoped-transaction.js";
+import { transactionMode } from "./transaction-mode.js";
+import { beginByWrapper, type TransactionWrapper } from "./wrapper-transaction.js";
+
+/** How transactions begin on the `database` of `lockedTransaction`. */
+export interface Library {
+  /** `wrapper`: code of the application, which may do something else than begin a transaction. */
+  readonly kind: "knex" | "library" | "wrapper";
+  readonly begin: Begin<unknown>;
+}
+
+type Scope = (trx: unknown) => Promise<void>;
+
+interface OptionsFirst {
+  transaction(scope: Scope): Promise<void>;
+  transaction(options: unknown, scope: Scope): Promise<void>;
+}
+
+interface KyselyBuilder {
+  setIsolationLevel(level: string): KyselyBuilder;
+  setAccessMode(mode: string): KyselyBuilder;
+  execute(scope: Scope): Promise<void>;
+}
+
+interface PrismaClient {
+  $transaction(scope: Scope, options: object | undefined): Promise<void>;
+}
+
+interface MikroOrmManager {
+  isInTransaction(): boolean;
+  transactional(scope: Scope, options: object): Promise<void>;
+}
+
+interface PostgresJs {
+  begin(mode: string, scope: Scope): Promise<void>;
+}
+
+/** Recognizes a library by its methods. Throws `LockConfigError` for a transaction, an unknown object, and options that would have no effect. */
+export function libraryOf(given: unknown, options: object | undefined, key: string): Library {
+  const database = Object(given) as Readonly<Record<string, unknown>>;
+  const has = (...methods: readonly string[]): boolean => methods.every((name) => typeof database[name] === "function");
+  const isKnex = typeof given === "function" && has("transaction");
+  if (isKnex && database["isTransaction"]) {
+    throw new LockConfigError("knex", "a transaction", "the knex it belongs to: a savepoint commits nothing");
+  }
+  if (isKnex) {
+    if (options !== undefined) checkFields("transaction", options, ["isolationLevel", "readOnly"]);
+    return { kind: "knex", begin: (scope) => inKnex(given, scope, options, key) };
+  }
+  // It has `rollback` outside of a transaction too.
+  if (has("transactional", "isInTransaction")) return library(beginOnMikroOrm(given as MikroOrmManager, options));
+  if (database["isTransaction"] || has("rollback") || has("savepoint", "unsafe")) throw nestedTransaction();
+  if (has("transaction")) return byTransactionMethod(given, has, options);
+  if (has("$transaction", "$connect")) return library((scope) => (given as PrismaClient).$transaction(scope, options));
+  if (has("$queryRawUnsafe")) throw nestedTransaction();
+  if (has("begin", "unsafe")) {
+    const mode = transactionMode(options);
+    // postgres.js removes commas, which PostgreSQL does not need.
+    return library((scope) => (given as PostgresJs).begin(mode, scope));
+  }
+  if (has("connect") && "totalCount" in database) {
+    return library(beginOnPg(given as PgTransactionPool, transactionMode(options)));
+  }
+  // A pool with callbacks has `promise` in mysql2, and a parameter in mariadb.
+  if (has("getConnection", "query") && !has("promise") && (given as MysqlTransactionPool).getConnection.length === 0) {
+    return library(beginOnMysql(given as MysqlTransactionPool, transactionMode(options)));
+  }
+  const accepted =
+    "knex, Kysely, Drizzle, Prisma, TypeORM, Sequelize, orm.em of MikroORM, postgres.js, a pool of pg, mysql2/promise or mariadb (not a single connection, and not with callbacks), or { transaction: (scope, options) => … }";
+  throw new LockConfigError("database", given, accepted);
+}
+
+function byTransactionMethod(
+  database: unknown,
+  has: (...methods: readonly string[]) => boolean,
+  options: object | undefined,
+): Library {
+  if (has("selectFrom", "withoutPlugins")) return library(beginOnKysely(database as never, options));
+  if (has("createQueryBuilder", "getRepository")) return library(beginOnTypeorm(database as OptionsFirst, options));
+  if (has("getQueryInterface")) {
+    const sequelize = database as OptionsFirst;
+    return library((scope) => (options ? sequelize.transaction(options, scope) : sequelize.transaction(scope)));
+  }
+  const isDrizzle = has("$with", "select");
+  return { kind: isDrizzle ? "library" : "wrapper", begin: beginByWrapper(database as TransactionWrapper, options) };
+}
+
+function library(begin: Begin<unknown>): Library {
+  return { kind: "library", begin };
+}
+
+function beginOnKysely(
+  kysely: { transaction(): KyselyBuilder },
+  options: { readonly isolationLevel?: string; readonly accessMode?: string } = {},
+): Begin<unknown> {
+  checkFields("transaction", options, ["isolationLevel", "accessMode"]);
+  let builder = kysely.transaction();
+  if (options.isolationLevel !== undefined) builder = builder.setIsolationLevel(options.isolationLevel);
+  if (options.accessMode !== undefined) builder = builder.setAccessMode(options.accessMode);
+  return (scope) => builder.execute(scope);
+}
+
+function beginOnTypeorm(source: OptionsFirst, options: { readonly isolationLevel?: unknown } = {}): Begin<unknown> {
+  checkFields("transaction", options, ["isolationLevel"]);
+  const { isolationLevel } = options;
+  if (isolationLevel === undefined) return (scope) => source.transaction(scope);
+  if (typeof isolationLevel === "string") return (scope) => source.transaction(isolationLevel.toUpperCase(), scope);
+  throw new LockConfigError("transaction.isolationLevel", isolationLevel, 'a string such as "SERIALIZABLE"');
+}
+
+function beginOnMikroOrm(em: MikroOrmManager, options: { readonly propagation?: string } = {}): Begin<unknown> {
+  return (scope) => {
+    if (em.isInTransaction() && options.propagation !== "requires_new") throw nestedTransaction();
+    // Without `clear`, the task would get entities from the identity map, as they were before the lock was taken.
+    return em.transactional(scope, { clear: true, ...options });
+  };
+}

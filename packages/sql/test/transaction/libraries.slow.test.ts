@@ -1,0 +1,301 @@
+import { createLocks, type Locks } from "@dlock/core";
+import { lockedTransaction } from "@dlock/sql";
+import { createPool as createCallbackPool } from "mariadb/callback";
+import { createPool as createMariadbPool } from "mariadb";
+import { createPool } from "mysql2";
+import pg from "pg";
+import { Sequelize } from "sequelize";
+import { DataSource } from "typeorm";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { newTable, openServers, type Server } from "../helpers/server.js";
+import { key, libraryCases, mikroOrm, type Run, wrapper } from "./library-cases.js";
+
+const servers = await Promise.all(
+  (await openServers("postgres", "mariadb", "mysql")).map(async (server) => ({
+    ...server,
+    cases: await libraryCases(server),
+  })),
+);
+const nested = { code: "LOCK_CONFIG", message: expect.stringContaining("a savepoint commits nothing") as string };
+
+async function memory(): Promise<Locks> {
+  const locks = await createLocks("memory:");
+  onTestFinished(() => locks.close());
+  return locks;
+}
+
+/** A table with one account, whose balance is 100. */
+async function account({ database }: Server) {
+  const table = newTable();
+  await database.query(`CREATE TABLE ${table} (id int PRIMARY KEY, balance int CHECK (balance >= 0))`);
+  await database.query(`INSERT INTO ${table} VALUES (1, 100)`);
+  const balance = async () => (await database.query(`SELECT balance FROM ${table}`))[0]?.["balance"];
+  return { table, balance, withdraw: `UPDATE ${table} SET balance = balance - 10` };
+}
+
+describe.each(servers)("on $name", (server) => {
+  describe.each(server.cases)("$title", (library) => {
+    const wrapped = wrapper((scope) => library.transaction(scope));
+
+    test("commits while the lock is held, by itself and through a wrapper", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const result = await library.locked(locks, {}, async (run) => {
+        await run(withdraw);
+        return [await balance(), (await locks.inspect(key)).holders.length];
+      });
+      expect([result, await balance()]).toEqual([[100, 1], 90]);
+      await lockedTransaction(locks, wrapped, key, async (trx) => library.run(trx, withdraw));
+      expect(await balance()).toBe(80);
+    });
+
+    test("rolls back when the task fails", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const mine = new Error("mine");
+      const failing = library.locked(locks, {}, async (run) => {
+        await run(withdraw);
+        throw mine;
+      });
+      await expect(failing).rejects.toBe(mine);
+      expect(await balance()).toBe(100);
+    });
+
+    test("rolls back when the lock is lost before COMMIT", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const late = library.locked(locks, { ttl: 500, autoRenew: false }, async (run) => {
+        await run(withdraw);
+        await expect.poll(async () => (await locks.inspect(key)).holders).toEqual([]);
+      });
+      await expect(late).rejects.toMatchObject({ code: "LOCK_LOST" });
+      expect(await balance()).toBe(100);
+    });
+
+    test("uses the isolation level", async () => {
+      const [locks, { table }] = [await memory(), await account(server)];
+      const isSerializable = async (run: Run) => {
+        if (server.postgres) return JSON.stringify(await run("SHOW transaction_isolation")).includes('"serializable"');
+        // Only at this level does a plain read lock its rows.
+        await run(`SELECT * FROM ${table}`);
+        return (await server.database.query(`SELECT * FROM ${table} FOR UPDATE SKIP LOCKED`)).length === 0;
+      };
+      expect(await library.locked(locks, { transaction: library.serializable }, isSerializable)).toBe(true);
+      expect(await library.locked(locks, {}, isSerializable)).toBe(false);
+    });
+
+    test("refuses an isolation level that a wrapper drops", async () => {
+      const options = { transaction: library.serializable };
+      const dropping = lockedTransaction(await memory(), wrapped, key, options, () => expect.fail("the task ran"));
+      await expect(dropping).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "transaction" });
+    });
+
+    test("refuses an open transaction", async () => {
+      const locks = await memory();
+      const inside = library.transaction((outer) =>
+        lockedTransaction(locks, outer as never, key, () => expect.fail("the task ran")),
+      );
+      await expect(inside).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    });
+
+    test.runIf(library.savepoint)("refuses a wrapper that makes a savepoint", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const inside = library.transaction((outer) => {
+        const database = wrapper(async (scope) => library.savepoint?.(outer as never, scope));
+        return lockedTransaction(locks, database, key, async (trx) => library.run(trx, withdraw));
+      });
+      await expect(inside).rejects.toMatchObject(nested);
+      expect(await balance()).toBe(100);
+    });
+
+    const canTell = server.postgres || ["knex", "Prisma", "TypeORM", "Sequelize", "MikroORM"].includes(library.title);
+    test.runIf(canTell)("refuses a wrapper that joins an open transaction", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const inside = library.transaction((outer) => {
+        const database = wrapper(async (scope) => await scope(outer));
+        return lockedTransaction(locks, database, key, async (trx) => library.run(trx, withdraw));
+      });
+      await expect(inside).rejects.toMatchObject(nested);
+      expect(await balance()).toBe(100);
+    });
+
+    test.runIf(server.postgres)("lets a task set its own level and leave a savepoint open", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      await lockedTransaction(locks, wrapped, key, async (trx) => {
+        for (const sql of ["SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "SAVEPOINT own", withdraw]) {
+          await library.run(trx, sql);
+        }
+      });
+      expect(await balance()).toBe(90);
+    });
+
+    test.runIf(server.postgres)("reports that a caught error has rolled the transaction back", async () => {
+      const caught = library.locked(await memory(), {}, (run) => Promise.resolve(run("SELECT 1 / 0")).catch(() => {}));
+      await expect(caught).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: true });
+    });
+  });
+
+  describe("MikroORM's unit of work", () => {
+    async function open() {
+      const [locks, { table, balance }] = [await memory(), await account(server)];
+      const { em, entity, close } = await mikroOrm(server, table);
+      onTestFinished(close);
+      return { locks, table, balance, em: em.fork(), entity };
+    }
+
+    test("is not committed if the lock is lost during the flush", async () => {
+      const { locks, balance, em, entity } = await open();
+      const isFree = async () => (await locks.inspect(key)).holders.length === 0;
+      em.getEventManager().registerSubscriber({ beforeUpdate: () => expect.poll(isFree).toBe(true) });
+      const database = { transaction: em.transactional.bind(em) };
+      const late = lockedTransaction(locks, database, key, { ttl: 1_000, autoRenew: false }, async (fork) => {
+        (await fork.findOneOrFail(entity, 1)).balance = 1;
+      });
+      await expect(late).rejects.toMatchObject({ code: "LOCK_LOST" });
+      expect(await balance()).toBe(100);
+    });
+
+    test("fails with the error of the flush", async () => {
+      const { locks, em, entity } = await open();
+      const mine = new Error("mine");
+      em.getEventManager().registerSubscriber({ beforeUpdate: () => Promise.reject(mine) });
+      const failing = lockedTransaction(locks, em, key, async (fork) => {
+        (await fork.findOneOrFail(entity, 1)).balance = 1;
+      });
+      await expect(failing).rejects.toBe(mine);
+    });
+
+    test("does not begin with entities that were loaded before the lock", async () => {
+      const { locks, table, balance, em, entity } = await open();
+      await em.findOneOrFail(entity, 1);
+      await server.database.query(`UPDATE ${table} SET balance = 50`);
+      await lockedTransaction(locks, em, key, async (fork) => {
+        (await fork.findOneOrFail(entity, 1)).balance -= 10;
+      });
+      expect(await balance()).toBe(40);
+    });
+  });
+
+  describe("a hook that fails", () => {
+    const mine = new Error("mine");
+    const committed = { cause: mine, noEffect: false, message: expect.stringContaining("was committed") as string };
+    const fail = () => Promise.reject(mine);
+
+    test("after the COMMIT of Sequelize is reported as committed", async () => {
+      const { balance, withdraw } = await account(server);
+      const sequelize = new Sequelize(server.database.url.replace(/^mariadb:/, "mysql:"), { logging: false });
+      onTestFinished(() => sequelize.close());
+      const hooked = lockedTransaction(await memory(), sequelize, key, async (transaction) => {
+        transaction.afterCommit(fail);
+        await sequelize.query(withdraw, { transaction });
+      });
+      await expect(hooked).rejects.toMatchObject(committed);
+      expect(await balance()).toBe(90);
+    });
+
+    test.runIf(server.postgres)("after a failed COMMIT of Sequelize is not", async () => {
+      const { table, balance, withdraw } = await account(server);
+      await server.database.query(
+        `ALTER TABLE ${table} ADD parent int REFERENCES ${table} DEFERRABLE INITIALLY DEFERRED`,
+      );
+      const sequelize = new Sequelize(server.database.url, { logging: false });
+      onTestFinished(() => sequelize.close());
+      const hooked = lockedTransaction(await memory(), sequelize, key, async (transaction) => {
+        transaction.afterCommit(fail);
+        await sequelize.query(`${withdraw}, parent = 2`, { transaction });
+      });
+      await expect(hooked).rejects.toThrow("not known");
+      expect(await balance()).toBe(100);
+    });
+
+    describe.each([
+      { event: "beforeTransactionCommit", error: { message: "mine" }, left: 100 },
+      { event: "afterTransactionCommit", error: committed, left: 90 },
+    ])("in $event", ({ event, error, left }) => {
+      test("of TypeORM tells whether it was committed", async () => {
+        const { balance, withdraw } = await account(server);
+        const source = await new DataSource({ type: server.name, url: server.database.url }).initialize();
+        onTestFinished(() => source.destroy());
+        source.subscribers.push({ [event]: fail });
+        const hooked = lockedTransaction(await memory(), source, key, (manager) => manager.query(withdraw));
+        await expect(hooked).rejects.toMatchObject(error);
+        expect(await balance()).toBe(left);
+      });
+
+      test("of MikroORM tells whether it was committed", async () => {
+        const { balance, withdraw } = await account(server);
+        const { em, close } = await mikroOrm(server);
+        onTestFinished(close);
+        em.getEventManager().registerSubscriber({ [event]: fail });
+        const hooked = lockedTransaction(await memory(), em, key, (fork) => fork.execute(withdraw));
+        await expect(hooked).rejects.toMatchObject(error);
+        expect(await balance()).toBe(left);
+      });
+    });
+  });
+
+  test.runIf(server.postgres)("a wrapper may run queries first, and have options with a default", async () => {
+    const pool = new pg.Pool({ connectionString: server.database.url });
+    onTestFinished(() => pool.end());
+    const database = {
+      async transaction<Result>(scope: (client: pg.PoolClient) => Promise<Result>, options: object = {}) {
+        const client = await pool.connect();
+        await client.query(`BEGIN ISOLATION LEVEL ${(options as { isolationLevel: string }).isolationLevel}`);
+        await client.query("SELECT set_config('app.tenant', '7', true); SAVEPOINT retry");
+        const result = await scope(client).finally(() => client.query("COMMIT"));
+        client.release();
+        return result;
+      },
+    };
+    const [locks, options] = [await memory(), { transaction: { isolationLevel: "serializable", retries: 3 } }];
+    // Often, because the check for an open transaction compares times.
+    for (let calls = 0; calls < 200; calls++) {
+      const { rows } = await lockedTransaction(locks, database, key, options, (client) =>
+        client.query("SHOW transaction_isolation"),
+      );
+      expect(rows).toEqual([{ transaction_isolation: "serializable" }]);
+    }
+  });
+
+  test.runIf(server.postgres)("a pool of pg survives a connection that ends during the task", async () => {
+    const pool = new pg.Pool({ connectionString: server.database.url, max: 1 });
+    onTestFinished(() => pool.end());
+    const locks = await memory();
+    const dying = lockedTransaction(locks, pool, key, async (client) => {
+      const { rows } = await client.query<{ id: number }>("SELECT pg_backend_pid() AS id");
+      const ended = new Promise((resolve) => client.once("end", resolve));
+      await server.database.terminate(rows[0]!.id);
+      await ended;
+    });
+    await expect(dying).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: true });
+    const readOnly = lockedTransaction(locks, pool, key, { transaction: { readOnly: true } }, (client) =>
+      client.query("CREATE TABLE never_made ()"),
+    );
+    await expect(readOnly).rejects.toThrow("read-only");
+  });
+
+  test.runIf(server.name === "mariadb")("a COMMIT of mariadb without a reply has an unknown outcome", async () => {
+    const [{ withdraw }, link] = [await account(server), await server.database.link()];
+    const pool = createMariadbPool(`${link.url.replace(/^mysql:/, "mariadb:")}?connectionLimit=1`);
+    onTestFinished(() => pool.end());
+    const cut = lockedTransaction(await memory(), pool, key, async (connection) => {
+      await connection.query(withdraw);
+      const query = connection.query.bind(connection);
+      connection.query = ((sql: string) => {
+        const reply = query(sql);
+        if (sql === "COMMIT") link.cut();
+        return reply;
+      }) as typeof query;
+    });
+    await expect(cut).rejects.toThrow("whether it took effect is not known");
+  });
+
+  test.runIf(server.name === "mariadb")("pools with callbacks are refused", async () => {
+    const { url } = server.database;
+    const pools = [
+      createPool(url.replace(/^mariadb:/, "mysql:")),
+      createCallbackPool(url.replace(/^mysql:/, "mariadb:")),
+    ];
+    for (const pool of pools) {
+      onTestFinished(() => new Promise<void>((resolve) => pool.end(() => resolve())));
+      await expect(lockedTransaction(await memory(), pool as never, key, () => {})).rejects.toThrow("mysql2/promise");
+    }
+  });
+});
