@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapter";
+import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } from "@dlock/core/adapter";
 import { type Strategy, strategyNames } from "../families/contract/strategy.js";
 import { checkTable } from "../families/tables/table-name.js";
 
@@ -23,7 +23,7 @@ export interface SqlOptions {
    * gets it, which is faster for holds of about a millisecond. Default true.
    */
   readonly queue?: boolean | undefined;
-  /** Is called with every notice of the provider about itself. Must not throw. Default: notices are dropped. */
+  /** Is called with every notice of the provider about itself. Must not throw. Default: critical notices become process warnings. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
@@ -44,10 +44,12 @@ export const defaultTable = "dlock_leases";
 /** The options that a URL may have. */
 export const optionFields: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
 
+const warn: ProviderContext["emit"] = (notice) => warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
+
 /** Returns the options, checked and complete. Throws `LockConfigError`. */
 export function settingsOf(options: SqlOptions): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
-  const { strategy = "version", table = defaultTable, schema, connections, emit = () => {} } = options;
+  const { strategy = "version", table = defaultTable, schema, connections, emit = warn } = options;
   const { notify = false, queue = true } = options;
   checkOneOf("strategy", strategy, strategyNames);
   checkOneOf("notify", notify, [true, false]);

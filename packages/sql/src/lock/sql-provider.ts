@@ -5,12 +5,13 @@ import {
   checkOneOf,
   checkText,
   keepProcessAlive,
+  mergeOptions,
   type Password,
   passwordFields,
   takePassword,
 } from "@dlock/core/adapter";
 import type { KnexLike } from "../families/contract/knex-client.js";
-import { type Settings, settingsOf, type SqlOptions } from "../config/options.js";
+import { optionFields, type Settings, settingsOf, type SqlOptions } from "../config/options.js";
 import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
@@ -37,7 +38,7 @@ export interface SqliteFile {
 
 /** A server for dlock to connect to. */
 export interface SqlServer extends Password {
-  /** `postgres:`, `postgresql:`, `mysql:` or `mariadb:`, with a database and without options of dlock's. */
+  /** `postgres:`, `postgresql:`, `mysql:` or `mariadb:`, with a database. Of dlock's options it may have only `schema`, as Prisma's URLs do. */
   readonly url: string;
   /**
    * Options of `node:tls` for a connection with TLS: `ca`, `cert`, `key`, `rejectUnauthorized`, `servername` … Not together with `ssl…` in
@@ -82,13 +83,15 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
     const { url, password } = takePassword(checkText("url", where.url, undefined, Number.POSITIVE_INFINITY), where);
     const named = parseUrl(url);
     if ("filename" in named) throw new LockConfigError("url", where.url, "a server; { filename } names a file");
-    if (Object.keys(named.query).length > 0)
-      throw new LockConfigError(
-        "url",
-        Object.keys(named.query)[0],
-        "options not in its query, but in the second argument: sqlProvider({ url }, { table })",
-      );
-    return openServer(urlSource({ url: named.url, tls: tlsBeside(named.url, where.tls), password }), options);
+    // Prisma's URLs have a schema. It means the same here as for `createLocks`.
+    const [other] = Object.keys(named.query).filter((name) => name !== "schema");
+    if (other !== undefined) {
+      const accepted = "options not in its query, but in the second argument: sqlProvider({ url }, { table })";
+      throw new LockConfigError("url", other, accepted);
+    }
+    checkFields("options", options, [...optionFields, "emit"]);
+    const source = urlSource({ url: named.url, tls: tlsBeside(named.url, where.tls), password });
+    return openServer(source, mergeOptions(named.query, options));
   }
   checkFile(where);
   return sqliteProvider("filename", where, options);

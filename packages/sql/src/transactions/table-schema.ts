@@ -1,5 +1,8 @@
-import { LockBackendError } from "@dlock/core";
+import { LockBackendError, LockConfigError } from "@dlock/core";
 import { delay } from "@dlock/core/adapter";
+import { bound } from "../client/database/bound-statement.js";
+import { settingsOf } from "../config/options.js";
+import type { Ask } from "../families/contract/table-place.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
 import { isOver, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";
@@ -83,6 +86,31 @@ async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: 
   // The table of another strategy may be all that the role may use.
   const mayRead = trx.checkRights(only, wait.table, wait.key).then(() => true);
   if (!(await mayRead.catch(() => false))) return undefined;
+  if (!(await isFoundByProvider(trx, wait, only))) return undefined;
   const [mark] = await trx.rows(putSchema(leases.look, family.quote(only)), []);
   return Number(mark?.["layout"]) === leases.layout ? only : undefined;
+}
+
+/**
+ * Applies the rules of a provider to the search path, on the connection of the transaction. Rejects with the provider's `LockConfigError` for a path
+ * that does not lead to the table.
+ */
+async function isFoundByProvider(trx: TransactionRunner, wait: TransactionWait, schema: string): Promise<boolean> {
+  const { family, searchPath, prepare } = trx.source;
+  const ask: Ask = (sql, bindings) => {
+    const { text, values } = bound(family, sql, bindings, "");
+    return trx.rows(text, values);
+  };
+  const { emit } = trx.locks?.settings ?? settingsOf({});
+  const search = { table: wait.table, named: wait.schema, known: undefined, searchPath, isBorrowed: true, emit, ask };
+  const leadsThere = async (hasOwnPath: boolean) =>
+    (await family.locate({ ...search, hasOwnPath, run: (sql) => trx.count(sql) })).schema === schema;
+  if (prepare === undefined) return leadsThere(false);
+  // The provider uses the path that `prepare` sets, unless it finds a pooler. Only the provider can decide if the two paths differ.
+  try {
+    return (await leadsThere(false)) && (await leadsThere(true));
+  } catch (error) {
+    if (error instanceof LockConfigError) return false;
+    throw error;
+  }
 }

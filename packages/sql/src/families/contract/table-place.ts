@@ -22,6 +22,8 @@ export interface TableSearch {
    * anybody's.
    */
   readonly hasOwnPath: boolean;
+  /** The session is in a transaction of the application, which may have changed its role. */
+  readonly isBorrowed?: boolean | undefined;
   readonly emit: ProviderContext["emit"];
   readonly ask: Ask;
   /** Runs a text as it is. */

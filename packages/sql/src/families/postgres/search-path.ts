@@ -64,6 +64,11 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   return { schema: target, exists: false };
 }
 
+/** Returns true if the search path leads to this schema, by its name or as that of a role. */
+export function isOnPath(schema: string, path: readonly string[], roles: readonly string[]): boolean {
+  return path.includes(schema) || (path.includes(userEntry) && roles.includes(schema));
+}
+
 /** Returns true for schemas that are the server's own. Temporary tables are in one of these too. */
 export function isSystem(name: string): boolean {
   return name.startsWith("pg_") || name === "information_schema";

@@ -1,0 +1,33 @@
+import { createLocks } from "@dlock/core";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { locksOf, opened } from "../helpers/fresh-database.js";
+import { newKey, openServers } from "../helpers/server.js";
+
+describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ postgres, database }) => {
+  async function expectSameLocks(url: string): Promise<void> {
+    const locks = await createLocks(url);
+    onTestFinished(() => locks.close());
+    const key = `${newKey()} ü€`;
+    await locks.acquire(key);
+    for (const other of [url, database.url])
+      expect(await (await locksOf(opened(other))).tryAcquire(key)).toBeUndefined();
+  }
+
+  test.each([
+    "connection_limit=5&connect_timeout=10&pool_timeout=0&socket_timeout=0&max_idle_connection_lifetime=0",
+    "charset=latin1&timezone=%2B09:00",
+    ...(postgres ? ["schema=public"] : []),
+  ])("both entry points accept ?%s", (query) => expectSameLocks(`${database.url}?${query}`));
+
+  test.runIf(!postgres)("socket names the socket", async () => {
+    const [row] = await database.query("SELECT CONCAT(@@datadir, @@socket) AS socket");
+    const url = new URL(database.url);
+    url.port = "1";
+    const path = String(row?.["socket"]);
+    for (const socket of [encodeURIComponent(path), `(${path})`]) await expectSameLocks(`${url.href}?socket=${socket}`);
+  });
+});
+
+test("several hosts in the query are refused by name", async () => {
+  await expect(createLocks("postgres://app@/app?host=127.0.0.1,127.0.0.2")).rejects.toThrow("one host");
+});
