@@ -23,6 +23,7 @@ export class ConnectionPool {
   readonly #connector: Connector;
   readonly #size: number;
   readonly #queue: ConnectionQueue;
+  readonly #warmUpFailed: (error: unknown) => void;
   /** The one that was used last is at the end. `since`: monotonic ms. */
   #idle: { readonly opened: Opened; readonly since: number }[] = [];
   /** `since`: monotonic ms. `timer`: makes it one of the slow ones. */
@@ -36,7 +37,9 @@ export class ConnectionPool {
   /** Connections that are being opened. */
   #coming = 0;
 
-  constructor(connector: Connector, size: number) {
+  /** `warmUpFailed` gets the errors of `warmUp`, which no caller sees. */
+  constructor(connector: Connector, size: number, warmUpFailed: (error: unknown) => void) {
+    this.#warmUpFailed = warmUpFailed;
     this.#connector = connector;
     this.#size = size;
     const message = `statements wait for one of ${size} connections: the server answers slowly, or gives no more of them`;
@@ -174,7 +177,8 @@ export class ConnectionPool {
   #warm(opened: Opened): void {
     if (this.warmUp === undefined || this.#warming.has(opened)) return;
     const deadline = monotonicNow() + openTimeout;
-    this.#warming.set(opened, Promise.allSettled(this.warmUp.map((one) => opened.connection.runAll([one], deadline))));
+    const runs = this.warmUp.map((one) => opened.connection.runAll([one], deadline).catch(this.#warmUpFailed));
+    this.#warming.set(opened, Promise.all(runs));
   }
 
   #forget(opened: Opened): void {

@@ -2,7 +2,7 @@ import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply, Row } from "../families/contract/database.js";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
-import { endsConnection, isReadOnly, serverFailure } from "./server-failure.js";
+import { endsConnection, isReadOnly, statementFailure } from "./server-failure.js";
 
 /** ms after which a connection to a server that takes no writes is given up: a new one may lead to the server that took its place. */
 const readOnlyPause = 1_000;
@@ -175,7 +175,7 @@ export class Connection {
     if (takesNoWrites) this.#writeRefused();
     const isStandby = takesNoWrites && monotonicNow() > this.#since + readOnlyPause;
     if (isStandby || endsConnection(error)) void this.destroy(error);
-    call.reject(serverFailure(error, this.#server));
+    call.reject(statementFailure(error, this.#server));
   }
 
   #cutOff(why: string): LockBackendError {

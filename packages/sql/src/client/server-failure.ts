@@ -30,6 +30,15 @@ export function serverFailure(error: unknown, what: string, connecting = false):
   });
 }
 
+/** As `serverFailure`, for a statement on dlock's own tables. The server does not say what a lock timeout waited for, so this names the usual cause. */
+export function statementFailure(error: unknown, server: string): LockError {
+  const failure = serverFailure(error, server);
+  if (!wasRefusedAs("lockTimeout", error)) return failure;
+  const cause =
+    "Another session has locked dlock's table or a row of it: a backup (give mysqldump --single-transaction), a restore, a migration or LOCK TABLES";
+  return new LockBackendError(`${failure.message}. ${cause}`, { cause: error, retryable: true, noEffect: true });
+}
+
 /** Returns true if the driver could not make sense of an answer: no server that works sends that. */
 function isNonsense(error: unknown): boolean {
   if (error instanceof ProtocolError || error instanceof TypeError || error instanceof RangeError) return true;

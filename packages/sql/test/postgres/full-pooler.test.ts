@@ -38,3 +38,20 @@ test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
     expect(await held.release()).toBe(true);
   }),
 );
+
+test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
+  "a renewal that waits in a full pooler is reported",
+  async () => {
+    const pooler = await startPgbouncer(await sharedDatabase("postgres"), { default_pool_size: "1" });
+    onTestFinished(() => pooler.stop());
+    const warnings: string[] = [];
+    const locks = await createLocks(pooler.url, { on: { warning: ({ message }) => void warnings.push(message) } });
+    onTestFinished(() => locks.close());
+    await locks.acquire(newKey(), { ttl: 3_000 });
+    const client = new pg.Client(pooler.url);
+    await client.connect();
+    onTestFinished(() => client.end());
+    await client.query("BEGIN");
+    await expect.poll(() => warnings.join()).toContain("Give dlock a pool of its own");
+  },
+);

@@ -6,6 +6,7 @@ import type { ServerFamily } from "../../families/contract/server-family.js";
 import { ConnectionPool } from "../connection-pool.js";
 import type { Connector, Opened } from "../connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
+import { StallWarnings } from "./stall-warnings.js";
 import type { TableLocation } from "./table-location.js";
 
 /** ms that one statement may take, at least. */
@@ -19,6 +20,7 @@ export class ServerDatabase implements Database {
   readonly #pool: ConnectionPool;
   readonly #urgent: readonly (readonly [sql: string, Bindings])[];
   readonly #creating = new Map<readonly string[], Promise<void>>();
+  readonly #stalls: StallWarnings;
 
   /**
    * `urgent`: statements that must not wait for another round trip. They are run once on each new connection, where the driver prepares a
@@ -33,7 +35,9 @@ export class ServerDatabase implements Database {
     this.#connector = connector;
     this.#family = connector.source.family;
     this.#location = location;
-    this.#pool = new ConnectionPool(connector, connections);
+    this.#stalls = new StallWarnings(connector);
+    // The warm-up is an empty renewal, and real ones wait behind it.
+    this.#pool = new ConnectionPool(connector, connections, (error) => this.#stalls.renewalFailed(error));
     this.#urgent = this.#family.preparesStatements ? urgent : [];
   }
 
@@ -49,7 +53,7 @@ export class ServerDatabase implements Database {
       const schema = await this.#location.find(opened, deadline);
       const statements = sql.split(";\n").map((one) => this.#bind(opened, one, bindings, schema));
       // A statement that was sent may come to its end: to cancel it would cost a connection.
-      const replies = await opened.connection.runAll(statements, deadline);
+      const replies = await this.#stalls.watch(opened.connection.runAll(statements, deadline), opened, limits);
       // After the statement with which the tables were found.
       if (this.#location.found) this.#pool.warmUp ??= this.#urgent.map((urgent) => this.#bind(opened, ...urgent));
       return replies.at(-1) ?? { rows: [], affected: 0 };
