@@ -1,4 +1,5 @@
-import { withDeadline } from "@dlock/core/adapter";
+import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { settingsOf } from "../config/options.js";
 import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
 import type { LockRowStatements } from "../families/contract/statements/lock-rows.js";
 import { TableLocation } from "../client/database/table-location.js";
@@ -14,6 +15,8 @@ import { RowWait } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
+
+const maxNamingMs = 1_000;
 
 /** The rows that each transaction has locked, by the name of the store and the key. */
 const lockedRows = new WeakMap<object, Set<string>>();
@@ -42,6 +45,7 @@ async function lockAtOnce(
   const mine = lockedRows.get(trx.outermost) ?? new Set();
   lockedRows.set(trx.outermost, mine);
   const { sql: take = "", locked = [] } = sql.takeInTransaction ?? {};
+  const isNew = !mine.has(name);
   const rowWait = new RowWait(trx, wait);
   const attempt = async (deadline: number) => {
     // Each time, since old rows are deleted. To look for a missing row would lock the gap into which others insert it.
@@ -69,6 +73,7 @@ async function lockAtOnce(
   try {
     const [heartbeat, pause] = [new Heartbeat(trx), pauses()];
     await tryUntilTaken(wait, attempt, (signal) => heartbeat.during(pause, signal));
+    if (isNew) await rows.nameHolder(wait.key);
   } finally {
     release();
   }
@@ -82,7 +87,7 @@ class CompanionRows {
   readonly #ensuring = new Map<string, Promise<void>>();
 
   constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
-    this.#location = new TableLocation(source, { table, schema, emit: () => {} });
+    this.#location = new TableLocation(source, settingsOf({ table, schema }));
     this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
     this.#sql = sql;
   }
@@ -104,6 +109,12 @@ class CompanionRows {
     const ensuring = this.#insert(key, defaultDeadline()).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return ensuring;
+  }
+
+  /** Counts a token, because `inspect` shows the owner of the last one as the holder. Never rejects: the lock does not depend on it. */
+  async nameHolder(key: string): Promise<void> {
+    const holder = { key, claim: "", owner: "a transaction" };
+    await this.#tokens.nextToken(holder, monotonicNow() + maxNamingMs).catch(() => {});
   }
 
   /** Resolves with true if the row is there and nobody has locked it. */

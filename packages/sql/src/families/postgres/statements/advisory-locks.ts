@@ -22,9 +22,10 @@ JOIN pg_catalog.pg_database ON pg_database.oid = pg_locks.database AND datname =
 WHERE locktype = 'advisory' AND objsubid = 1 AND granted AND mode = '${mode}'
 AND (CAST(classid AS bigint) << 32) | CAST(objid AS bigint) = ${id}`;
 
-/** A row if somebody has the lock alone. `id` is an expression. */
+/** A row if a claim has the lock alone. A transaction of the application has it in both modes, and counts no token. `id` is an expression. */
 export function advisoryHeld(id: string): string {
-  return `SELECT 1 AS held FROM ${granted(id, "ExclusiveLock")}`;
+  return `SELECT 1 AS held FROM ${granted(id, "ExclusiveLock")}
+AND pid NOT IN (SELECT pid FROM ${granted(id, "ShareLock")} AND pid IS NOT NULL)`;
 }
 
 /**

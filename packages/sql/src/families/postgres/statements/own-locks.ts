@@ -36,11 +36,18 @@ END`.replaceAll("'", "''")}'`;
 
 const nobody = "NULL AS holder, NULL AS odd";
 
+/**
+ * Takes a lock by number, which it needs twice. It also takes the shared mode, which tells `inspect` that the last token is not this holder's. The form
+ * that could wait is granted at once; the other one is refused while a writer waits.
+ */
+const passes = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
+  THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
+
 /** A lock by number, which is an advisory lock. */
 export function postgresOwnNumber(number: string): OwnLock {
   return {
-    take: "SELECT 1 AS taken WHERE pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))",
-    names: [number],
+    take: `SELECT 1 AS taken WHERE ${passes}`,
+    names: [number, number],
     prepare: prepare(nobody, ""),
     wait: wait("PERFORM pg_catalog.pg_advisory_xact_lock(CAST(dlock_wanted AS bigint));"),
   };
@@ -51,11 +58,10 @@ export function postgresOwnNumber(number: string): OwnLock {
  * wait for a row of this transaction. `table` is a name with its schema, quoted.
  */
 export function postgresOwnRow(table: string, key: string, gate: string): OwnLock {
-  const passes = "pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))";
   return {
     take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${passes} FOR UPDATE SKIP LOCKED) AS locked
 UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${passes}`,
-    names: [key, gate, key, gate],
+    names: [key, gate, gate, key, gate, gate],
     prepare: prepare(nobody, ""),
     wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
   PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
