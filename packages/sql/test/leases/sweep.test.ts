@@ -32,6 +32,19 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await expect.poll(isThere).toBe(false);
   });
 
+  test.each([{}, { limit: 2 }])("old rows are deleted although no hold of %j is released", async (options) => {
+    const { database } = server;
+    const table = newTable();
+    const locks = await createLocks({ url: database.url, table }, { connect: true });
+    onTestFinished(() => locks.close());
+    const column = keyColumn(server);
+    await database.query(
+      `INSERT INTO ${table} (${column}, claim, owner, version, expires, day) VALUES ('old', '', '', 1, 0, 1)`,
+    );
+    for (let calls = 0; calls < 128; calls++) await (await locks.acquire(`message:${calls}`, options)).expireIn(60_000);
+    await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).toEqual([]);
+  });
+
   test("the row of a lock that was held for days stays once its holder has written it again", async () => {
     const { database } = server;
     const table = newTable();

@@ -2,6 +2,7 @@ import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/co
 import type { Reply } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
+import { textOf } from "../leases/column-text.js";
 import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
@@ -130,7 +131,7 @@ export class RowLock implements LockPrimitive {
   async #sweep(): Promise<void> {
     try {
       const { rows } = await this.#tokens.query(this.#rows.idle, {}, defaultDeadline());
-      const keys = rows.map(({ key }) => (key instanceof Uint8Array ? new TextDecoder().decode(key) : String(key)));
+      const keys = rows.map(({ key }) => textOf(key));
       if (keys.length > 0) await this.#tokens.query(this.#rows.remove, { keys }, defaultDeadline());
     } catch {
       // The next one will.

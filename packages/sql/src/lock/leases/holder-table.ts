@@ -115,6 +115,7 @@ export class HolderTable implements Leases {
       for (const request of waiting) this.#written.add(request);
       const entered = await this.rows.join(waiting, join, seen, limits);
       for (const [id, token] of entered) tokens.set(id, token);
+      if (entered.size > 0 && this.#leases.acquired()) void this.rows.sweep(limits);
       // Somebody else was faster: there may still be room.
       if (entered.size === 0) await delay(Math.random() * 2 ** refusals, { background: false });
     }

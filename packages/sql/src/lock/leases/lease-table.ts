@@ -16,6 +16,8 @@ import { turnEnd } from "./turn-end.js";
 
 /** Releases between two sweeps. A sweep deletes more rows than that many acquisitions can have added. */
 const sweepEvery = 100;
+/** Acquisitions without a sweep after which one starts anyway: holds of `once` and `expireIn` end without a release. Fewer than a sweep deletes. */
+const maxUnswept = 120;
 /** ms that a waiter gives a release of its own process, at most: the answer may never come. */
 const releaseTime = 50;
 
@@ -35,6 +37,7 @@ export class LeaseTable implements Leases {
   /** The last release of each key, while it is under way. Never rejects. */
   readonly #releasing = new Map<string, Promise<unknown>>();
   #released = 0;
+  #unswept = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string) {
     const { renew, renewAll, giveUp, giveUpAll } = statements;
@@ -52,7 +55,9 @@ export class LeaseTable implements Leases {
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, timeForRelease(limits)]);
     }
-    return this.#takes.ask({ request, turn }, limits);
+    const taken = await this.#takes.ask({ request, turn }, limits);
+    if (taken.token !== undefined) this.acquired();
+    return taken;
   }
 
   renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits): Promise<boolean> {
@@ -75,7 +80,21 @@ export class LeaseTable implements Leases {
 
   /** Counts a release, of whatever kind of lock has its tokens here, and tidies up from time to time. Never rejects. */
   async released(): Promise<void> {
-    if (++this.#released % sweepEvery === 0) await this.table.sweep();
+    this.#released += 1;
+    if (this.#released % sweepEvery === 0) await this.#sweep();
+  }
+
+  /** Counts an acquisition, and tidies up in the background if releases have not done so. Returns true if it does. */
+  acquired(): boolean {
+    this.#unswept += 1;
+    if (this.#unswept < maxUnswept) return false;
+    void this.#sweep();
+    return true;
+  }
+
+  #sweep(): Promise<void> {
+    this.#unswept = 0;
+    return this.table.sweep();
   }
 
   /** A key as the table has it. */
@@ -128,11 +147,13 @@ export class LeaseTable implements Leases {
       const { rows } = await keepProcessAlive(
         this.table.query(this.#statements.keys, { after, all: Number(all) }, limits()),
       );
+      const last = rows.at(-1);
+      const next = last === undefined ? after : textOf(last["position"] ?? last["key"]);
+      // Also ends at a key of another program that does not survive as text, and would come again forever.
+      if (next === after) return;
       const found = rows.map((row) => textOf(row["key"]));
       yield found.filter((key) => this.stored(key) === key || (!all && nameOfCut(key) !== undefined));
-      const last = found.at(-1);
-      if (last === undefined) return;
-      after = last;
+      after = next;
     }
   }
 

@@ -41,7 +41,7 @@ export interface LeaseStatements {
   readonly remaining: string;
   /** Finds `claim`, `owner`, `token` as text and `remaining` of the lease, if it is held. */
   readonly holder: string;
-  /** Finds the first keys behind `:after`, as they are stored, that have a lease; with `:all` = 1 also those that had one lately. */
+  /** Finds the first keys behind `:after`, as they are stored, that have a lease; with `:all` = 1 also those that had one lately. Where keys are bytes, `:after` is the column `position`: bytes that are not UTF-8 would not survive as text. */
   readonly keys: string;
   /** Servers: finds `claim`, `owner` and `token` of the last acquisition of a key, also when its lease has ended. */
   readonly last?: string | undefined;

@@ -100,7 +100,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
       // Nobody holds it, and yet it could not be taken.
       if (updated === undefined && Number(found?.["free"]) === 1) await run(touch, {});
-      if (holder) return { clock, holder: new TextDecoder().decode(holder), corrupt: column ?? undefined };
+      if (holder) return { clock, holder: Buffer.from(holder).toString(), corrupt: column ?? undefined };
       try {
         const inserted = await run(insert, bindings);
         return inserted.affected > 0
@@ -134,7 +134,7 @@ WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
     remaining: `SELECT \`key\`, (GREATEST(expires, ${now}) - ${now}) / 1000 AS remaining FROM ${table} WHERE \`key\` IN (:keys)`,
     holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000 AS remaining FROM ${table}
 WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
-    keys: `SELECT \`key\` FROM ${table} WHERE \`key\` > :after AND (:all = 1 OR expires > ${now}) ORDER BY \`key\` LIMIT 1000`,
+    keys: `SELECT \`key\`, HEX(\`key\`) AS position FROM ${table} WHERE \`key\` > UNHEX(:after) AND (:all = 1 OR expires > ${now}) ORDER BY \`key\` LIMIT 1000`,
     evict: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim
   AND version = CAST(:version AS SIGNED) AND expires > ${now}`,
     revoke: `UPDATE ${table} SET claim = :revoked
