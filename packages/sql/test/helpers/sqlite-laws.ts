@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { conformance, type Peer, spawnHolder } from "@dlock/conformance";
 import { sqlProvider } from "@dlock/sql";
 import { afterAll, test } from "vitest";
-import { connect } from "./store.js";
+import { connect, type Driver } from "./store.js";
 
 /** Runs the laws on files that this driver opens. */
-export function sqliteLaws(driver: "libsql" | "node:sqlite"): void {
+export function sqliteLaws(driver: Driver): void {
   // In memory, where that is possible. A checkpoint waits for the disk in this thread, and all laws with it; no stall monitor sees that.
   const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));
   const filename = join(directory, "locks.db");

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LockProvider } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
-import { sqlProvider, type VersionProvider } from "@dlock/sql";
+import { type SqliteFile, sqlProvider, type VersionProvider } from "@dlock/sql";
 import { requestFor, soon } from "@dlock/testbed/kit";
 import { onTestFinished } from "vitest";
 
@@ -35,6 +35,8 @@ export function ask(from: Claim, ms = 5_000): Promise<bigint | undefined> {
   return from.tryAcquire(soon(ms));
 }
 
+export type Driver = NonNullable<SqliteFile["driver"]>;
+
 interface Connection {
   exec(sql: string): void;
   prepare(sql: string): { all(...bindings: unknown[]): unknown[] };
@@ -46,15 +48,15 @@ const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 export const hasNodeSqlite: boolean = major > 22 || (major === 22 && minor >= 13);
 
 /** A connection that is none of ours, as another program's. */
-export function connect(filename: string, driver: "libsql" | "node:sqlite" = "libsql"): Connection {
+export function connect(filename: string, driver: Driver = "libsql"): Connection {
   if (driver === "node:sqlite") {
     // Two SQLite libraries in one process would drop each other's locks.
     type Open = new (filename: string) => Connection;
     const { DatabaseSync } = process.getBuiltinModule("node:sqlite") as unknown as { readonly DatabaseSync: Open };
     return new DatabaseSync(filename);
   }
-  const Libsql = createRequire(import.meta.url)("libsql") as new (filename: string) => Connection;
-  return new Libsql(filename);
+  const Database = createRequire(import.meta.url)(driver) as new (filename: string) => Connection;
+  return new Database(filename);
 }
 
 export function foreign(filename: string): Connection {

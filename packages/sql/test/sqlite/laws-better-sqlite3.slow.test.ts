@@ -1,0 +1,17 @@
+import { createRequire } from "node:module";
+import { describe } from "vitest";
+import { sqliteLaws } from "../helpers/sqlite-laws.js";
+
+function isInstalled(): boolean {
+  try {
+    createRequire(import.meta.url).resolve("better-sqlite3");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+// It may have to be compiled, so only `npm run test:drivers` installs it.
+describe.runIf(isInstalled())("on better-sqlite3", () => {
+  sqliteLaws("better-sqlite3");
+});
