@@ -25,6 +25,8 @@ export interface Opened extends ServerVersion {
   readonly connection: Connection;
   /** false: a pooler stands between. Hardly anything was set in its session then, which may be anybody's. */
   readonly direct: boolean;
+  /** true: the application's `afterCreate` or `onConnect`, if any, has run in the session. */
+  readonly isPrepared: boolean;
   /** The session, so that it can be ended from another one. */
   readonly id: SessionId;
 }
@@ -168,7 +170,9 @@ export class Connector {
     const server = { dialect, version };
     const direct = await this.#isDirect(identity, connection, driver, settings, failed);
     if (identity.isShared) driver.sendAsText?.();
-    if (direct || !session.isLentByPoolers) await this.source.prepare?.(driver.raw);
+    // On PGlite, the application has set the same in the one session already, and its search path decides where the table is.
+    const isPrepared = direct || !session.isLentByPoolers || identity.isShared === true;
+    if (isPrepared) await this.source.prepare?.(driver.raw);
     if (direct) {
       driver.cancelBy?.(() => this.end(id));
       driver.prepareByName?.();
@@ -180,8 +184,8 @@ export class Connector {
         });
       }
     } else for (const sql of session.proxied) await connection.ask(sql);
-    const found = { ...server, direct, id };
-    if (!direct && session.isLentByPoolers && !identity.isShared) this.#pooled = found;
+    const found = { ...server, direct, isPrepared, id };
+    if (!isPrepared) this.#pooled = found;
     return { connection, ...found };
   }
 

@@ -56,7 +56,10 @@ export function libraryOf(given: unknown, options: object | undefined, key: stri
   if (has("transactional", "isInTransaction")) return library(beginOnMikroOrm(given as MikroOrmManager, options));
   if (database["isTransaction"] || has("rollback") || has("savepoint", "unsafe")) throw nestedTransaction();
   if (has("transaction")) return byTransactionMethod(given, has, options);
-  if (has("$transaction", "$connect")) return library((scope) => (given as PrismaClient).$transaction(scope, options));
+  if (has("$transaction", "$connect")) {
+    checkFields("transaction", options ?? {}, ["isolationLevel", "maxWait", "timeout"]);
+    return library((scope) => (given as PrismaClient).$transaction(scope, options));
+  }
   if (has("$queryRawUnsafe")) throw nestedTransaction();
   if (has("begin", "unsafe")) {
     const mode = transactionMode(options);

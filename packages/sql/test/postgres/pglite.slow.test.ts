@@ -3,6 +3,8 @@ import { freePort } from "@dlock/testbed";
 import { PGlite } from "@electric-sql/pglite";
 import { PGLiteSocketServer } from "@electric-sql/pglite-socket";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { opened } from "../helpers/fresh-database.js";
+import { application } from "../helpers/server.js";
 
 const [db, port] = [await PGlite.create(), await freePort()];
 const server = new PGLiteSocketServer({ db, port, host: "127.0.0.1", maxConnections: 20 });
@@ -49,4 +51,14 @@ test("version excludes other clients, and leaves nothing in their session", asyn
   await Promise.all([work(), work(), work()]);
   expect(done).toBe(30);
   expect((await db.query(state)).rows).toEqual(before.rows);
+});
+
+test("the search path that the application sets decides where the table is", async () => {
+  await db.exec("CREATE SCHEMA shop");
+  onTestFinished(async () => void (await db.exec("SET search_path = public")));
+  const afterCreate = (client: { query(sql: string, done: () => void): void }, done: () => void) =>
+    client.query("SET search_path = shop", done);
+  await opened(application(url, { pool: { afterCreate } }), { table: "own_locks" }).connect();
+  const { rows } = await db.query("SELECT schemaname FROM pg_tables WHERE tablename = 'own_locks'");
+  expect(rows).toEqual([{ schemaname: "shop" }]);
 });

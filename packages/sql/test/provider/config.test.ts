@@ -38,7 +38,7 @@ test.each([
   ["mysql://db/", "url", "the name of a database at its end"],
   ["mysql://db/app/locks", "url", "the name of a database at its end"],
   ["postgres://db/app?strateg=advisory", "url", "only strategy, table, schema, connections, notify, queue, sslmode"],
-  ["mysql://db/app?timezone=Z", "url", "only strategy, table, schema, connections, notify, queue, ssl"],
+  ["mysql://db/app?dateStrings=true", "url", "only strategy, table, schema, connections, notify, queue, ssl"],
   ["mysql://db/app?sslmode=require&ssl-mode=REQUIRED", "ssl-mode", "one of the two"],
   ["mysql://db/app?sslmode=prefer", "ssl-mode", "REQUIRED"],
   ["mysql://db/app?ssl=require", "ssl", "{} verifies the server"],

@@ -88,7 +88,7 @@ export class TableLocation {
       named: this.#named,
       known: this.#known,
       searchPath,
-      hasOwnPath: prepare !== undefined && opened.direct,
+      hasOwnPath: prepare !== undefined && opened.isPrepared,
       emit: this.#emit,
       ask: this.askOn(opened, deadline),
       run: (sql) => opened.connection.ask(sql, deadline),
