@@ -38,7 +38,7 @@ export class ConnectionPool {
   #coming = 0;
 
   /** `warmUpFailed` gets the errors of `warmUp`, which no caller sees. */
-  constructor(connector: Connector, size: number, warmUpFailed: (error: unknown) => void) {
+  constructor(connector: Connector, size: number, warmUpFailed: (error: unknown) => void = () => {}) {
     this.#warmUpFailed = warmUpFailed;
     this.#connector = connector;
     this.#size = size;

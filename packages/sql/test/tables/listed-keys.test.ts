@@ -19,7 +19,7 @@ async function expectAllKeys(locks: Locks): Promise<void> {
     listed.push([key, holders[0]?.owner]);
     expect(listed.length).toBeLessThanOrEqual(keys.length);
   }
-  expect(listed.toSorted()).toEqual(keys.map((key) => [key, key]).toSorted());
+  expect(new Set(listed)).toEqual(new Set(keys.map((key) => [key, key])));
 }
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ postgres, database }) => {

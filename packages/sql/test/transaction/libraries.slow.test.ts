@@ -6,7 +6,7 @@ import { createPool } from "mysql2";
 import pg from "pg";
 import { Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { newTable, openServers, type Server } from "../helpers/server.js";
 import { key, libraryCases, mikroOrm, type Run, wrapper } from "./library-cases.js";
 
@@ -95,7 +95,7 @@ describe.each(servers)("on $name", (server) => {
       await expect(inside).rejects.toMatchObject({ code: "LOCK_CONFIG" });
     });
 
-    test.runIf(library.savepoint)("refuses a wrapper that makes a savepoint", async () => {
+    test.runIf("savepoint" in library)("refuses a wrapper that makes a savepoint", async () => {
       const [locks, { balance, withdraw }] = [await memory(), await account(server)];
       const inside = library.transaction((outer) => {
         const database = wrapper(async (scope) => library.savepoint?.(outer as never, scope));
@@ -239,9 +239,12 @@ describe.each(servers)("on $name", (server) => {
         const client = await pool.connect();
         await client.query(`BEGIN ISOLATION LEVEL ${(options as { isolationLevel: string }).isolationLevel}`);
         await client.query("SELECT set_config('app.tenant', '7', true); SAVEPOINT retry");
-        const result = await scope(client).finally(() => client.query("COMMIT"));
-        client.release();
-        return result;
+        try {
+          return await scope(client);
+        } finally {
+          await client.query("COMMIT");
+          client.release();
+        }
       },
     };
     const [locks, options] = [await memory(), { transaction: { isolationLevel: "serializable", retries: 3 } }];
@@ -252,6 +255,15 @@ describe.each(servers)("on $name", (server) => {
       );
       expect(rows).toEqual([{ transaction_isolation: "serializable" }]);
     }
+  });
+
+  test.runIf(server.postgres)("a wrapper works while fake timers stand still", { timeout: 30_000 }, async () => {
+    const library = server.cases.find(({ title }) => title === "pg")!;
+    const wrapped = wrapper((scope) => library.transaction(scope));
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const task = async (trx: never) => library.run(trx, "SELECT pg_sleep(0.02)");
+    await expect(lockedTransaction(await memory(), wrapped, key, task)).resolves.toMatchObject({ rowCount: 1 });
   });
 
   test.runIf(server.postgres)("a pool of pg survives a connection that ends during the task", async () => {
