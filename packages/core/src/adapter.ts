@@ -1,3 +1,4 @@
+export { warnProcess } from "./api/process-warning.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";

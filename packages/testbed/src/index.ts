@@ -24,6 +24,7 @@ export { addPostgresUser, postgresTls, type PostgresTls } from "./servers/sql/po
 export { addMysqlUser, mysqlTls, type MysqlTls } from "./servers/sql/mysql-tls.js";
 export { openMariadb, openMysql, startMariadb, startMysql, type MysqlConfig } from "./servers/sql/mysql.js";
 export { startPgbouncer, type Pgbouncer, type PgbouncerConfig } from "./servers/sql/pgbouncer.js";
+export { startPgpool, type Pgpool } from "./servers/sql/pgpool.js";
 export {
   openZooKeeper,
   startZooKeeper,

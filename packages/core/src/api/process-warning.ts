@@ -18,6 +18,7 @@ const grave: ReadonlySet<string> = new Set([
   "SELF_DEADLOCK",
   "SHORT_TTL",
   "TABLE_ELSEWHERE",
+  "TABLE_LOCKED",
   "TABLE_OPEN",
 ]);
 /** The warnings that were given: each is a code with a kind of key. `order:1` and `order:2` are of one kind. */
