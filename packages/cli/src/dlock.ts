@@ -4,21 +4,28 @@ import { CommanderError } from "commander";
 import type { BackendOptions } from "./commands/backend-options.js";
 import { createParser } from "./commands/parser.js";
 import { statusOf } from "./processes/command.js";
-import { exitStatus } from "./terminal/exit-status.js";
+import { type Exit, exitStatus } from "./terminal/exit-status.js";
 import { report } from "./terminal/output.js";
+import { protectStandardStreams } from "./terminal/standard-streams.js";
 
-async function perform({ json }: BackendOptions, action: () => Promise<number>): Promise<void> {
+async function perform({ json }: BackendOptions, action: () => Promise<Exit>): Promise<void> {
   // If Node should run out of work before the action has settled, that is no success.
   process.exitCode = exitStatus.failed;
   try {
-    process.exitCode = await action();
+    const exit = await action();
+    process.exitCode = typeof exit === "number" ? exit : statusOf(exit);
+    if (typeof exit !== "number") dieBy(exit);
   } catch (error) {
     report(error, json);
   }
-  // A shell leaves its loop after Ctrl-C only if the program has died of that signal.
-  if (process.exitCode === statusOf("SIGINT")) process.removeAllListeners("SIGINT").kill(process.pid, "SIGINT");
 }
 
+/** Waits for the messages that are being written. Pid 1 cannot die by its own signal, and exits with `process.exitCode`. */
+function dieBy(signal: NodeJS.Signals): void {
+  process.stderr.write("", () => process.removeAllListeners(signal).kill(process.pid, signal));
+}
+
+protectStandardStreams();
 // As in `dlock list | head`.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code !== "EPIPE") report(error, false);

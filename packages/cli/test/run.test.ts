@@ -22,7 +22,7 @@ describe("dlock run", () => {
     await using locks = await createLocks(url, { owner: "other" });
     await locks.acquire("k");
     const [refused, quiet] = await Promise.all([
-      dlock(url, "run", "k", "-w", "50ms", ...sh("echo ran")),
+      dlock(url, "run", "k", "-w", "2s", ...sh("echo ran")),
       dlock(url, "run", "k", "-n", "-E", "0", ...sh("echo ran")),
     ]);
     expect(refused).toEqual({ status: 1, stdout: "", stderr: expect.stringMatching(/^dlock: "k" was not free.*\n$/) });
@@ -34,7 +34,7 @@ describe("dlock run", () => {
     const running = start(url, "run", "k", ...sh("echo began; exec sleep 300"));
     await running.printed("began");
     running.child.kill("SIGTERM");
-    expect((await running.ended).status).toBe(143);
+    expect((await running.ended).status).toBe("SIGTERM");
     await using locks = await createLocks(url);
     expect(await locks.tryAcquire("k")).toBeDefined();
   });
@@ -48,6 +48,9 @@ describe("dlock run", () => {
   test.each([
     [127, /"no-such-command": command not found/, ["--", "no-such-command"]],
     [125, /write the key, then --, then the command/, ["echo", "-n"]],
+    [125, /write the key, then --, then the command/, []],
+    [125, /or dlock run KEY -c 'string'/, ["sh", "-c", "true"]],
+    [125, /or dlock run KEY -c 'string'/, ["-c", "true", "--", "true"]],
     [125, /Write a time such as/, ["--ttl", "soon", "--", "true"]],
     [125, /a backend that other processes share/, ["--url", "memory:", "--", "true"]],
   ])("a mistake gives %i and one line: %s", async (status, message, args) => {

@@ -1,4 +1,5 @@
 import { once as oncePerTick } from "@dlock/core/recipes";
+import type { Exit } from "../terminal/exit-status.js";
 import type { BackendOptions } from "./backend-options.js";
 import { runCommand } from "./run-command.js";
 
@@ -10,8 +11,8 @@ export interface OnceOptions extends BackendOptions {
   readonly conflictExitCode: number;
 }
 
-/** Runs a command unless another process runs it, or did in this tick. Resolves with the exit status. */
-export function once(key: string, argv: readonly string[], options: OnceOptions): Promise<number> {
+/** Runs a command unless another process runs it, or did in this tick. */
+export function once(key: string, argv: readonly string[], options: OnceOptions): Promise<Exit> {
   const { every, ttl, owner, conflictExitCode } = options;
   return runCommand(argv, options, async (locks, task, signal) => {
     const ran = await oncePerTick(locks, key, { every, ttl, owner }, task);

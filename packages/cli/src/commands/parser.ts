@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 import { parseDuration } from "../terminal/duration.js";
+import type { Exit } from "../terminal/exit-status.js";
 import { parseToken, wholeNumber } from "../terminal/numbers.js";
 import type { BackendOptions } from "./backend-options.js";
 import { doctor } from "./doctor.js";
@@ -26,7 +27,7 @@ Exit status: that of the command, or
 /** Returns the parser of the command line. It calls `perform` with the command that was chosen, and throws a `CommanderError` where it would exit. */
 export function createParser(
   version: string,
-  perform: (options: BackendOptions, action: () => Promise<number>) => Promise<void>,
+  perform: (options: BackendOptions, action: () => Promise<Exit>) => Promise<void>,
 ): Command {
   const program = new Command("dlock")
     .description("Runs a command under a distributed lock, shows who holds a lock, and frees it.")
@@ -46,40 +47,41 @@ export function createParser(
   const withCommand = (command: Command, conflict: number): Command =>
     command
       .usage("[options] <key> -- <command...>")
+      .option("-c, --command <string>", "run this string with $SHELL -c, in place of -- <command...>")
       .option("--ttl <time>", "how long the lock outlives a dlock that died (default: 30s)", parseDuration)
       .option("--owner <label>", "the name that others see (default: host:pid)")
       .option("-E, --conflict-exit-code <status>", "the status if the lock is not free", wholeNumber(0, 255), conflict)
       .hook("preAction", () => {
-        // Otherwise dlock would take the -n of "echo -n" for its own.
-        const given = process.argv.indexOf("--");
-        if (given < 0 || process.argv.length - given !== command.args.length)
-          command.error(`dlock: write the key, then --, then the command: dlock ${command.name()} KEY -- command`);
+        if (hasOneCommand(command)) return;
+        const start = `dlock ${command.name()} KEY`;
+        command.error(`dlock: write the key, then --, then the command: ${start} -- command, or ${start} -c 'string'`);
       })
       .addHelpText("after", aboutCommand);
   const all = <Options>(options: Options): Options & BackendOptions => ({ ...program.opts(), ...options });
 
   const running = subcommand(
-    "run <key> <command...>",
+    "run <key> [command...]",
     "run a command while holding a lock",
     "run deploy -- ./deploy.sh production",
     "run backup -n -E 0 -- ./backup.sh",
+    "run dump -c 'pg_dump shop | gzip > shop.sql.gz'",
     "run encode --limit 3 -w 10m -- ffmpeg -i in.mov out.mp4",
   )
     .addOption(new Option("-n, --nonblock", "do not wait for the lock").conflicts("wait"))
     .option("-w, --wait <time>", "wait so long at most, such as 5s (default: for ever)", parseDuration)
     .option("-s, --shared", "share the lock with other readers")
     .option("--limit <number>", "admit so many holders at a time", wholeNumber(1, 2 ** 31 - 1));
-  withCommand(running, 1).action((key: string, argv: string[], options: RunOptions) =>
-    perform(program.opts(), () => run(key, argv, all(options))),
+  withCommand(running, 1).action((key: string, argv: string[], options: RunOptions & ShellOption) =>
+    perform(program.opts(), () => run(key, commandLine(argv, options), all(options))),
   );
 
   const ticking = subcommand(
-    "once <key> <command...>",
+    "once <key> [command...]",
     "run a command on one of the machines that all start it at the same time",
     "once report --every 5m -- ./report.sh",
   ).requiredOption("--every <time>", "the time from one start to the next, as in the crontab", parseDuration);
-  withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions) =>
-    perform(program.opts(), () => once(key, argv, all(options))),
+  withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) =>
+    perform(program.opts(), () => once(key, commandLine(argv, options), all(options))),
   );
 
   subcommand("list [pattern]", "show the locks that are in use; * stands for any text", "list 'order:*' --json").action(
@@ -115,6 +117,22 @@ export function createParser(
   );
 
   return program;
+}
+
+interface ShellOption {
+  readonly command?: string | undefined;
+}
+
+/** Returns true if the key is followed by either `-c`, or `--` and a command. Without `--`, dlock would take the `-n` of `echo -n` for its own. */
+function hasOneCommand(parsed: Command): boolean {
+  const words = parsed.args.length - 1;
+  if (parsed.opts<ShellOption>().command !== undefined) return words === 0;
+  const separator = process.argv.indexOf("--");
+  return words > 0 && separator >= 0 && process.argv.length - separator - 1 === words;
+}
+
+function commandLine(argv: readonly string[], { command }: ShellOption): readonly string[] {
+  return command === undefined ? argv : [process.env["SHELL"] || "/bin/sh", "-c", command];
 }
 
 function examples(...lines: readonly string[]): string {

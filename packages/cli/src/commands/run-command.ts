@@ -1,26 +1,32 @@
 import { isLockError, type Lock, LockConfigError, type Locks } from "@dlock/core";
-import { Command, type CommandEnd, statusOf } from "../processes/command.js";
+import { Command, type CommandEnd, forwardedSignals, statusOf } from "../processes/command.js";
 import { type Loss, runHeld } from "../processes/run-held.js";
 import { Watcher } from "../processes/watcher.js";
-import { exitStatus } from "../terminal/exit-status.js";
+import { type Exit, exitStatus } from "../terminal/exit-status.js";
 import { report } from "../terminal/output.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
-
-const forwarded = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2"] as const;
 
 /** Takes the lock, and runs the task under it. Resolves with an exit status if the task did not run. `signal` aborts when dlock has to end. */
 export type Take = (locks: Locks, task: (lock: Lock) => Promise<void>, signal: AbortSignal) => Promise<number | void>;
 
-/** Runs a command under the lock that `take` gets. Resolves with the exit status of dlock. */
-export async function runCommand(argv: readonly string[], options: BackendOptions, take: Take): Promise<number> {
+/** Runs a command under the lock that `take` gets. Resolves with the way in which dlock has to end. */
+export async function runCommand(argv: readonly string[], options: BackendOptions, take: Take): Promise<Exit> {
   if (process.platform === "win32")
     throw new Error("a command can run under a lock on Linux and macOS, not on Windows");
   const command = new Command(argv);
   const stopped = new AbortController();
-  for (const signal of forwarded)
-    process.on(signal, () => (command.isRunning ? command.forward(signal) : stopped.abort(statusOf(signal))));
+  const received = new Set<NodeJS.Signals>();
+  for (const signal of forwardedSignals) {
+    process.on(signal, () => {
+      if (signal === "SIGHUP" && command.ignoresHangup) return;
+      if (command.isRunning) void command.forward(signal);
+      if (signal === "SIGWINCH") return;
+      received.add(signal);
+      if (!command.isRunning) stopped.abort(statusOf(signal));
+    });
+  }
 
-  return withLocks(options, async (locks) => {
+  const exit = await withLocks(options, async (locks) => {
     if (locks.guarantees.exclusion === "process")
       throw new LockConfigError("url", "memory:", "a backend that other processes share, such as sqlite:./locks.db");
     let status: number | undefined;
@@ -42,6 +48,8 @@ export async function runCommand(argv: readonly string[], options: BackendOption
       throw error;
     }
   });
+  // A shell leaves its loop after Ctrl-C, and systemd calls a stop clean, only if the program has died by the signal.
+  return [...received].find((signal) => statusOf(signal) === exit) ?? exit;
 }
 
 /** Reports what has gone wrong, if anything has. */

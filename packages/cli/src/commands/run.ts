@@ -1,6 +1,8 @@
-import { isLockError } from "@dlock/core";
+import { LockTimeoutError } from "@dlock/core";
+import type { Exit } from "../terminal/exit-status.js";
 import { report } from "../terminal/output.js";
 import type { BackendOptions } from "./backend-options.js";
+import { announceWait, holdersOf } from "./holders.js";
 import { runCommand } from "./run-command.js";
 
 /** The options of `dlock run`. Times are ms. */
@@ -14,18 +16,27 @@ export interface RunOptions extends BackendOptions {
   readonly conflictExitCode: number;
 }
 
-/** Runs a command under a lock. Resolves with the exit status. */
-export function run(key: string, argv: readonly string[], options: RunOptions): Promise<number> {
+/** Runs a command under a lock. */
+export function run(key: string, argv: readonly string[], options: RunOptions): Promise<Exit> {
   const { nonblock, wait, shared, limit, ttl, owner, conflictExitCode, json } = options;
   const waitTimeout = nonblock ? 0 : wait;
   return runCommand(argv, options, async (locks, task, signal) => {
+    const waiting = new AbortController();
+    if (process.stderr.isTTY && !json && waitTimeout !== 0) void announceWait(locks, key, waiting.signal);
     try {
       const mode = shared ? "shared" : "exclusive";
-      return await locks.withLock(key, { waitTimeout, mode, limit, ttl, owner, signal }, task);
+      return await locks.withLock(key, { waitTimeout, mode, limit, ttl, owner, signal }, (lock) => {
+        waiting.abort();
+        return task(lock);
+      });
     } catch (error) {
-      if (!isLockError(error) || error.code !== "LOCK_TIMEOUT") throw error;
+      waiting.abort();
+      if (!(error instanceof LockTimeoutError)) throw error;
       // Who calls that a success wants no mail from cron about it.
-      if (conflictExitCode !== 0) report(error, json);
+      if (conflictExitCode === 0) return conflictExitCode;
+      // Not every backend names the holder in its refusal.
+      const holder = error.holder ?? (await holdersOf(locks, key))[0]?.owner;
+      report(new LockTimeoutError(key, error.waitTimeout, undefined, holder), json);
       return conflictExitCode;
     }
   });

@@ -2,23 +2,34 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
+import { inheritedDescriptors } from "./descriptors.js";
+import { GroupWitness } from "./group-witness.js";
+import { ignoringHangup, isUnderNohup } from "./nohup.js";
 import { type ProcessEntry, processTable } from "./process-table.js";
 import { type CommandMarks, send } from "./process-tree.js";
+
+/** Read when dlock loads, before it opens files and sockets of its own. */
+const descriptors = new Set([0, 1, 2, ...inheritedDescriptors()]);
 
 /** The status of a command as a shell tells it, or the error with which it did not begin. */
 export type CommandEnd = number | NodeJS.ErrnoException;
 
-/** A command with the stdin, stdout and stderr of dlock. */
+/** The signals that dlock passes on to its command. */
+export const forwardedSignals = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
+
+/** A command with the terminal and the file descriptors that dlock was started with. */
 export class Command {
+  readonly ignoresHangup: boolean = isUnderNohup();
   readonly #argv: readonly string[];
   readonly #id = randomUUID();
   /** A session of its own would take /dev/tty away, from which sudo and ssh read passwords, and a group of its own would hang on Ctrl-Z. */
   readonly #sharedSession = hasTerminal() ? ownEntry()?.session : undefined;
   #pid: number | undefined;
+  #witness: GroupWitness | undefined;
   #isRunning = false;
 
   constructor(argv: readonly string[]) {
-    this.#argv = argv;
+    this.#argv = this.ignoresHangup ? ignoringHangup(argv) : argv;
   }
 
   get marks(): CommandMarks {
@@ -33,8 +44,12 @@ export class Command {
   start(variables: Readonly<Record<string, string>>): Promise<CommandEnd> {
     const [program = "", ...args] = this.#argv;
     const env = { ...process.env, ...variables, DLOCK_RUN: this.#id };
+    const stdio = Array.from({ length: Math.max(...descriptors) + 1 }, (_, fd) =>
+      descriptors.has(fd) ? fd : "ignore",
+    );
     return new Promise<CommandEnd>((resolve) => {
-      const child = spawn(program, args, { stdio: "inherit", env, detached: this.#sharedSession === undefined });
+      this.#witness = new GroupWitness(forwardedSignals);
+      const child = spawn(program, args, { stdio, env, detached: this.#sharedSession === undefined });
       this.#pid = child.pid;
       this.#isRunning = child.pid !== undefined;
       child.once("error", resolve);
@@ -42,16 +57,20 @@ export class Command {
         this.#isRunning = false;
         resolve(signal === null ? (status ?? 0) : statusOf(signal));
       });
-    }).catch((error: unknown) => error as NodeJS.ErrnoException);
+    })
+      .catch((error: unknown) => error as NodeJS.ErrnoException)
+      .finally(() => this.#witness?.end());
   }
 
-  /** Passes on a signal that dlock got. */
-  forward(signal: NodeJS.Signals): void {
+  /** Passes on a signal that dlock got: one for dlock goes to the first process of the command, and one for its group to the group. */
+  async forward(signal: NodeJS.Signals): Promise<void> {
+    const isOfKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
+    const sharesGroup = this.#sharedSession !== undefined;
+    const isForGroup = (await this.#witness?.hasReceived(signal)) ?? (sharesGroup && isOfKeyboard);
     if (this.#pid === undefined || !this.#isRunning) return;
-    if (this.#sharedSession === undefined) return send(-this.#pid, signal);
-    // The terminal has sent these to the command too, and many programs end at once at the second one.
-    const own = signal === "SIGINT" || signal === "SIGQUIT" ? ownEntry() : undefined;
-    if (own === undefined || own.foreground !== own.group) send(this.#pid, signal);
+    // A command in the group of dlock has received the signal already, and many programs end immediately at a second one.
+    if (isForGroup && sharesGroup) return;
+    send(isForGroup ? -this.#pid : this.#pid, signal);
   }
 }
 

@@ -23,14 +23,14 @@ export function processTable(): readonly ProcessEntry[] {
 
 /** Returns true if a process began with this `NAME=value` in its environment. Only Linux tells that. */
 export function hasVariable(pid: number, variable: string): boolean {
-  return read(pid, "environ").split("\0").includes(variable);
+  return readProcessFile(pid, "environ").split("\0").includes(variable);
 }
 
 /** The fields are those of proc_pid_stat(5). They follow the name of the program, which may have any character. */
 function tableOfProc(): readonly ProcessEntry[] {
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
   return pids.flatMap((pid) => {
-    const stat = read(pid, "stat");
+    const stat = readProcessFile(pid, "stat");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const [, parent = 0, group = 0, session = 0, , foreground = 0] = fields.map(Number);
     // A process whose first thread has ended looks like a zombie too.
@@ -51,8 +51,8 @@ export function tableOfPs(): readonly ProcessEntry[] {
   });
 }
 
-/** Returns nothing for a process that has ended meanwhile, or is somebody else's. */
-function read(pid: number, file: string): string {
+/** Returns an empty string for a process that has ended or belongs to another user, and on systems without /proc. */
+export function readProcessFile(pid: number, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "latin1");
   } catch {

@@ -1,6 +1,7 @@
 // Ends a command before its lock can go to somebody else, also when dlock is stopped or dead. It runs in a session of its own, and reads plans from
 // stdin. When stdin ends or the time of the last plan is over, it ends all processes of the command, and then itself.
 import { createInterface } from "node:readline";
+import { closeStandardStreams } from "../terminal/standard-streams.js";
 import { endTree, machineNow } from "./end-tree.js";
 import { ProcessTree } from "./process-tree.js";
 import { overdueStatus, type WatchPlan } from "./watch-plan.js";
@@ -29,6 +30,7 @@ async function end(status: number): Promise<void> {
   if (isEnding) return;
   isEnding = true;
   if (plan !== undefined) await endTree(new ProcessTree(plan.marks), () => killAt);
+  closeStandardStreams();
   process.exit(status);
 }
 

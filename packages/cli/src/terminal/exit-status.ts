@@ -1,3 +1,6 @@
+/** How dlock ends: with a status, or by a signal. */
+export type Exit = number | NodeJS.Signals;
+
 /** The exit statuses of dlock itself. From 124 on they are those of `timeout`. */
 export const exitStatus = {
   ok: 0,

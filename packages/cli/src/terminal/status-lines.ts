@@ -11,7 +11,7 @@ export function statusLines({ key, keyIsCut, holders, waiters }: LockStatus): re
   return (parts.length === 0 ? ["free"] : parts).map((part) => printable(`${key}${keyIsCut ? " (cut)" : ""}  ${part}`));
 }
 
-function holderText({ owner, mode, fencingToken, since, expiresIn }: HolderStatus): string {
+export function holderText({ owner, mode, fencingToken, since, expiresIn }: HolderStatus): string {
   const parts = [`held by ${owner}`, `token ${fencingToken}`];
   if (mode === "shared") parts.push("shared");
   if (since !== undefined) parts.push(`for ${formatDuration(Date.now() - since)}`);

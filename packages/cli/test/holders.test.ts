@@ -1,0 +1,35 @@
+import { createLocks } from "@dlock/core";
+import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { expect, test } from "vitest";
+import { dlock, opened, sqlite } from "./dlock.js";
+import { shell, skipWithout } from "./shell.js";
+
+const backends = [
+  ["sqlite", "", async () => sqlite()],
+  ["redis", "", async () => (await opened(openRedis())).url],
+  ["postgres", "", async () => (await opened(openPostgres())).url],
+  ["postgres", "?strategy=advisory", async () => (await opened(openPostgres())).url],
+  ["zookeeper", "/holders", async () => (await opened(openZooKeeper())).url],
+] as const;
+
+test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
+  "on %s%s, -n names the holder",
+  async (_, rest, open) => {
+    const url = (await open()) + rest;
+    await using locks = await createLocks(url, { owner: "web:1" });
+    await locks.acquire("named");
+    const refused = await dlock(url, "run", "named", "-n", "--", "true");
+    expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('"web:1" holds it\n') });
+  },
+);
+
+test("on a terminal, and only there, a long wait says once who holds the lock", async (context) => {
+  skipWithout(context, ["terminal"]);
+  const output = await shell(`
+    $DLOCK run k --owner web:1 -c 'touch began; await go' & await began
+    $DLOCK run k -- echo in a pipe > piped 2>&1 &
+    script -qefc "$DLOCK run k -- echo ran; $DLOCK run other -- sleep 2" screen <>keyboard &
+    for _ in $(seq 400); do grep -qs waiting screen && break; sleep 0.05; done
+    sleep 2.5; touch go; wait; cat piped`);
+  expect(output).toMatch(/^dlock: waiting for "k", held by web:1 {2}token \d+ .*\nran\nin a pipe$/);
+});
