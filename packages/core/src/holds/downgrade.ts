@@ -5,8 +5,7 @@ import type { Hold } from "./hold.js";
 export async function downgrade(hold: Hold): Promise<void> {
   if (hold.certainMode === "shared") return;
   const { key, keepAlive } = hold;
-  const { claim } = hold.tracked;
-  if (claim.downgrade === undefined || hold.request.limit !== 1) {
+  if (!canDowngrade(hold)) {
     const accepted = "a lock without a limit, of a backend that turns an exclusive one into a shared one in one step";
     throw new LockConfigError("downgrade", hold.mode, accepted, key);
   }
@@ -18,9 +17,27 @@ export async function downgrade(hold: Hold): Promise<void> {
         "a hold that nobody else shares, who counts on being alone",
         key,
       );
-    // It may take effect without an answer.
-    hold.mode = "shared";
-    if (!(await claim.downgrade?.())) keepAlive.lose("was ended by the backend");
-    hold.certainMode = "shared";
+    await sendDowngrade(hold);
   });
+}
+
+/** Downgrades a hold that only readers rely on, if the backend can. Never rejects: readers are safe in either mode. */
+export async function downgradeForReaders(hold: Hold): Promise<void> {
+  if (!hold.hasOnlyReaders || !canDowngrade(hold)) return;
+  const step = async (): Promise<void> => {
+    // A writer may have entered while this waited for a renewal.
+    if (hold.hasOnlyReaders) await sendDowngrade(hold);
+  };
+  await hold.keepAlive.change(step).catch(() => {});
+}
+
+function canDowngrade({ tracked, request }: Hold): boolean {
+  return tracked.claim.downgrade !== undefined && request.limit === 1;
+}
+
+async function sendDowngrade(hold: Hold): Promise<void> {
+  // It may take effect without an answer.
+  hold.mode = "shared";
+  if (!(await hold.tracked.claim.downgrade?.())) hold.keepAlive.lose("was ended by the backend");
+  hold.certainMode = "shared";
 }

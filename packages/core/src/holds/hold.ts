@@ -35,6 +35,8 @@ export class Hold implements KeepAliveListener {
   certainMode: LockMode;
   /** The number of handles that rely on it: the lock that was asked for, and those that re-entered. */
   shares = 0;
+  /** The number of handles that were requested as exclusive, and of such calls that wait to re-enter. */
+  writers = 0;
   /** Set for a lock that waiters of this process may pass on among themselves. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
@@ -65,6 +67,12 @@ export class Hold implements KeepAliveListener {
   /** ms since the hold was asked for. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
+  }
+
+  /** True if the hold is exclusive, and no longer has to be. A writer that left with `expireIn` still keeps all others out. */
+  get hasOnlyReaders(): boolean {
+    const keepsOthersOut = this.#leftUntil !== undefined && this.#leftUntil > monotonicNow();
+    return this.mode === "exclusive" && this.writers === 0 && this.shares > 0 && !keepsOthersOut;
   }
 
   /** Throws `LockConfigError` if the caller needs a hold that outlives its process, and this one does not. */

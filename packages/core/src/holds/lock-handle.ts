@@ -7,7 +7,7 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
-import { downgrade } from "./downgrade.js";
+import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
 
 /** The lock that a caller gets: a share in a hold, which as a rule nobody else shares. */
@@ -18,13 +18,16 @@ export class LockHandle implements Lock {
 
   readonly hold: Hold;
   readonly #left: (() => void) | undefined;
+  readonly #isWriter: boolean;
   #released: Promise<boolean> | undefined;
 
-  /** `left` is called when the handle is given up, before the hold ends. */
-  constructor(hold: Hold, left?: () => void) {
+  /** `left` is called when the handle is given up, before the hold ends. `mode` is the one that the caller requested. */
+  constructor(hold: Hold, left?: () => void, mode: LockMode = hold.request.mode) {
     this.hold = hold;
     this.#left = left;
+    this.#isWriter = mode === "exclusive";
     hold.shares += 1;
+    if (this.#isWriter) hold.writers += 1;
   }
 
   get key(): string {
@@ -92,7 +95,9 @@ export class LockHandle implements Lock {
   #release(end?: number): Promise<boolean> {
     // A call that waits to share the hold enters first, so that the hold does not end in between.
     this.#left?.();
-    return this.hold.leave(end);
+    if (this.#isWriter) this.hold.writers -= 1;
+    const leaving = this.hold.leave(end);
+    return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => leaving) : leaving;
   }
 
   /** Throws if this handle was given up: others may keep the hold that it shared. */
