@@ -13,6 +13,7 @@ import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
 import { loadAdapter, loadForeignAdapter } from "./adapters.js";
 import { reportOptionsTwice } from "./option-twice.js";
+import { reportStrayText } from "./stray-text.js";
 
 /** Opens the providers of one configuration. Opens each named backend once, however often it is named. */
 export class ConfiguredBackends {
@@ -83,6 +84,7 @@ export class ConfiguredBackends {
     const provider = checkProvider("createProvider", await open(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
     reportOptionsTwice(entry as ProviderEntry, this.#context);
+    reportStrayText(entry as ProviderEntry, this.#context);
     return provider;
   }
 

@@ -66,10 +66,10 @@ export async function acquireAll(
 /** Returns each key once. Sorts by code units: that order is the same in every process, whatever its language. */
 function inOrder(keys: unknown): readonly string[] {
   if (Array.isArray(keys)) checkCount("keys", keys.length, mostKeys);
-  if (Array.isArray(keys) && keys.length > 0 && keys.every((key) => typeof key === "string")) {
+  if (Array.isArray(keys) && keys.every((key) => typeof key === "string")) {
     return [...new Set(keys as string[])].toSorted((one, other) => (one < other ? -1 : 1));
   }
-  throw new LockConfigError("keys", keys, "an array of one key or more");
+  throw new LockConfigError("keys", keys, "an array of keys");
 }
 
 /** Returns true unless the lock is certain for `marginMs` more. */

@@ -3,8 +3,10 @@ import { checkDefaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
+import { listenToRoutes } from "../combinators/route-spelling.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksFields } from "../contract/misplaced-option.js";
+import type { ProviderContext } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
 import { LockCoordinator } from "../waiting/lock-coordinator.js";
@@ -27,7 +29,8 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const prefix = options.prefix === undefined || options.prefix === "" ? "" : checkKey(options.prefix, "prefix");
   const connect = checkOneOf("connect", options.connect ?? false, [true, false]);
   const emitter = new Emitter(options.on);
-  const { provider, close } = await openBackend(where, { emit: (notice) => emitter.warn(notice) });
+  const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
+  const { provider, close } = await openBackend(where, context);
   try {
     checkRequirements(provider.guarantees, options.require ?? {});
     if (connect) await askBackend(async () => provider.connect?.(), defaults.backendTimeout);
@@ -37,8 +40,10 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   }
   answerThreads();
   const closed = countOpen(where, emitter);
+  const stopListening = listenToRoutes(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
     closed();
+    stopListening();
     return close();
   });
 }

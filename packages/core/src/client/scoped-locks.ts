@@ -25,6 +25,8 @@ import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
 import { askBackend } from "./ask-backend.js";
 import { forceRelease } from "./force-release.js";
+import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
+import { holdersOfWholeKey, prefixTwice } from "./whole-key.js";
 
 /** The longest time, in ms, that `close` waits for releases, even if `backendTimeout` is longer. */
 const closeTimeout = 10_000;
@@ -70,16 +72,16 @@ export class ScopedLocks implements Locks {
     return this.#coordinator.provider.guarantees;
   }
 
-  async withLock<Result>(key: string, ...rest: SectionArguments<Result, AcquireOptions>): Promise<Result> {
-    const { options, task } = parse(key, rest);
+  async withLock<Result>(key: string, ...rest: SectionArguments<AcquireOptions, Task<Result>>): Promise<Result> {
+    const { options, task } = parseSectionArguments("withLock", key, rest);
     return runAndRelease(await this.#acquire(key, options), task);
   }
 
   async tryWithLock<Result>(
     key: string,
-    ...rest: SectionArguments<Result, TryOptions>
+    ...rest: SectionArguments<TryOptions, Task<Result>>
   ): Promise<{ result: Result } | undefined> {
-    const { options, task } = parse(key, rest);
+    const { options, task } = parseSectionArguments("tryWithLock", key, rest);
     const lock = await this.#coordinator.acquire(this.#request(key, options, true));
     return lock && { result: await runAndRelease(lock, task) };
   }
@@ -95,6 +97,12 @@ export class ScopedLocks implements Locks {
   async acquireAll(keys: readonly string[], options: AcquireOptions = {}): Promise<LockSet> {
     checkFields("options", options, acquireFields);
     const { waitTimeout = this.#defaults.waitTimeout } = options;
+    if (Array.isArray(keys) && keys.length === 0) {
+      // Without a key, no request would notice bad options, closed locks or an aborted signal.
+      const { signal } = checkLockRequest("", options, this.#defaults, false);
+      this.#coordinator.checkOpen();
+      if (signal?.aborted) throw signal.reason;
+    }
     // Checks all keys before it asks for the first lock: whoever waits for that may be waiting for one that this section has.
     if (Array.isArray(keys))
       for (const key of keys) if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
@@ -119,7 +127,12 @@ export class ScopedLocks implements Locks {
     if (!call) throw new LockConfigError("inspect", key, "a backend whose provider can inspect", wholeKey);
     // The caller may go on to `forceRelease` with a token of the answer.
     const look = async () => statusWithJson(await call(wholeKey, { keepTokens: true }));
-    return askBackend(look, this.#defaults.backendTimeout, wholeKey);
+    const status = await askBackend(look, this.#defaults.backendTimeout, wholeKey);
+    if (status.holders.length > 0) return status;
+    // This serves a warning only, so its failure must not cost the result.
+    const listed = await this.#holdersOfWholeKey(key).catch(() => []);
+    if (listed.length > 0) this.#coordinator.emitter.warn(prefixTwice("inspect", this.#prefix, key));
+    return status;
   }
 
   async *list(pattern = "*"): AsyncGenerator<LockStatus, void> {
@@ -128,7 +141,8 @@ export class ScopedLocks implements Locks {
     this.#coordinator.checkOpen();
     if (!provider.list) throw new LockConfigError("list", pattern, "a backend whose provider can list its locks");
     try {
-      for await (const status of provider.list(this.#prefix + pattern)) {
+      for await (const found of provider.list(this.#prefix + pattern)) {
+        const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
         // A star in the prefix is no wildcard.
         const isOurs =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
@@ -140,7 +154,18 @@ export class ScopedLocks implements Locks {
   }
 
   async forceRelease(key: string, options: ForceReleaseOptions): Promise<ForceReleaseResult> {
-    return forceRelease(this.#coordinator, this.#wholeKey(key), options, this.#defaults.backendTimeout);
+    const { backendTimeout } = this.#defaults;
+    const result = await forceRelease(this.#coordinator, this.#wholeKey(key), options, backendTimeout);
+    if (result.ended.length > 0) return result;
+    const holders = await this.#holdersOfWholeKey(key);
+    if (holders.length === 0) return result;
+    // A token identifies its hold. With `any`, the caller may mean a key that begins with the prefix once more.
+    if (options.any === undefined) {
+      const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
+      return { ended: listed.ended, certain: listed.certain && result.certain };
+    }
+    this.#coordinator.emitter.warn(prefixTwice("forceRelease", this.#prefix, key));
+    return { ended: [], certain: false };
   }
 
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
@@ -174,6 +199,10 @@ export class ScopedLocks implements Locks {
     return checkLockRequest(this.#wholeKey(key), options, this.#defaults, once);
   }
 
+  #holdersOfWholeKey(key: string): Promise<LockStatus["holders"]> {
+    return holdersOfWholeKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
+  }
+
   #wholeKey(key: unknown): string {
     return prefixedKey(this.#prefix, key);
   }
@@ -181,20 +210,6 @@ export class ScopedLocks implements Locks {
 
 function statusWithJson(status: LockStatus): LockStatus {
   return withJson({ ...status, holders: status.holders.map(withJson) });
-}
-
-type SectionArguments<Result, Options> = readonly [Task<Result>] | readonly [Options | undefined, Task<Result>];
-
-function parse<Result, Options>(
-  key: string,
-  rest: SectionArguments<Result, Options>,
-): { options: Options | undefined; task: Task<Result> } {
-  const [options, task] = rest.length === 1 ? [undefined, rest[0]] : rest;
-  if (typeof task !== "function") {
-    const aboutKey = typeof key === "string" ? key : undefined;
-    throw new LockConfigError("task", task, "a function, behind the key and the options", aboutKey);
-  }
-  return { options, task };
 }
 
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {

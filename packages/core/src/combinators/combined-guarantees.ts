@@ -45,6 +45,11 @@ export function choosing(provider: LockProvider, members: readonly LockProvider[
   return provider;
 }
 
+/** Returns the members that `choosing` was given for the provider. */
+export function choicesOf(provider: LockProvider): readonly LockProvider[] {
+  return choices.get(provider) ?? [];
+}
+
 /**
  * True if the claims of the provider can raise later tokens. Finds out by a claim, which has no effect until it is
  * used.

@@ -5,6 +5,7 @@ import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
 import { checkProvider, choosing, combinedGuarantees } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
+import { RouteSpelling } from "./route-spelling.js";
 
 export const mostRoutes = 100_000;
 
@@ -28,10 +29,12 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   );
   const patterns = [...table.keys()];
   const index = new PatternIndex(patterns);
+  const spelling = new RouteSpelling(table);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
   const find = (key: string): LockProvider => {
     const pattern = index.mostSpecific(key);
     const provider = pattern === undefined ? fallback : table.get(pattern);
+    spelling.check(key, provider);
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
   };
@@ -66,6 +69,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       await Promise.all(all.map(async (provider) => provider.connect?.()));
     },
   };
+  spelling.attachTo(provider);
   return choosing(provider, all);
 }
 

@@ -163,7 +163,8 @@ export class LockConfigError extends LockError {
   readonly value: unknown;
   readonly accepted: string;
 
-  constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown) {
+  /** `message` replaces the usual message, for a mistake that the value alone does not explain. */
+  constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string) {
     const [, path = field] = /: (.*)$/s.exec(field) ?? [];
     const shown =
       typeof value === "string"
@@ -178,7 +179,8 @@ export class LockConfigError extends LockError {
     // Whoever calls `createLocks()` without `where` relies on the variable.
     const missing = field === "where" ? "DLOCK_URL" : place;
     const mistake = value === undefined ? `${missing} is not set` : `${place}: ${show(shown)} is not accepted`;
-    super("LOCK_CONFIG", `${mistake}; expected ${wanted}`, key === undefined ? key : beginning(key), cause);
+    const text = message === undefined ? `${mistake}; expected ${wanted}` : maskedText(message);
+    super("LOCK_CONFIG", text, key === undefined ? key : beginning(key), cause);
     this.field = place;
     this.value = typeof shown === "string" ? beginning(shown) : shown;
     this.accepted = wanted;

@@ -2,6 +2,7 @@ import { acquireFields } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
+import { parseSectionArguments, type SectionArguments } from "../client/section-arguments.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import {
@@ -17,6 +18,9 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
 import { onAbort } from "../time/on-abort.js";
 import { withFirstOf } from "./first-of.js";
+
+/** `withAnyStripe` keeps the key of each stripe in memory, and may try them all. */
+const maxSearchedStripes = 1_000_000;
 
 /** The value that a task of `withAnyStripe` returns to run again under another stripe. */
 export const nextStripe: unique symbol = Symbol("the next stripe");
@@ -42,6 +46,7 @@ export interface Striped {
    * Runs the task under any stripe: under a free one if there is one, otherwise under the first that is to be had. A
    * task that returns `nextStripe` runs again under the next stripe. Resolves with `undefined` when it returned that
    * for every stripe. `waitTimeout` is the limit for all of them together; a default of `createLocks` counts for each wait.
+   * Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
    */
   withAnyStripe<Result>(task: StripeTask<Result>): Promise<Exclude<Result, typeof nextStripe> | undefined>;
   withAnyStripe<Result>(
@@ -66,9 +71,16 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
     keyOf,
     withLock: (async (key: string, ...rest: [AcquireOptions | undefined, Task<unknown>]) =>
       locks.withLock(keyOf(stripeOf(key)), ...rest)) as Striped["withLock"],
-    withAnyStripe: (async (...rest: [StripeTask<unknown>] | [AcquireOptions | undefined, StripeTask<unknown>]) => {
-      const [options, task] = rest.length === 1 ? [undefined, rest[0]] : rest;
-      if (typeof task !== "function") throw new LockConfigError("task", task, "a function", name);
+    withAnyStripe: (async (...rest: SectionArguments<AcquireOptions, StripeTask<unknown>>) => {
+      const { options, task } = parseSectionArguments("withAnyStripe", name, rest);
+      if (stripes > maxSearchedStripes) {
+        throw new LockConfigError(
+          "stripes",
+          stripes,
+          "at most 1,000,000 for withAnyStripe, which may try them all",
+          name,
+        );
+      }
       const keys = Array.from({ length: stripes }, (_, stripe) => keyOf(stripe));
       if (options !== undefined) checkFields("options", options, acquireFields);
       if (options?.signal !== undefined) checkSignal(options.signal, name);
@@ -132,7 +144,7 @@ async function anyStripe(
       } catch (error) {
         // Those who wait survive a short outage. A silent backend is not asked about the other stripes.
         if (answered || over.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
-        busy.push(...order.slice(index));
+        busy = busy.concat(order.slice(index));
         break;
       }
       busy.push(stripe);

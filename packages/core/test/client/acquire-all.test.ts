@@ -129,7 +129,18 @@ test("the first loss is the loss of the set; a released set is not told of any",
   expect(released.signal.aborted).toBe(false);
 });
 
-test.each([[[]], ["a"], [[1]], [undefined]] as const)("%j is no array of keys", async (keys) => {
+test("no keys give an empty set, and the call checks its options, its signal and the locks all the same", async () => {
+  const locks = await createLocks("memory:");
+  const set = await locks.acquireAll([]);
+  set.throwIfLost();
+  expect([set.locks, set.signal.aborted, await set.release()]).toEqual([[], false, true]);
+  await expect(locks.acquireAll([], { ttl: -1 })).rejects.toMatchObject({ field: "ttl" });
+  await expect(locks.acquireAll([], { signal: AbortSignal.abort("stopped") })).rejects.toBe("stopped");
+  await locks.close();
+  await expect(locks.acquireAll([])).rejects.toMatchObject({ code: "LOCK_CLOSED" });
+});
+
+test.each([["a"], [[1]], [undefined]] as const)("%j is no array of keys", async (keys) => {
   const locks = await createLocks("memory:");
   await expect(locks.acquireAll(keys as never)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
   await expect(locks.acquireAll(["a", ""])).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });

@@ -7,6 +7,14 @@ import { fleet } from "./fleet.js";
 useOwnTime();
 
 describe("striped", () => {
+  test("withAnyStripe refuses more than a million stripes, and withLock takes any number", async () => {
+    await using locks = await createLocks("memory:");
+    const tooMany = striped(locks, "stock", 1_000_001).withAnyStripe(() => {});
+    await expect(tooMany).rejects.toMatchObject({ field: "stripes", accepted: expect.stringContaining("1,000,000") });
+    expect(await striped(locks, "stock", 1_000_000).withAnyStripe(() => "sold")).toBe("sold");
+    expect(await striped(locks, "stock", 1_000_000_000).withLock("sku", () => "sold")).toBe("sold");
+  });
+
   test("a key has one stripe, everywhere, and its section excludes those of the same stripe only", async () => {
     const [here, there] = (await fleet(2)).map((locks) => striped(locks, "stock", 4));
     const keys = Array.from({ length: 64 }, (_, index) => `sku-${index}`);

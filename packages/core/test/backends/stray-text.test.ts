@@ -1,0 +1,89 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createLocks, LockConfigError } from "@dlock/core";
+import { afterAll, expect, test } from "vitest";
+
+const folder = mkdtempSync(join(tmpdir(), "dlock-stray-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Opening connects to no server. */
+async function warningsOf(where: Parameters<typeof createLocks>[0]): Promise<readonly string[]> {
+  const messages: string[] = [];
+  const locks = await createLocks(where, {
+    on: { warning: ({ code, message }) => messages.push(`${code} ${message}`) },
+  });
+  await locks.close();
+  return messages;
+}
+
+const urls = [
+  "memory:shop",
+  "redis://localhost?namespace=shop",
+  "redis+cluster://localhost?namespace={shop}:",
+  "postgres://localhost/shop",
+  "postgres://localhost/shop?table=locks",
+  "mysql://localhost/shop",
+  "zookeeper://localhost/shop",
+  `sqlite:${folder}/locks.db`,
+];
+const endings = [
+  " # production",
+  "\t#ask ops@shop",
+  "#old",
+  " ; note",
+  " // note",
+  ",",
+  ";",
+  ".",
+  '"',
+  "'",
+  "”",
+  "`",
+  ")",
+  " \\",
+  "\u200b",
+];
+
+test.each(urls)("%s is silent, and warns or is refused with stray text behind it", async (url) => {
+  expect(await warningsOf(url)).toEqual([]);
+  for (const ending of endings) {
+    const outcome = await warningsOf(url + ending).catch((error: unknown) => error);
+    if (!(outcome instanceof LockConfigError)) expect(outcome, ending).toEqual([expect.stringMatching(/^STRAY_TEXT /)]);
+  }
+});
+
+test.each([
+  "redis://localhost?namespace=shop%20%23%2E",
+  "redis://localhost?namespace=(shop)&",
+  "redis://localhost.",
+  "redis://[::1]",
+  "redis://user:pass;word!@localhost",
+  `sqlite:${folder}/my locks.db`,
+])("%s is meant as it is written", async (url) => {
+  expect(await warningsOf(url)).toEqual([]);
+});
+
+test("a member of a combination and an option warn too, and the warning quotes neither", async () => {
+  const warnings = await warningsOf({
+    migrate: {
+      from: "redis://:hunter2@localhost?namespace=a # hunter2",
+      to: { url: "redis://localhost/1", namespace: "b # hunter2" },
+    },
+  });
+  expect(warnings).toEqual([
+    expect.stringMatching(/^STRAY_TEXT The redis URL contains a comment/),
+    expect.stringMatching(/^STRAY_TEXT The option namespace contains a comment/),
+  ]);
+  expect(warnings.join()).not.toContain("hunter2");
+});
+
+test("a process without a listener prints the warning about its DLOCK_URL", () => {
+  const program = 'import { createLocks } from "@dlock/core"; await createLocks();';
+  const env = { ...process.env, DLOCK_URL: `sqlite:${folder}/locks.db # local` };
+  const options = { cwd: import.meta.dirname, env, encoding: "utf8" } as const;
+  expect(spawnSync(process.execPath, ["--input-type=module", "-e", program], options).stderr).toContain(
+    "DLOCK_STRAY_TEXT",
+  );
+});
