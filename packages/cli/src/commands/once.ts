@@ -1,24 +1,43 @@
-import { once as oncePerTick } from "@dlock/core/recipes";
-import type { Exit } from "../terminal/exit-status.js";
+import { LockTimeoutError } from "@dlock/core";
+import { once as oncePerTick, runNow } from "@dlock/core/recipes";
+import { maxTimerMs } from "../terminal/duration.js";
+import { type Exit, exitStatus } from "../terminal/exit-status.js";
+import { report } from "../terminal/output.js";
 import type { BackendOptions } from "./backend-options.js";
 import { runCommand } from "./run-command.js";
 
 /** The options of `dlock once`. Times are ms. */
 export interface OnceOptions extends BackendOptions {
-  readonly every: number;
+  readonly every?: number | undefined;
+  readonly now?: boolean | undefined;
   readonly ttl?: number | undefined;
   readonly owner?: string | undefined;
   readonly conflictExitCode: number;
 }
 
 /** Runs a command unless another process runs it, or did in this tick. */
-export function once(key: string, argv: readonly string[], options: OnceOptions): Promise<Exit> {
-  const { every, ttl, owner, conflictExitCode } = options;
+export function once(key: string, argv: readonly string[], every: number, options: OnceOptions): Promise<Exit> {
+  const { ttl, owner, conflictExitCode } = options;
   return runCommand(argv, options, async (locks, task, signal) => {
     const ran = await oncePerTick(locks, key, { every, ttl, owner }, task);
     // Where a hold ends with its process, this one keeps the others out for the rest of the tick.
     signal.addEventListener("abort", () => void locks.close());
-    await locks.close({ grace: signal.aborted ? 0 : every });
+    await locks.close({ grace: signal.aborted ? 0 : Math.min(every, maxTimerMs) });
     return ran === undefined ? conflictExitCode : undefined;
+  });
+}
+
+/** Runs the command of a job outside of its schedule, unless a run may still be under way. */
+export function onceNow(key: string, argv: readonly string[], options: OnceOptions): Promise<Exit> {
+  const { ttl, owner, conflictExitCode, json } = options;
+  return runCommand(argv, options, async (locks, task) => {
+    try {
+      return await runNow(locks, key, { ttl, owner }, task);
+    } catch (error) {
+      if (!(error instanceof LockTimeoutError)) throw error;
+      report(error, json);
+      // A skipped tick is a success, but a rerun that did not happen is not, also in a line copied from the crontab.
+      return conflictExitCode === exitStatus.ok ? exitStatus.no : conflictExitCode;
+    }
   });
 }

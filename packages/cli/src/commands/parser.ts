@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
-import { parseDuration } from "../terminal/duration.js";
+import { durationWithin } from "../terminal/duration.js";
 import type { Exit } from "../terminal/exit-status.js";
 import { parseToken, wholeNumber } from "../terminal/numbers.js";
 import type { BackendOptions } from "./backend-options.js";
 import { doctor } from "./doctor.js";
-import { once, type OnceOptions } from "./once.js";
+import { once, onceNow, type OnceOptions } from "./once.js";
 import { release, type ReleaseOptions } from "./release.js";
 import { run, type RunOptions } from "./run.js";
 import { inspect, list } from "./show.js";
@@ -48,7 +48,7 @@ export function createParser(
     command
       .usage("[options] <key> -- <command...>")
       .option("-c, --command <string>", "run this string with $SHELL -c, in place of -- <command...>")
-      .option("--ttl <time>", "how long the lock outlives a dlock that died (default: 30s)", parseDuration)
+      .option("--ttl <time>", "how long the lock outlives a dlock that died (default: 30s)", durationWithin(10))
       .option("--owner <label>", "the name that others see (default: host:pid)")
       .option("-E, --conflict-exit-code <status>", "the status if the lock is not free", wholeNumber(0, 255), conflict)
       .hook("preAction", () => {
@@ -68,7 +68,7 @@ export function createParser(
     "run encode --limit 3 -w 10m -- ffmpeg -i in.mov out.mp4",
   )
     .addOption(new Option("-n, --nonblock", "do not wait for the lock").conflicts("wait"))
-    .option("-w, --wait <time>", "wait so long at most, such as 5s (default: for ever)", parseDuration)
+    .option("-w, --wait <time>", "wait so long at most, such as 5s (default: for ever)", durationWithin(0))
     .option("-s, --shared", "share the lock with other readers")
     .option("--limit <number>", "admit so many holders at a time", wholeNumber(1, 2 ** 31 - 1));
   withCommand(running, 1).action((key: string, argv: string[], options: RunOptions & ShellOption) =>
@@ -79,10 +79,18 @@ export function createParser(
     "once <key> [command...]",
     "run a command on one of the machines that all start it at the same time",
     "once report --every 5m -- ./report.sh",
-  ).requiredOption("--every <time>", "the time from one start to the next, as in the crontab", parseDuration);
-  withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) =>
-    perform(program.opts(), () => once(key, commandLine(argv, options), all(options))),
-  );
+    "once report --now -- ./report.sh",
+  )
+    .option("--every <time>", "the time from one start to the next, as in the crontab", durationWithin(20, Infinity))
+    .option("--now", "run it although this tick has had its run, unless that run has not finished");
+  withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) => {
+    const { now, every } = options;
+    const command = commandLine(argv, options);
+    if (now) return perform(program.opts(), () => onceNow(key, command, all(options)));
+    if (every === undefined)
+      return ticking.error("dlock: give the time between two ticks, such as --every 5m, or --now");
+    return perform(program.opts(), () => once(key, command, every, all(options)));
+  });
 
   subcommand("list [pattern]", "show the locks that are in use; * stands for any text", "list 'order:*' --json").action(
     (pattern: string | undefined) => perform(program.opts(), () => list(pattern ?? "*", program.opts())),
@@ -102,7 +110,7 @@ export function createParser(
     .addOption(new Option("--any", "end whatever holds the lock has now").conflicts("token"))
     .addOption(
       new Option("--grace <time>", "take the lock away if it is not given up in this time")
-        .argParser(parseDuration)
+        .argParser(durationWithin(0))
         .default(30_000, "30s"),
     )
     .option("-y, --yes", "do not ask");

@@ -7,6 +7,9 @@ import { print, report, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
+/** A longer lease is usually that of a job, whose process no longer listens. */
+const maxAdvisedGraceMs = 600_000;
+
 /** The options of `dlock release`. Without a token, it ends all holds that it has shown. */
 export interface ReleaseOptions extends BackendOptions {
   readonly token?: bigint | undefined;
@@ -70,7 +73,12 @@ function plan(holders: readonly HolderStatus[], grace: number): string {
   const asked = `The holder is told at its next renewal, and has ${formatDuration(grace)} to give the lock up.`;
   const longest = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
   if (longest <= grace || !Number.isFinite(longest)) return asked;
-  return `${asked} It may not hear of it in that time: --grace ${Math.ceil(longest / 1_000)}s is safe.`;
+  const safe = longest <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(longest / 1_000)}s is safe` : "";
+  return [
+    `${asked} It may not hear of it in that time${safe}.`,
+    "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
+    "If the holder's process is dead, --grace 0 frees the lock immediately.",
+  ].join("\n");
 }
 
 function outcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {

@@ -1,0 +1,67 @@
+import { createLocks } from "@dlock/core";
+import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { describe, expect, test } from "vitest";
+import { dlock, opened, sqlite, start } from "./dlock.js";
+
+const backends = [
+  ["sqlite", async () => sqlite()],
+  ["redis", async () => (await opened(openRedis())).url],
+  ["postgres", async () => (await opened(openPostgres())).url],
+  ["zookeeper", async () => `${(await opened(openZooKeeper())).url}/once`],
+] as const;
+
+describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
+  test("--now reruns a monthly job that has failed, but never beside a run", async () => {
+    const [url, key] = [await open(), crypto.randomUUID()];
+    const tick = start(url, "once", key, "--every", "30d", "-c", "echo began; read line; exit 3");
+    await tick.printed("began");
+    const refused = await dlock(url, "once", key, "--now", "-E", "0", "-c", "echo overlapped");
+    expect(refused).toEqual({ status: 1, stdout: "", stderr: expect.stringContaining("not marked it as finished") });
+
+    tick.child.stdin.end();
+    // On ZooKeeper the first dlock stays for its tick, so its exit does not tell when the run is marked.
+    if (name !== "zookeeper") expect((await tick.ended).status).toBe(3);
+    const rerun = () => dlock(url, "once", key, "--every", "30d", "--now", "-c", "echo again; exit 4");
+    await expect.poll(rerun, { timeout: 60_000 }).toMatchObject({ status: 4, stdout: "again\n" });
+    expect((await tick.ended).status).toBe(3);
+    if (name === "zookeeper") return;
+    expect(await dlock(url, "once", key, "--every", "30d", "-c", "echo twice")).toMatchObject({
+      status: 0,
+      stdout: "",
+    });
+  });
+});
+
+test("a tick that a lease without a mark blocks for longer than its period warns", async () => {
+  const url = sqlite();
+  await using locks = await createLocks(url);
+  await (await locks.acquire("k")).expireIn(86_400_000);
+  const skipped = await dlock(url, "once", "k", "--every", "1m", "-c", "echo ran");
+  expect(skipped).toEqual({ status: 0, stdout: "", stderr: expect.stringContaining("stays blocked") });
+});
+
+test("for the lease of a daily job, dlock release advises --now and no grace of a day", async () => {
+  const url = sqlite();
+  await dlock(url, "once", "k", "--every", "1d", "--", "false");
+  const { stderr } = await dlock(url, "release", "k", "--any");
+  expect(stderr).toContain("dlock once KEY --now -- COMMAND");
+  expect(stderr.match(/--grace \w+/g)).toEqual(["--grace 0"]);
+});
+
+test("once needs --every or --now", async () => {
+  const refused = await dlock(sqlite(), "once", "k", "--", "true");
+  expect(refused).toMatchObject({ status: 125, stderr: expect.stringMatching(/^dlock: .*--every.*--now.*\n$/) });
+});
+
+test.each([
+  ["once k -c true --every", "1ms"],
+  ["run k -c true --ttl", "30d"],
+  ["run k -c true --wait", "30d"],
+  ["release k --any --grace", "30d"],
+])("dlock %s %s is refused with a limit that it accepts", async (line, time) => {
+  const url = sqlite();
+  const refused = await dlock(url, ...line.split(" "), time);
+  const [, limit = "none"] = /at (?:least|most) (\w+)\.$/m.exec(refused.stderr) ?? [];
+  const again = await dlock(url, ...line.split(" "), limit);
+  expect([refused.status, again.status === 125], again.stderr).toEqual([125, false]);
+});
