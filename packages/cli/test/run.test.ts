@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
 import { dlock, folder, livingIn, sqlite, start } from "./dlock.js";
+import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
 
@@ -43,6 +44,26 @@ describe("dlock run", () => {
     const pids = `${folder()}/pids`;
     expect((await dlock(sqlite(), "run", "k", ...sh(`sleep 300 >&- 2>&- & echo $! > ${pids}`))).status).toBe(0);
     expect(execFileSync("sh", ["-c", livingIn(pids)], { encoding: "utf8" })).toBe("");
+  });
+
+  test("a descriptor that a preloaded module has closed again is not passed on, whatever has its number now", async () => {
+    const files = {
+      "preload.cjs": 'globalThis.early = require("node:fs").openSync(__filename);',
+      "config.mjs": `import { closeSync, openSync } from "node:fs"; closeSync(early); openSync("private", "w");
+        export default { url: "sqlite:./locks.db" };`,
+    };
+    const line =
+      "node -r ./preload.cjs dlock.js run k --config config.mjs -- ls -l /dev/fd/ | grep -cE 'private|preload|locks'";
+    expect(await shell(`${line}; echo \${PIPESTATUS[0]}`, files)).toBe("0\n0");
+  });
+
+  test("an uncaught error is printed", async () => {
+    const files = {
+      "config.mjs": 'setTimeout(() => { throw new Error("a timer failed"); }); await new Promise(() => {});',
+    };
+    expect(await shell("NODE_OPTIONS= $DLOCK run k --config config.mjs -- true", files)).toContain(
+      "Error: a timer failed",
+    );
   });
 
   test.each([

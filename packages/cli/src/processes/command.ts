@@ -8,9 +8,6 @@ import { ignoringHangup, isUnderNohup } from "./nohup.js";
 import { type ProcessEntry, processTable } from "./process-table.js";
 import { type CommandMarks, send } from "./process-tree.js";
 
-/** Read when dlock loads, before it opens files and sockets of its own. */
-const descriptors = new Set([0, 1, 2, ...inheritedDescriptors()]);
-
 /** The status of a command as a shell tells it, or the error with which it did not begin. */
 export type CommandEnd = number | NodeJS.ErrnoException;
 
@@ -44,6 +41,7 @@ export class Command {
   start(variables: Readonly<Record<string, string>>): Promise<CommandEnd> {
     const [program = "", ...args] = this.#argv;
     const env = { ...process.env, ...variables, DLOCK_RUN: this.#id };
+    const descriptors = new Set([0, 1, 2, ...inheritedDescriptors()]);
     const stdio = Array.from({ length: Math.max(...descriptors) + 1 }, (_, fd) =>
       descriptors.has(fd) ? fd : "ignore",
     );

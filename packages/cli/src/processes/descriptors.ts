@@ -1,13 +1,20 @@
-import { constants, readdirSync, readlinkSync } from "node:fs";
+import { constants, fstatSync, readdirSync, readlinkSync } from "node:fs";
 import { readProcessFile } from "./process-table.js";
 
+/** The file behind each descriptor, read when dlock loads: it has opened no files or sockets of its own by then. */
+const filesAtStart = new Map(foreignDescriptors().map((fd) => [fd, fileOf(fd)]));
+
+/** Returns the descriptors above 2 that dlock has inherited. Only Linux tells them. */
+export function inheritedDescriptors(): readonly number[] {
+  // A module that NODE_OPTIONS preloads may have closed one, and its number may now be the connection of the lock.
+  return [...filesAtStart].filter(([fd, file]) => file !== undefined && file === fileOf(fd)).map(([fd]) => fd);
+}
+
 /**
- * Returns the descriptors above 2 that dlock has inherited. Call it before dlock opens anything. Only Linux tells them.
- *
- * Node marks them close-on-exec like its own, so they are what is left without those of its event loops: anonymous
+ * Node marks inherited descriptors close-on-exec like its own, so this leaves out those of its event loops: anonymous
  * inodes, and pipes of which it has both ends. The job server of make is such a pipe too, but the parent also has that.
  */
-export function inheritedDescriptors(): readonly number[] {
+function foreignDescriptors(): readonly number[] {
   const own = [...targetsOf(process.pid)].filter(([fd]) => fd > 2);
   const ofParent = new Set(targetsOf(process.ppid).values());
   // An event loop is the first thing that Node opens, and it gets the lowest free number.
@@ -36,6 +43,11 @@ export function targetsOf(pid: number): ReadonlyMap<number, string> {
     if (target !== undefined) targets.set(Number(fd), target);
   }
   return targets;
+}
+
+function fileOf(fd: number): string | undefined {
+  const stats = unlessUnreadable(() => fstatSync(fd, { bigint: true }));
+  return stats && `${stats.dev}:${stats.ino}`;
 }
 
 /** A descriptor may be closed by now, and a process may belong to another user. */

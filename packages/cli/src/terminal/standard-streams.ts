@@ -20,6 +20,8 @@ export function protectStandardStreams(): void {
     if (!isatty(fd)) Object.defineProperty(process, name, { value, configurable: true });
   }
   process.on("exit", closeStandardStreams);
+  // Node prints an uncaught error after the exit event.
+  process.on("uncaughtExceptionMonitor", () => process.off("exit", closeStandardStreams));
 }
 
 /**
