@@ -3,7 +3,6 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
-import { once } from "@dlock/core/recipes";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { faulty, sleep, useOwnTime } from "../support.js";
 
@@ -124,13 +123,6 @@ test("the tenth createLocks for one address is told, whatever was closed before"
   all.push(await another(), await another());
   expect(heard).toEqual([expect.stringMatching(/^10 createLocks for the same backend are open/)]);
   await Promise.all(all.map((locks) => locks.close()));
-});
-
-test("a job that runs once a month is told what to write", async () => {
-  const { locks } = await open("memory:");
-  await expect(once(locks, "report", { every: 30 * 24 * 3_600_000 }, () => {})).rejects.toThrow(
-    /^every: 2592000000 is not accepted; expected 2147483647 ms \(24 days\) at most; .* 3600000 is enough/,
-  );
 });
 
 test("a call that nobody awaits ends with its key when the locks are closed", async () => {

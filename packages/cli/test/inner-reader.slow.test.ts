@@ -2,6 +2,7 @@ import { createLocks } from "@dlock/core";
 import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 
+// This tests core. It is here because core cannot depend on the testbed, which depends on core.
 const reading = { mode: "shared", reentrant: true } as const;
 
 describe.each([
