@@ -8,7 +8,7 @@ const comment = /\s(?:[#;]|\/\/|--\s|\/\*)/;
 const secondWord = /\?.*\s|\.(?:db|sqlite)3?\s[^/]*$|\s$/s;
 const invisible = /[\p{Cc}\p{Cf}\u00a0]/u;
 /** A name may end in `:`, `/`, `-` or `_` on purpose. An empty option at the end of a query changes nothing. */
-const punctuation = /[.,;!|\\<>'"`\p{Pi}\p{Pf}]$|^[^?]*&$/u;
+const punctuation = /(?![:/&?])[\p{Po}\p{Ps}\p{Pi}\p{Pf}|<>`~^$]$|^[^?]*&$/u;
 const openers: Readonly<Record<string, string>> = { ")": "(", "]": "[", "}": "{" };
 
 /**

@@ -44,6 +44,11 @@ const endings = [
   ")",
   " \\",
   "\u200b",
+  "，",
+  "。",
+  "*",
+  "(",
+  "~",
 ];
 
 test.each(urls)("%s is silent, and warns or is refused with stray text behind it", async (url) => {
