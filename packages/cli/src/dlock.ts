@@ -6,7 +6,7 @@ import { createParser } from "./commands/parser.js";
 import { statusOf } from "./processes/command.js";
 import { type Exit, exitStatus } from "./terminal/exit-status.js";
 import { report } from "./terminal/output.js";
-import { protectStandardStreams } from "./terminal/standard-streams.js";
+import { protectStandardStreams, setWriteMode } from "./terminal/standard-streams.js";
 
 async function perform({ json }: BackendOptions, action: () => Promise<Exit>): Promise<void> {
   // If Node should run out of work before the action has settled, that is no success.
@@ -28,6 +28,7 @@ function dieBy(signal: NodeJS.Signals): void {
 protectStandardStreams();
 // As in `dlock list | head`.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+  setWriteMode("blocking");
   if (error.code !== "EPIPE") report(error, false);
   process.exit(error.code === "EPIPE" ? statusOf("SIGPIPE") : exitStatus.failed);
 });

@@ -130,6 +130,12 @@ const rows: readonly Row[] = [
     output: "IGNORE c",
   },
   {
+    title: "under nohup, SIGHUP still reloads a command that handles it",
+    files: { counter },
+    script: `nohup $LOCK sh -c 'echo $$ > pid; exec counter HUP' & await began; signal HUP; await got; touch go; wait`,
+    output: "received 1",
+  },
+  {
     title: "a program that was started by nohup and handles SIGHUP does not pass nohup on",
     script: `nohup perl -e '$SIG{HUP} = sub {}; system @ARGV' $LOCK perl -e 'print $SIG{HUP} // "default"'`,
     output: "default",

@@ -66,6 +66,15 @@ describe("dlock run", () => {
     );
   });
 
+  test("what a configuration prints before process.exit is not lost", async () => {
+    const files = { "config.mjs": 'console.error("first"); console.error("SECRET is not set"); process.exit(3);' };
+    expect(await shell("$DLOCK run k --config config.mjs -- true; echo $?", files)).toBe("first\nSECRET is not set\n3");
+  });
+
+  test.runIf(process.platform === "linux")("an output that cannot be written is reported", async () => {
+    expect(await shell("$DLOCK inspect k > /dev/full; echo $?")).toMatch(/^dlock: ENOSPC.*\n125$/);
+  });
+
   test.each([
     [127, /"no-such-command": command not found/, ["--", "no-such-command"]],
     [125, /write the key, then --, then the command/, ["echo", "-n"]],

@@ -1,4 +1,5 @@
 import { createLocks, type Locks } from "@dlock/core";
+import { setWriteMode } from "../terminal/standard-streams.js";
 
 /** The options that all commands have. */
 export interface BackendOptions {
@@ -13,6 +14,8 @@ export async function withLocks<Result>(
   work: (locks: Locks) => Promise<Result>,
 ): Promise<Result> {
   const locks = await createLocks(url ?? config);
+  // Not earlier: a configuration file may print a message and exit.
+  setWriteMode("background");
   try {
     return await work(locks);
   } finally {

@@ -18,9 +18,9 @@ export async function runCommand(argv: readonly string[], options: BackendOption
   const received = new Set<NodeJS.Signals>();
   for (const signal of forwardedSignals) {
     process.on(signal, () => {
-      if (signal === "SIGHUP" && command.ignoresHangup) return;
       if (command.isRunning) void command.forward(signal);
-      if (signal === "SIGWINCH") return;
+      const isIgnored = signal === "SIGWINCH" || (signal === "SIGHUP" && command.ignoresHangup);
+      if (isIgnored) return;
       received.add(signal);
       if (!command.isRunning) stopped.abort(statusOf(signal));
     });

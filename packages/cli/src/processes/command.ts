@@ -68,6 +68,8 @@ export class Command {
     if (this.#pid === undefined || !this.#isRunning) return;
     // A command in the group of dlock has received the signal already, and many programs end immediately at a second one.
     if (isForGroup && sharesGroup) return;
+    // A hangup is for the group. A SIGHUP for dlock alone is a request to reload, for a command that handles it.
+    if (isForGroup && signal === "SIGHUP" && this.ignoresHangup) return;
     send(isForGroup ? -this.#pid : this.#pid, signal);
   }
 }

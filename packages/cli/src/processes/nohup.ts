@@ -18,7 +18,9 @@ export function isUnderNohup(): boolean {
 export function ignoringHangup(argv: readonly string[]): readonly string[] {
   // nohup would redirect a terminal. The shell is the second choice, because it drops variables with unusual names.
   const canUseNohup = existsSync(nohup) && ![0, 1, 2].some((fd) => isatty(fd));
-  return canUseNohup ? [nohup, "--", ...argv] : ["/bin/sh", "-c", 'trap "" HUP; exec "$@"', "dlock", ...argv];
+  if (!canUseNohup) return ["/bin/sh", "-c", 'trap "" HUP; exec "$@"', "dlock", ...argv];
+  // The nohup of BusyBox, as on Alpine, takes `--` for the name of the program.
+  return argv[0]?.startsWith("-") ? [nohup, "--", ...argv] : [nohup, ...argv];
 }
 
 /** SIGHUP is the lowest bit of the mask. */

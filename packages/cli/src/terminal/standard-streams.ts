@@ -1,8 +1,18 @@
-import { closeSync, createReadStream, write } from "node:fs";
+import { closeSync, createReadStream, write, writeSync } from "node:fs";
 import { Writable } from "node:stream";
 import { isatty } from "node:tty";
 
 const retryMs = 10;
+
+/** A blocking write is complete before a `process.exit`. A write in the background delays no renewal if the reader is slow. */
+type WriteMode = "blocking" | "background";
+
+let writeMode: WriteMode = "blocking";
+
+/** Sets how stdout and stderr are written from now on, unless they are terminals. */
+export function setWriteMode(mode: WriteMode): void {
+  writeMode = mode;
+}
 
 /**
  * Keeps Node from changing stdin, stdout and stderr, which dlock shares with other processes. Node makes a pipe
@@ -32,10 +42,9 @@ export function closeStandardStreams(): void {
   for (const fd of [0, 1, 2]) closeSync(fd);
 }
 
-/** Writes in the thread pool, so that a slow reader delays no renewal. */
 function writerOf(fd: number): Writable {
   const writeAll = (bytes: Buffer, done: (error?: Error) => void): void => {
-    write(fd, bytes, (error, written) => {
+    writeSome(fd, bytes, (error, written) => {
       // Another process has made the pipe non-blocking.
       if (error?.code === "EAGAIN") setTimeout(writeAll, retryMs, bytes, done);
       else if (error) done(error);
@@ -44,4 +53,19 @@ function writerOf(fd: number): Writable {
     });
   };
   return Object.assign(new Writable({ write: (bytes: Buffer, _, done) => writeAll(bytes, done) }), { fd });
+}
+
+function writeSome(
+  fd: number,
+  bytes: Buffer,
+  done: (error: NodeJS.ErrnoException | null, written: number) => void,
+): void {
+  if (writeMode === "background") return write(fd, bytes, done);
+  let written: number;
+  try {
+    written = writeSync(fd, bytes);
+  } catch (error) {
+    return done(error as NodeJS.ErrnoException, 0);
+  }
+  done(null, written);
 }
