@@ -15,9 +15,12 @@ const grave: ReadonlySet<string> = new Set([
   "NO_ANSWER",
   "NO_CHANNEL",
   "OTHER_LIBRARY",
+  "PREFIX_TWICE",
   "READ_ONLY",
+  "ROUTE_SPELLING",
   "SELF_DEADLOCK",
   "SHORT_TTL",
+  "STRAY_TEXT",
   "TABLE_ELSEWHERE",
   "TABLE_OPEN",
 ]);

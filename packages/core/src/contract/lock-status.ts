@@ -22,7 +22,10 @@ export interface WaiterStatus {
 
 /** The holders and waiters of one lock at the time of the call. */
 export interface LockStatus {
+  /** The whole key, prefix included. */
   readonly key: string;
+  /** Set by `list` of locks with a prefix: the key without it, as `inspect` and `forceRelease` take it. */
+  readonly relativeKey?: string | undefined;
   /** true in `list` where the backend has stored only the beginning of a long key, with a hash behind it. Other calls need the whole key. */
   readonly keyIsCut?: true | undefined;
   readonly holders: readonly HolderStatus[];

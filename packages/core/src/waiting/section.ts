@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { LockRequest } from "../api/lock-request.js";
 import { LockConfigError, LockReentryError } from "../errors/errors.js";
+import { downgradeForReaders } from "../holds/downgrade.js";
 import type { HoldContext } from "../holds/hold-context.js";
 import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
@@ -78,7 +79,11 @@ export class Section {
     const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, suspicious)), { background: true });
     warning.set(monotonicNow() + suspicious);
     const waiters = (this.#waiters ??= new Set()).add(waiter);
+    const writers = waiter.request.mode === "exclusive" ? 1 : 0;
+    this.hold.writers += writers;
     waiter.left = () => {
+      this.hold.writers -= writers;
+      void downgradeForReaders(this.hold);
       warning.clear();
       waiters.delete(waiter);
       if (waiters.size === 0 && this.#holdEnded) this.hold.offEnd(this.#holdEnded);
@@ -100,7 +105,7 @@ export class Section {
       return waiter.fail(new LockReentryError(key, { upgrade: true }));
     waiter.take(() => {
       this.#enter();
-      const lock = new LockHandle(this.hold, () => this.#leave());
+      const lock = new LockHandle(this.hold, () => this.#leave(), mode);
       admitting.set(lock, this);
       return lock;
     });
