@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
 import { dlock, folder, livingIn, sqlite, start } from "./dlock.js";
+import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
 
@@ -22,7 +23,7 @@ describe("dlock run", () => {
     await using locks = await createLocks(url, { owner: "other" });
     await locks.acquire("k");
     const [refused, quiet] = await Promise.all([
-      dlock(url, "run", "k", "-w", "50ms", ...sh("echo ran")),
+      dlock(url, "run", "k", "-w", "2s", ...sh("echo ran")),
       dlock(url, "run", "k", "-n", "-E", "0", ...sh("echo ran")),
     ]);
     expect(refused).toEqual({ status: 1, stdout: "", stderr: expect.stringMatching(/^dlock: "k" was not free.*\n$/) });
@@ -34,7 +35,7 @@ describe("dlock run", () => {
     const running = start(url, "run", "k", ...sh("echo began; exec sleep 300"));
     await running.printed("began");
     running.child.kill("SIGTERM");
-    expect((await running.ended).status).toBe(143);
+    expect((await running.ended).status).toBe("SIGTERM");
     await using locks = await createLocks(url);
     expect(await locks.tryAcquire("k")).toBeDefined();
   });
@@ -45,9 +46,41 @@ describe("dlock run", () => {
     expect(execFileSync("sh", ["-c", livingIn(pids)], { encoding: "utf8" })).toBe("");
   });
 
+  test("a descriptor that a preloaded module has closed again is not passed on, whatever has its number now", async () => {
+    const files = {
+      "preload.cjs": 'globalThis.early = require("node:fs").openSync(__filename);',
+      "config.mjs": `import { closeSync, openSync } from "node:fs"; closeSync(early); openSync("private", "w");
+        export default { url: "sqlite:./locks.db" };`,
+    };
+    const line =
+      "node -r ./preload.cjs dlock.js run k --config config.mjs -- ls -l /dev/fd/ | grep -cE 'private|preload|locks'";
+    expect(await shell(`${line}; echo \${PIPESTATUS[0]}`, files)).toBe("0\n0");
+  });
+
+  test("an uncaught error is printed", async () => {
+    const files = {
+      "config.mjs": 'setTimeout(() => { throw new Error("a timer failed"); }); await new Promise(() => {});',
+    };
+    expect(await shell("NODE_OPTIONS= $DLOCK run k --config config.mjs -- true", files)).toContain(
+      "Error: a timer failed",
+    );
+  });
+
+  test("what a configuration prints before process.exit is not lost", async () => {
+    const files = { "config.mjs": 'console.error("first"); console.error("SECRET is not set"); process.exit(3);' };
+    expect(await shell("$DLOCK run k --config config.mjs -- true; echo $?", files)).toBe("first\nSECRET is not set\n3");
+  });
+
+  test.runIf(process.platform === "linux")("an output that cannot be written is reported", async () => {
+    expect(await shell("$DLOCK inspect k > /dev/full; echo $?")).toMatch(/^dlock: ENOSPC.*\n125$/);
+  });
+
   test.each([
     [127, /"no-such-command": command not found/, ["--", "no-such-command"]],
     [125, /write the key, then --, then the command/, ["echo", "-n"]],
+    [125, /write the key, then --, then the command/, []],
+    [125, /or dlock run KEY -c 'string'/, ["sh", "-c", "true"]],
+    [125, /or dlock run KEY -c 'string'/, ["-c", "true", "--", "true"]],
     [125, /Write a time such as/, ["--ttl", "soon", "--", "true"]],
     [125, /a backend that other processes share/, ["--url", "memory:", "--", "true"]],
   ])("a mistake gives %i and one line: %s", async (status, message, args) => {
