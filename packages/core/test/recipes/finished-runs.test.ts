@@ -1,4 +1,4 @@
-import { createLocks, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
+import { createLocks, LockBackendError, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
 import { migrate, observe, prefix, quorum } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
@@ -116,6 +116,20 @@ describe("a later tick", () => {
     expect([await tick({ next }), await tick({ next: null }), await tick({ next: inMs(0) })]).toEqual([0, 0, 0]);
   });
 
+  test("is not confused with a late call in the same tick if the backend replies slowly", async () => {
+    const backend = memoryProvider();
+    const inspect: LockProvider["inspect"] = async (key) => {
+      const status = await backend.inspect!(key);
+      await sleep(120);
+      return status;
+    };
+    const { tick } = await service({ ...backend, inspect });
+    const next = inMs(1_000);
+    await tick({ next });
+    await sleep(700);
+    expect(await tick({ next })).toBe(0);
+  });
+
   test("warns if its own next run is wrong as well", async () => {
     const { tick, warnings } = await service();
     await tick({ next: inMs(365 * day) });
@@ -193,6 +207,25 @@ describe("runNow", () => {
     expect(calls.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "rejected"]);
   });
 
+  test("refuses during a rerun on a quorum, although one member has kept the lease of the run before", async () => {
+    const [first, second] = [memoryProvider(), memoryProvider()];
+    // This member misses the first run, and its clock makes its next token smaller than that run's.
+    const third = memoryProvider({ now: () => Date.now() - minute });
+    const blocker = await (await createLocks(third)).acquire("job");
+    let canEvict = false;
+    const evict: LockProvider["evict"] = (key, token) =>
+      canEvict ? second.evict!(key, token) : Promise.reject(new LockBackendError("timeout", { retryable: true }));
+    const { locks, other } = await service(quorum([first, { ...second, evict }, third]));
+    await once(locks, "job", { every: day }, () => {});
+    await sleep(20_000);
+    await blocker.release();
+    const rerun = runNow(locks, "job", () => sleep(5_000));
+    await sleep(1_000);
+    canEvict = true;
+    await expect(runNow(other, "job", () => {})).rejects.toThrow(LockTimeoutError);
+    await rerun;
+  });
+
   test("refuses a lease without a mark, and says whose it is and what to do", async () => {
     const { locks, other } = await service();
     const lock = await locks.acquire("shop:job");
@@ -253,6 +286,20 @@ test.for([30, 365])("a job with a period of %i days keeps its lock for 24 days",
   runs.push(await tick({ every: days * day }));
   await sleep(2 * minute);
   expect([...runs, await tick({ every: days * day })]).toEqual([1, 0, 1]);
+});
+
+test("once works with a mock of Locks whose expireIn returns no promise", async () => {
+  const expireIn = vi.fn();
+  async function tryWithLock(_key: string, _options: unknown, task: (lock: unknown) => Promise<unknown>) {
+    const result = await task({ expireIn });
+    // A rejection without a handler during this delay fails the test run.
+    await sleep(1);
+    return { result };
+  }
+  expect(await once({ tryWithLock } as unknown as Locks, "job", { every: day }, () => "ran")).toEqual({
+    result: "ran",
+  });
+  expect(expireIn).toHaveBeenCalledOnce();
 });
 
 test("a finished call leaves no timer in the process", async () => {

@@ -1,7 +1,7 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { once } from "@dlock/core/recipes";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
@@ -82,6 +82,18 @@ test("after a failure, a refused call does not wait for the end of a short lock 
   const store = memoryStore();
   const options = { every: 60_000, atLeast: 500 };
   await once(await createLocks(memoryProvider({ store })), "job", options, () => "ran");
+  const locks = await createLocks(faulty(outage(losesRequests, 1), memoryProvider({ store })));
+  expect(await once(locks, "job", options, () => "again")).toBeUndefined();
+});
+
+test("after a failure, a refused call does not run the job again if it came a little later than the run", async () => {
+  const store = memoryStore();
+  const options = { every: 1_000 };
+  await once(await createLocks(memoryProvider({ store })), "job", options, () => "ran");
+  await sleep(200);
+  // Each check is then a fixed time after the one before it.
+  const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
+  onTestFinished(() => random.mockRestore());
   const locks = await createLocks(faulty(outage(losesRequests, 1), memoryProvider({ store })));
   expect(await once(locks, "job", options, () => "again")).toBeUndefined();
 });

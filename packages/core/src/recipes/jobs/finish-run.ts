@@ -23,7 +23,8 @@ const connectionMarkTtlMs = 9_000;
 /** Leaves the lease of a run to expire at the end of its span, and marks it as finished. Never rejects. */
 export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
   const hold = markableHold(lock, span);
-  const left = lock.expireIn(Math.max(0, span.until - monotonicNow())).catch(() => false);
+  // The mock of a lock in a user's test may return no promise.
+  const left = Promise.resolve(lock.expireIn(Math.max(0, span.until - monotonicNow()))).catch(() => false);
   // A section that the task left running still shares the hold, so the run is not finished.
   if (hold === undefined || hold.shares > 0) return;
   const { provider, releases } = hold.context;

@@ -65,13 +65,19 @@ export async function readMark(provider: LockProvider, key: string): Promise<Fin
 }
 
 /**
- * Frees the lock of the run that wrote the mark. Never affects another run, however old the mark is: both requests name a
- * token. Waits until `waitUntil` (monotonic ms) for a process that holds the lock itself, and rejects after that.
+ * Frees the lock of the run that wrote the mark, and the mark. Each request names a token, because the mark may be that of an
+ * earlier run. Waits until `waitUntil` (monotonic ms) for a process that holds the lock itself, and rejects after that.
  */
 export async function endFinishedRun(refusal: Refusal, mark: FinishedMark, waitUntil: number): Promise<void> {
   const { provider, key } = refusal;
   const { leaseToken, token } = mark;
-  if (leaseToken !== undefined) return refusal.send(async () => provider.evict?.(key, leaseToken));
+  if (leaseToken !== undefined) {
+    await refusal.send(async () => provider.evict?.(key, leaseToken));
+    // A quorum finds the parts of a lease by their owner. While one member keeps the old lease, a second eviction could
+    // therefore remove a part of the same owner's next run. The lock is free now, so a failure here must not cost the run.
+    await refusal.send(async () => provider.evict?.(markKeyOf(key), token)).catch(() => {});
+    return;
+  }
   await refusal.send(async () => provider.revoke?.(markKeyOf(key), token));
   // The holder releases the job's lock first, and its mark after that.
   for (let polls = 0; monotonicNow() < waitUntil; polls++) {

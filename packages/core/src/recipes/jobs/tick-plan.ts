@@ -9,6 +9,8 @@ import { readableDuration } from "./readable-duration.js";
 
 /** The ticks of a cron schedule come together in all processes. A run that is older than this belongs to another tick. */
 const sameTickMs = 300_000;
+/** A mark that was written or read slowly seems to end later than its lock does, by up to this time. */
+const markLatencyMs = 5_000;
 
 /** The plan of one call of `once`: replaces the finished run of an earlier tick, and warns if such a run blocks the job. */
 export class TickPlan implements TryPlan {
@@ -20,7 +22,8 @@ export class TickPlan implements TryPlan {
 
   constructor(terms: OnceTerms, calledAt: number) {
     this.retryUntil = calledAt + terms.outage;
-    this.recheckUntil = calledAt + terms.atLeast;
+    // The run may have begun before this call, so its lock expires before this call's `atLeast` is over.
+    this.recheckUntil = calledAt + 0.75 * terms.atLeast;
     this.#terms = terms;
     this.#calledAt = calledAt;
   }
@@ -55,7 +58,7 @@ export class TickPlan implements TryPlan {
     const { tick, atLeast, hasNext } = this.#terms;
     if (isStrict || this.#calledAt >= until || this.#calledAt - since < Math.max(tick, atLeast)) return false;
     // The time until `next` is also short for a call that comes late in the same tick. But that lock expires before `next`.
-    return !hasNext || until > this.#calledAt + periodMs;
+    return !hasNext || until - markLatencyMs > this.#calledAt + periodMs;
   }
 
   #warnIfBlocked(refusal: Refusal, holder: HolderStatus, mark: FinishedMark | undefined, periodMs: number): void {
