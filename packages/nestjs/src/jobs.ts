@@ -34,8 +34,12 @@ export function checkJobs(modules: ModulesContainer): void {
 }
 
 function checkJob(name: string, options: OnceOptions, method: object, modules: ModulesContainer): void {
+  // A getter, or the `getTime` of `next`, may read a schedule that the application sets up later.
+  const hasGetter = Object.values(Object.getOwnPropertyDescriptors(options)).some((field) => "get" in field);
+  if (hasGetter) return;
   try {
-    checkOnceOptions(optionsForTick(options, method, modules));
+    const atTick = optionsForTick(options, method, modules);
+    checkOnceOptions(typeof atTick.next?.getTime === "function" ? { ...atTick, next: null } : atTick);
   } catch (error) {
     if (!(error instanceof LockConfigError)) throw error;
     if (error.field !== "every" || error.value !== undefined) throw error.within(`@Once of ${name}: `);

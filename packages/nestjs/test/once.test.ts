@@ -114,6 +114,29 @@ describe("the start of an application", () => {
     });
   });
 
+  test("succeeds for a job whose schedule is known only later", async () => {
+    const config: { schedule?: { every: number; next: Date } } = {};
+    const lateEvery = {
+      get every(): number {
+        return config.schedule!.every;
+      },
+    };
+    class Late {
+      @Once("every", lateEvery)
+      async every(): Promise<string> {
+        return "ran";
+      }
+
+      @Once("next", { next: { getTime: () => config.schedule!.next.getTime() } })
+      async next(): Promise<string> {
+        return "ran";
+      }
+    }
+    const jobs = (await start({ providers: [Late] })).get(Late);
+    config.schedule = { every: hour, next: new Date(Date.now() + hour) };
+    expect([await jobs.every(), await jobs.next()]).toEqual(["ran", "ran"]);
+  });
+
   test("succeeds for a job with only a ttl, and for one that a subclass schedules", async () => {
     class Scheduled extends Unscheduled {
       @Interval(hour)
