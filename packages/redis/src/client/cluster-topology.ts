@@ -3,6 +3,7 @@ import { delay, monotonicNow } from "@dlock/core/adapter";
 import type { DriverClient, ServerConnection } from "./driver/driver.js";
 import { isSlotList, slotOwnersOf } from "./driver/slot-list.js";
 import { isErrorReply } from "./errors/error-reply.js";
+import { notConnectedError } from "./errors/lock-error.js";
 
 /** How long the nodes get to learn of a change from each other. */
 const gossipTimeoutMs = 5_000;
@@ -42,7 +43,10 @@ export class ClusterTopology {
     if (!client.isCluster) return yield* client.primaries();
     if (!(await this.update())) throw movingSlotsError();
     const { slotOwners } = client;
-    yield* client.primaries();
+    const primaries = client.primaries();
+    // A client that was closed during the update has no nodes, which must not look like a cluster without locks.
+    if (primaries.length === 0) throw notConnectedError();
+    yield* primaries;
     // The keys of a slot that is being moved are on two nodes, and a new node is in no slot map until it has its first slot.
     const migrating = await Promise.all(client.primaries().map(isMigrating));
     if (migrating.includes(true) || !(await this.#isConfirmed()) || client.slotOwners !== slotOwners) {
@@ -63,7 +67,8 @@ export class ClusterTopology {
 /** Returns the error for a listing that may be incomplete. */
 export function movingSlotsError(cause?: unknown): LockBackendError {
   const message =
-    "Cannot list all locks: the redis cluster is moving slots or failing over. Try again when it has finished.";
+    "Cannot list all locks: the redis cluster is moving slots or failing over. Try again when it has finished. " +
+    "If this persists, look for an open slot with redis-cli --cluster check.";
   return new LockBackendError(message, { cause, retryable: true, noEffect: true });
 }
 
