@@ -108,7 +108,8 @@ export class Redlock extends Redlock5 {
     // Redlock 5 ends the lock that it extends.
     const copy = new Lock(this, resources, value, [], expiration);
     const extended = await super.extend(copy, ttl, options).catch(this.#asLockError(resources, options));
-    lock.expiration = extended.expiration;
+    // An `unlock` during the extension has ended the lock.
+    if (lock.expiration !== 0) lock.expiration = extended.expiration;
     return lock;
   }
 

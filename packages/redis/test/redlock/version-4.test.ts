@@ -237,6 +237,35 @@ describe("the differences that docs/moving.md lists:", () => {
     expect(await run(ours, failing(3))).toMatchObject([{ error, stored: [["key = value 1, 1 min"]] }]);
   });
 
+  test("an extension does not revive a lock that was unlocked meanwhile", async () => {
+    const program: Program = async ({ create, key, see }) => {
+      const lock = await create().lock(key, minute);
+      // The server must know the script, or it runs the extension after the release.
+      await lock.extend(minute);
+      await Promise.all([lock.extend(minute), lock.unlock()]);
+      await see(lock.expiration > Date.now());
+    };
+    expect(await run(original, program)).toMatchObject([{ value: true, stored: [[]] }]);
+    expect(await run(ours, program)).toMatchObject([{ value: false, stored: [[]] }]);
+  });
+
+  test("a shorter extension whose reply is lost shortens the expiration", async () => {
+    const steps = await run(ours, async ({ create, clients: [client], key, see }) => {
+      const lock = await create().lock(key, 5 * minute);
+      await lock.extend(5 * minute);
+      const lossy = {
+        evalsha: (hash: string, args: unknown[], callback: (error: Error) => void) =>
+          (client as Untyped).evalsha(hash, args, () => callback(new Error("timed out"))),
+      };
+      await see(create({}, [lossy]).extend(lock, minute));
+      await see(lock);
+    });
+    expect(steps).toMatchObject([
+      { error: { name: "LockError" }, stored: [["key = value 1, 1 min"]] },
+      { value: { minutesLeft: 1 } },
+    ]);
+  });
+
   test("the extension of a lost lock rejects also without a limit of retries", async () => {
     const steps = await run(ours, async ({ create, clients: [client], key, see }) => {
       const lock = await create({ retryCount: -1 }).lock(key, minute);

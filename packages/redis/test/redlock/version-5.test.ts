@@ -142,6 +142,11 @@ describe("the differences that docs/moving.md lists:", () => {
     expect(await run(ours, lifecycleOn(open))).toEqual(await run(ours, lifecycleOn(ioredis4)));
   });
 
+  test.each(["redis-client-5", "redis"])("%s works with a leftover legacyMode, which it ignores", async (library) => {
+    const open = (port: number) => require(library).createClient({ socket: { port }, legacyMode: true }).connect();
+    expect(await run(ours, lifecycleOn(open))).toEqual(await run(ours, lifecycleOn(ioredis4)));
+  });
+
   test("a client that takes callbacks is sent to the entry for version 4", () => {
     const client = require("redis-client-1").createClient({ legacyMode: true });
     expect(() => new ours.default([client])).toThrow("@dlock/redis/redlock4");
@@ -214,6 +219,12 @@ describe("programs for redlock 4 on this entry:", () => {
     });
     expect(steps.map(({ value }) => value)).toEqual([true, true, 0]);
     expect(steps[1]?.stored).toEqual([["key = value 1, 3 min"]]);
+  });
+
+  test("an extension does not revive a lock that was unlocked meanwhile", async () => {
+    const lock = await new ours.default([{ evalsha: async () => 1 } as never]).lock("key", minute);
+    await Promise.all([lock.extend(minute), lock.unlock()]);
+    expect(lock.expiration).toBe(0);
   });
 
   test("a lock is rebuilt with the arguments of version 4", async () => {

@@ -164,8 +164,12 @@ export class Redlock extends Emitter {
       const message = `Cannot extend lock on resource "${lock.resource}" because the lock has already expired.`;
       return Bluebird.reject(new LockError(message, 0)).nodeify(callback as Callback<Lock>);
     }
+    // A shorter ttl may take effect even if the call fails.
+    const earliestExpiration = Date.now() + validityMsOf(Number(ttl), this);
+    if (earliestExpiration < lock.expiration) lock.expiration = earliestExpiration;
+    // An `unlock` during the extension has ended the lock.
     return this._lock(lock.resource, lock.value, ttl)
-      .then(({ value, expiration }) => Object.assign(lock, { value, expiration }))
+      .then(({ value, expiration }) => (lock.expiration === 0 ? lock : Object.assign(lock, { value, expiration })))
       .nodeify(callback as Callback<Lock>);
   }
 
@@ -188,7 +192,7 @@ export class Redlock extends Emitter {
     return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, own)).nodeify(done as Callback<Lock>);
   }
 
-  /** Returns the value of a new lock. Programs override it to store the name of the holder. */
+  /** Returns the value of a new lock. An override may add the name of the holder, but each value must stay unique. */
   _random(): string {
     return randomBytes(16).toString("hex");
   }
