@@ -72,6 +72,7 @@ for (const [name, backend, keeps, start] of deployments) {
     const newKey = (): string => `job:${crypto.randomUUID()}`;
     const tick = async (key: string, every: number): Promise<string[]> =>
       (await Promise.all(fleet.map((instance) => instance.once(key, { every })))).toSorted();
+    const leavesMarks = keeps !== "own connection" && start !== redisQuorum;
     const oneRan = ["ran", "skipped", "skipped"];
 
     test.for<[string, (link: Deployment["link"]) => void, (deployment: Deployment) => Promise<unknown> | void]>([
@@ -121,7 +122,7 @@ for (const [name, backend, keeps, start] of deployments) {
       expect(await running).toBe("ran");
     });
 
-    test.runIf(keeps !== "own connection")("rerun a failed job now, repeatedly, and keep its tick", async () => {
+    test.runIf(leavesMarks)("rerun a failed job now, repeatedly, and keep its tick", async () => {
       const key = newKey();
       const failed = await Promise.all(fleet.map((instance) => instance.once(key, { every: day }, "fails")));
       expect(failed.toSorted()).toEqual(["error: boom", "skipped", "skipped"]);
@@ -135,7 +136,7 @@ for (const [name, backend, keeps, start] of deployments) {
       expect(await tick(key, day)).toEqual(["skipped", "skipped", "skipped"]);
     });
 
-    test.runIf(keeps !== "own connection")("run the first tick of a shortened schedule once", async () => {
+    test.runIf(leavesMarks)("run the first tick of a shortened schedule once", async () => {
       const key = newKey();
       // A process learns of a revocation at its next heartbeat, and a tick waits for half of its period.
       const every = keeps === "lease" ? 4_000 : backend === "zookeeper" ? 26_000 : 12_000;
@@ -191,20 +192,24 @@ test("on SQLite, a shortened schedule and runNow replace the finished run of a p
   expect(await second.once("job", { every: 1_000 })).toBe("ran");
 });
 
-const old = isSelected("redis") ? released("8d56bfed") : undefined;
-test.runIf(old)("0.2.0 skips the tick of a marked run, and a run of 0.2.0 is never replaced", async () => {
-  const redis = await startRedis();
-  onTestFinished(() => redis.stop());
-  const current = new Instance(redis.url);
-  onTestFinished(() => current.kill());
-  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
-  const { once } = old!("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
-  await using locks = await createLocks(redis.url);
+test.runIf(isSelected("redis")).for(["0.2.0", "0.3.0"])(
+  "%s skips the tick of a marked run, and its runs are never replaced",
+  async (release, { skip }) => {
+    const old = released(release);
+    skip(old === undefined, "the release is not in this clone's history");
+    const redis = await startRedis();
+    onTestFinished(() => redis.stop());
+    const current = new Instance(redis.url);
+    onTestFinished(() => current.kill());
+    const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
+    const { once } = old!("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
+    await using locks = await createLocks(redis.url);
 
-  expect(await current.once("new", { every: day })).toBe("ran");
-  expect(await once(locks, "new", { every: day }, () => "ran")).toBeUndefined();
-  expect(await once(locks, "old", { every: day }, () => "ran")).toEqual({ result: "ran" });
-  await sleep(1_000);
-  expect(await current.once("old", { every: 1_000 })).toBe("skipped");
-  expect(await current.runNow("old")).toMatch(/^LOCK_TIMEOUT: .* dlock 0.3.0 and earlier/);
-});
+    expect(await current.once("new", { every: day })).toBe("ran");
+    expect(await once(locks, "new", { every: day }, () => "ran")).toBeUndefined();
+    expect(await once(locks, "old", { every: day }, () => "ran")).toEqual({ result: "ran" });
+    await sleep(1_000);
+    expect(await current.once("old", { every: 1_000 })).toBe("skipped");
+    expect(await current.runNow("old")).toMatch(/^LOCK_TIMEOUT: .* dlock 0.3.0 and earlier/);
+  },
+);

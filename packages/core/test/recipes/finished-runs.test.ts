@@ -1,4 +1,4 @@
-import { createLocks, LockBackendError, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
+import { createLocks, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
 import { migrate, observe, prefix, quorum } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
@@ -37,7 +37,6 @@ describe("a later tick", () => {
   const names = { from: "a", to: "b" };
   test.for<[string, () => LockProvider, string?]>([
     ["one backend", () => memoryProvider()],
-    ["a quorum", () => quorum([memoryProvider(), memoryProvider(), memoryProvider()])],
     ["a migration", () => migrate({ from: memoryProvider(), to: memoryProvider(), names })],
     ["a prefix", () => prefix(memoryProvider(), "shop:")],
     ["the longest key", () => memoryProvider(), `${"€".repeat(341)}x`],
@@ -207,23 +206,14 @@ describe("runNow", () => {
     expect(calls.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "rejected"]);
   });
 
-  test("refuses during a rerun on a quorum, although one member has kept the lease of the run before", async () => {
-    const [first, second] = [memoryProvider(), memoryProvider()];
-    // This member misses the first run, and its clock makes its next token smaller than that run's.
-    const third = memoryProvider({ now: () => Date.now() - minute });
-    const blocker = await (await createLocks(third)).acquire("job");
-    let canEvict = false;
-    const evict: LockProvider["evict"] = (key, token) =>
-      canEvict ? second.evict!(key, token) : Promise.reject(new LockBackendError("timeout", { retryable: true }));
-    const { locks, other } = await service(quorum([first, { ...second, evict }, third]));
-    await once(locks, "job", { every: day }, () => {});
-    await sleep(20_000);
-    await blocker.release();
-    const rerun = runNow(locks, "job", () => sleep(5_000));
-    await sleep(1_000);
-    canEvict = true;
-    await expect(runNow(other, "job", () => {})).rejects.toThrow(LockTimeoutError);
-    await rerun;
+  test("refuses on a quorum, where a later tick only warns, because no run leaves a mark", async () => {
+    const members = [memoryProvider(), memoryProvider(), memoryProvider()];
+    const { other, tick, warnings } = await service(prefix(quorum(members), "shop:"));
+    expect(await tick({ every: day })).toBe(1);
+    await sleep(hour);
+    await expect(runNow(other, "job", () => {})).rejects.toThrow(/has not marked it as finished.*on a quorum/);
+    expect(await tick({ every: hour })).toBe(0);
+    expect(warnings[0]).toMatch(/^JOB_BLOCKED: "job" was skipped and stays blocked for 20.6 hours/);
   });
 
   test("refuses a lease without a mark, and says whose it is and what to do", async () => {

@@ -2,6 +2,7 @@ import { checkCount, checkDuration, checkFields } from "../../contract/check.js"
 import { checkRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
+import { markTag } from "../../contract/mark-key.js";
 import type { LockProvider } from "../../contract/provider.js";
 import { checkKey, checkText } from "../../contract/text.js";
 import { LockBackendError, LockConfigError } from "../../errors/errors.js";
@@ -62,6 +63,15 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     ...(providers.some((one) => one.capacityFor) && { capacityFor: (key) => smallestCapacity(providers, key, needed) }),
     claim(request) {
       checkRequest(guarantees, request);
+      // A mark lets any later tick evict a lease by its token. Members have tokens of their own, so `evict` finds the
+      // parts of a lease by their owner, and could take a part of the same owner's next run for one of the old run.
+      if (request.key.endsWith(markTag) && request.owner.startsWith(markTag)) {
+        throw new LockConfigError(
+          "key",
+          request.key,
+          "a lock of the application: a quorum keeps no marks of finished jobs",
+        );
+      }
       const Claim = guarantees.alive === "lease" ? LeaseQuorumClaim : SessionQuorumClaim;
       return new Claim(quorumMembers, request);
     },

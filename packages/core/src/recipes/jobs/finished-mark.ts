@@ -73,8 +73,8 @@ export async function endFinishedRun(refusal: Refusal, mark: FinishedMark, waitU
   const { leaseToken, token } = mark;
   if (leaseToken !== undefined) {
     await refusal.send(async () => provider.evict?.(key, leaseToken));
-    // A quorum finds the parts of a lease by their owner. While one member keeps the old lease, a second eviction could
-    // therefore remove a part of the same owner's next run. The lock is free now, so a failure here must not cost the run.
+    // The next run would have to remove this mark before it writes its own. The lock is free now, so a failure here
+    // must not cost the run.
     await refusal.send(async () => provider.evict?.(markKeyOf(key), token)).catch(() => {});
     return;
   }

@@ -96,7 +96,7 @@ function notFinished(key: string, holder: HolderStatus | undefined): LockTimeout
   const error = new LockTimeoutError(key, 0, undefined, owner);
   error.message = printable(
     `Cannot run "${key}" now: ${who} holds its lock${lasts}, and has not marked it as finished. ` +
-      "The job is still running, its process died in it, or that run could not leave a mark, as with dlock 0.3.0 and earlier. " +
+      "The job is still running, its process died in it, or that run could not leave a mark, as on a quorum or with dlock 0.3.0 and earlier. " +
       `If you are sure that it is over, release the lock by force${token} with a grace of 0, and try again.`,
   );
   // The stack begins with the message.
