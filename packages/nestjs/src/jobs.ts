@@ -36,7 +36,8 @@ export function checkJobs(modules: ModulesContainer): void {
 function checkJob(name: string, options: OnceOptions, method: object, modules: ModulesContainer): void {
   // A getter, or the `getTime` of `next`, may read a schedule that the application sets up later.
   const hasGetter = Object.values(Object.getOwnPropertyDescriptors(options)).some((field) => "get" in field);
-  if (hasGetter) return;
+  // A spy of Jest or Vitest on the prototype hides the metadata of @Cron.
+  if (hasGetter || "_isMockFunction" in method) return;
   try {
     const atTick = optionsForTick(options, method, modules);
     checkOnceOptions(typeof atTick.next?.getTime === "function" ? { ...atTick, next: null } : atTick);

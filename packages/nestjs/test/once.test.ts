@@ -2,7 +2,7 @@ import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { currentLock, Locks, Once, runNow } from "@dlock/nestjs";
 import { Injectable, type ModuleMetadata, Scope } from "@nestjs/common";
 import { Cron, Interval, ScheduleModule, SchedulerRegistry, Timeout } from "@nestjs/schedule";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { gate, start } from "./support.js";
 
 const hour = 3_600_000;
@@ -112,6 +112,16 @@ describe("the start of an application", () => {
       code: "LOCK_CONFIG",
       message: expect.stringMatching(message),
     });
+  });
+
+  test("succeeds although a spy on the prototype hides the schedule", async () => {
+    class Spied {
+      @Cron("0 3 * * *")
+      @Once("job")
+      async send(): Promise<void> {}
+    }
+    vi.spyOn(Spied.prototype, "send");
+    await expect(start({ providers: [Spied] })).resolves.toBeDefined();
   });
 
   test("succeeds for a job whose schedule is known only later", async () => {
