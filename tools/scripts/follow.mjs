@@ -54,17 +54,17 @@ function installationsIn(page) {
       // Only the README starts in the clone. It comes first, and so writes the tarballs for the other page.
       const cwd = code.includes("npm run pack") ? () => clone : emptyFolder;
       const withCommand = code.replace(/^npm install .*\$clone.*\n/m, "$&test -x node_modules/.bin/dlock\n");
-      return [place, () => follow(withCommand, program, cwd())];
+      return { name: place, step: () => follow(withCommand, program, cwd()) };
     });
 }
 
 const installations = ["README.md", "docs/getting-started.md"].flatMap(installationsIn);
-const steps = [...installations, ["git with --ignore-scripts", explainsMissingBuild]];
+const steps = [...installations, { name: "git with --ignore-scripts", step: explainsMissingBuild }];
 let failed = installations.length < minInstallations ? 1 : 0;
 try {
   mkdirSync(home);
   await promisify(execFile)("git", ["clone", "--quiet", root, clone]);
-  for (const [name, step] of steps) {
+  for (const { name, step } of steps) {
     try {
       await step();
       console.log(`ok     ${name}`);
