@@ -12,6 +12,7 @@ interface HookedTransaction {
   readonly queryRunner?: { readonly broadcaster?: object };
   /** MikroORM */
   getEventManager?(): object;
+  getTransactionContext?(): unknown;
   /** Sequelize */
   readonly forceCleanup?: unknown;
   readonly finished?: string;
@@ -23,15 +24,25 @@ type Method = (...args: unknown[]) => unknown;
 export function watchCommit(given: unknown): CommitProgress {
   const trx = Object(given) as HookedTransaction;
   if (trx.queryRunner?.broadcaster) return watchEvents(trx.queryRunner.broadcaster, "broadcast");
-  if (typeof trx.getEventManager === "function") return watchEvents(trx.getEventManager(), "dispatchEvent");
+  if (typeof trx.getEventManager === "function") {
+    // Forks may share their event manager, and the COMMIT of another fork says nothing about this one.
+    const own = trx.getTransactionContext?.();
+    const isOwn = (args: unknown): boolean => (Object(args) as { readonly transaction?: unknown }).transaction === own;
+    return watchEvents(trx.getEventManager(), "dispatchEvent", isOwn);
+  }
   if (typeof trx.forceCleanup === "function") return watchSequelize(trx);
   return { state: () => "unknown", stop: () => {} };
 }
 
-/** `method` runs the hooks of the event that its first argument names. */
-function watchEvents(dispatcher: object, method: string): CommitProgress {
+/** `method` runs the hooks of the event that its first argument names. `isOwn` gets its second argument. */
+function watchEvents(
+  dispatcher: object,
+  method: string,
+  isOwn: (args: unknown) => boolean = () => true,
+): CommitProgress {
   let state: ReturnType<CommitProgress["state"]> = "unknown";
-  const stop = intercept(dispatcher, method, async (dispatch, event) => {
+  const stop = intercept(dispatcher, method, async (dispatch, [event, args]) => {
+    if (!isOwn(args)) return dispatch();
     if (/^afterTransactionCommit$/i.test(String(event))) state = "committed";
     try {
       return await dispatch();
@@ -54,11 +65,15 @@ function watchSequelize(trx: HookedTransaction): CommitProgress {
 }
 
 /** Puts `around` in place of an inherited method of one object. Returns a function that undoes this. */
-function intercept(object: object, name: string, around: (call: () => unknown, first: unknown) => unknown): () => void {
+function intercept(
+  object: object,
+  name: string,
+  around: (call: () => unknown, args: readonly unknown[]) => unknown,
+): () => void {
   const methods = object as Record<string, Method | undefined>;
   const original = methods[name];
   if (typeof original !== "function" || Object.hasOwn(object, name)) return () => {};
-  methods[name] = (...args) => around(() => original.apply(object, args), args[0]);
+  methods[name] = (...args) => around(() => original.apply(object, args), args);
   return () => {
     delete methods[name];
   };

@@ -42,6 +42,16 @@ interface PostgresJs {
 
 /** Recognizes a library by its methods. Throws `LockConfigError` for a transaction, an unknown object, and options that would have no effect. */
 export function libraryOf(given: unknown, options: object | undefined, key: string): Library {
+  if (options === undefined || typeof options === "object") return recognize(given, options, key);
+  // In JavaScript, a wrapper may take other values, such as TypeORM's "SERIALIZABLE". Only its parameters tell whether it reads those.
+  const wrapper = given as TransactionWrapper;
+  if (recognize(given, undefined, key).kind === "wrapper" && wrapper.transaction.length >= 2) {
+    return { kind: "wrapper", begin: (scope) => wrapper.transaction(scope, options) };
+  }
+  throw new LockConfigError("transaction", options, 'an object such as { isolationLevel: "serializable" }');
+}
+
+function recognize(given: unknown, options: object | undefined, key: string): Library {
   const database = Object(given) as Readonly<Record<string, unknown>>;
   const has = (...methods: readonly string[]): boolean => methods.every((name) => typeof database[name] === "function");
   const isKnex = typeof given === "function" && has("transaction");

@@ -72,9 +72,6 @@ export async function lockedTransaction<Result>(
 ): Promise<Result> {
   const [given, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
   const { margin, transaction, ...options } = given;
-  if (typeof (transaction ?? {}) !== "object") {
-    throw new LockConfigError("transaction", transaction, 'an object such as { isolationLevel: "serializable" }');
-  }
   const { kind, begin } = libraryOf(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   const age = kind === "wrapper" ? new TransactionAge() : undefined;

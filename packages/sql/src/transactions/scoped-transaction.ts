@@ -51,7 +51,8 @@ export async function workInScope<Transaction, Result>(
     await working;
   }
   // A wrapper has joined an open transaction. The error lets its owner roll back what was written.
-  if (isOpen()) throw nestedTransaction();
+  // After a COMMIT that was seen, an open transaction is the next one on the same connection.
+  if (commit?.state() !== "committed" && isOpen()) throw nestedTransaction();
   if (outcome && "result" in outcome) return outcome.result;
   const accepted = "one that resolves after COMMIT, and calls the scope before";
   throw new LockConfigError("transaction", "a function that resolved early", accepted);

@@ -35,6 +35,10 @@ export function beginByWrapper(database: TransactionWrapper, options: object | u
     database.transaction((trx) => {
       const refusal = findRefusal();
       // The very promise of the scope: a synchronous driver is recognized by returning it.
-      return refusal === undefined ? scope(trx) : Promise.reject(refusal);
+      if (refusal === undefined) return scope(trx);
+      const refused = Promise.reject(refusal);
+      // A synchronous driver drops the promise, and its rejection would end the process.
+      refused.catch(() => {});
+      return refused;
     }, watched);
 }

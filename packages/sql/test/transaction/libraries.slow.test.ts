@@ -231,6 +231,55 @@ describe.each(servers)("on $name", (server) => {
     });
   });
 
+  test.runIf(server.postgres)("a failed COMMIT of MikroORM is not mistaken for that of another fork", async () => {
+    const { table, balance, withdraw } = await account(server);
+    await server.database.query(
+      `ALTER TABLE ${table} ADD parent int REFERENCES ${table} DEFERRABLE INITIALLY DEFERRED`,
+    );
+    const { em, close } = await mikroOrm(server);
+    onTestFinished(close);
+    // Plain forks share one event manager.
+    const [fork, other] = [em.fork(), em.fork()];
+    const database = wrapper(async (scope) => {
+      await Promise.all([fork.begin(), other.begin()]);
+      await scope(fork);
+      await other.commit();
+      await fork.commit();
+    });
+    const failing = lockedTransaction(await memory(), database, key, () => fork.execute(`${withdraw}, parent = 2`));
+    await expect(failing).rejects.toMatchObject({ code: "23503" });
+    expect(await balance()).toBe(100);
+  });
+
+  test("the next transaction on a query runner of TypeORM is not mistaken for an outer one", async () => {
+    const { balance, withdraw } = await account(server);
+    const source = await new DataSource({ type: server.name, url: server.database.url }).initialize();
+    onTestFinished(() => source.destroy());
+    const runner = source.createQueryRunner();
+    const database = wrapper(async (scope) => {
+      await runner.manager.transaction(scope);
+      // As the next caller does where transactions take turns on one connection.
+      await runner.startTransaction();
+    });
+    await lockedTransaction(await memory(), database, key, () => runner.query(withdraw));
+    expect(await balance()).toBe(90);
+  });
+
+  test.runIf(server.postgres)("only a wrapper with a parameter for it takes a string as options", async () => {
+    const source = await new DataSource({ type: server.name, url: server.database.url }).initialize();
+    onTestFinished(() => source.destroy());
+    const [locks, options] = [await memory(), { transaction: "SERIALIZABLE" as never }];
+    const call = (database: object) =>
+      lockedTransaction(locks, database as DataSource, key, options, (manager) =>
+        manager.query("SHOW transaction_isolation"),
+      );
+    const passing = { transaction: (scope: never, level: never) => source.transaction(level, scope) };
+    expect(await call(passing)).toEqual([{ transaction_isolation: "serializable" }]);
+    for (const database of [source, wrapper((scope) => source.transaction(scope))]) {
+      await expect(call(database)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "transaction" });
+    }
+  });
+
   test.runIf(server.postgres)("a wrapper may run queries first, and have options with a default", async () => {
     const pool = new pg.Pool({ connectionString: server.database.url });
     onTestFinished(() => pool.end());

@@ -342,6 +342,24 @@ test.each(["refuses a promise", "refuses it behind an async function", "takes it
   },
 );
 
+test("options that a synchronous driver ignores leave no unhandled rejection", async () => {
+  const unhandled: unknown[] = [];
+  const record = (reason: unknown) => void unhandled.push(reason);
+  process.on("unhandledRejection", record);
+  onTestFinished(() => void process.off("unhandledRejection", record));
+  // As better-sqlite3 does it.
+  const database = {
+    transaction(scope: (trx: object) => Promise<unknown>): never {
+      void scope({});
+      throw new TypeError("Transaction function cannot return a promise");
+    },
+  };
+  const options = { transaction: { isolationLevel: "serializable" } };
+  await expect(lockedTransaction(await memory(), database, "key", options, () => {})).rejects.toThrow("promise");
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(unhandled).toEqual([]);
+});
+
 test("a library that gives a broken connection up at once frees the lock only when the task has ended", async () => {
   const [locks, broken] = [await memory(), new Error("the connection has ended")];
   // As postgres.js does it.
