@@ -22,12 +22,12 @@ export interface ZooKeeperProvider extends LockProvider {
   forceRelease(key: string): Promise<boolean>;
   /** Resolves when the session is open. Rejects with a `LockConfigError` or a `LockBackendError` after 10 000 ms at the latest. */
   connect(): Promise<void>;
-  /** Ends the session, and with it every hold and every place in a queue. Never rejects. */
+  /** Ends the sessions, and with them every hold and every place in a queue. Never rejects. */
   close(): Promise<void>;
 }
 
 /**
- * Opens the locks below the chroot that a URL names. All of them share one session, which is opened when it is first needed. Throws
+ * Opens the locks below the chroot that a URL names. They share one session, which is opened when it is first needed, and more only for thousands of locks. Throws
  * a `LockConfigError` if the URL or an option is invalid.
  */
 export function zookeeperProvider(where: ZooKeeperServer, options: ZooKeeperOptions = {}): ZooKeeperProvider {

@@ -7,6 +7,7 @@ const remedies: Partial<Record<Failure, string>> = {
   NO_AUTH: "the ACL of that node, or of its parent, has to give us cdrw",
   QUOTA_EXCEEDED:
     "the quota of that node, or of one above it, has to leave room for one node for each holder and waiter (setquota)",
+  TOO_MANY_NODES: "release some locks, use shorter keys, or let one lock cover several keys (striped)",
   THROTTLED: "the server has more requests than it can serve (throttledOpWaitTime)",
   NOT_READ_ONLY: "that server is cut off from the others and serves reads only",
   LOCAL_SESSION:

@@ -1,6 +1,7 @@
 import type { ConnectionOptions } from "node:tls";
 import { type Instant, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { Connections } from "./connection/connections.js";
+import { EphemeralBudget } from "./ephemeral-budget.js";
 import { NodeChecks } from "./node-checks.js";
 import { NodeClient } from "./node-client.js";
 import { check, type Operation } from "./protocol/operation.js";
@@ -36,6 +37,7 @@ const reconnectGrace = 300;
  * before it; they are answered in order.
  */
 export class Session extends NodeClient {
+  readonly budget: EphemeralBudget = new EphemeralBudget();
   readonly #connections: Connections;
   readonly #validity: SessionValidity;
   readonly #checks: NodeChecks;

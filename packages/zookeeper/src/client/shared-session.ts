@@ -19,7 +19,7 @@ const retryDelay = 200;
 const reportMargin = 20;
 
 /**
- * The session that all claims of a provider use. It is opened when it is first needed, and again after it was lost. Its timeout is the ttl of
+ * A session that many claims of a provider use. It is opened when it is first needed, and again after it was lost. Its timeout is the ttl of
  * all of them: another ttl would need another session, and so another connection.
  */
 export class SharedSession {
@@ -47,6 +47,15 @@ export class SharedSession {
   /** The reason why there is no connected session; `undefined` while there is one. */
   get lastError(): Error | undefined {
     return this.#session?.lost.aborted === false ? this.#session.lastError : this.#openError;
+  }
+
+  /** The session, connected or not; `undefined` if none is open. */
+  get live(): Session | undefined {
+    return this.#session?.lost.aborted === false ? this.#session : undefined;
+  }
+
+  get isOpening(): boolean {
+    return this.#opening !== undefined;
   }
 
   /** Resolves with a connected session. Rejects by the deadline (monotonic ms). */

@@ -56,11 +56,13 @@ export class Acquisition {
     this.#node.stopChecking();
     this.#life.token = undefined;
     await this.#position.leave(session);
+    // After an error with `noEffect` the claim need not be released, and would keep its bytes of the session's budget.
+    this.#leaveSession();
   }
 
   /** Returns the error for an attempt that has come to its deadline. */
   lateError(what = "did not answer in time"): LockBackendError {
-    const { lastError: cause } = this.#deployment.session;
+    const cause = this.#life.session?.lastError ?? this.#deployment.sessions.lastError;
     return claimError(this.#request.key, what, { noEffect: this.#life.session === undefined, cause });
   }
 
@@ -75,10 +77,14 @@ export class Acquisition {
       if (life.isLost) throw claimError(key, "has taken the node of a claim away", { noEffect: true });
       if (monotonicNow() >= deadline) throw this.lateError("answered too late");
       try {
-        const session = life.session ?? (await this.#deployment.session.ready(deadline));
+        const session = life.session ?? (await this.#deployment.sessions.ready(deadline, this.#node.maxBytes));
         if (!session.isReady) await session.ready(reportDeadline(deadline));
         if (life.isReleased) break;
-        if (life.session === undefined) this.#begin(session);
+        if (life.session === undefined) {
+          // Concurrent claims may have filled the session since it was chosen.
+          if (!session.budget.fits(this.#node.maxBytes)) continue;
+          this.#begin(session);
+        }
         const answer = await this.#look(session);
         if (answer !== lookAgain) return answer;
       } catch (error) {

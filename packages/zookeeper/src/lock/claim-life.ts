@@ -14,6 +14,7 @@ export class ClaimLife {
   readonly #lost = new PlainSignal();
   #session: Session | undefined;
   #stopListening: () => void = () => {};
+  #freeBytes: () => void = () => {};
   readonly #released: Signal;
 
   constructor(released: Signal) {
@@ -44,9 +45,10 @@ export class ClaimLife {
     return this.#session;
   }
 
-  /** Binds the claim to the session. Must be called before the first request for the node. */
-  begin(session: Session, node: RememberedNode): void {
+  /** Binds the claim to the session, and reserves the node's bytes there. Must be called before the first request for the node. */
+  begin(session: Session, node: RememberedNode & { readonly maxBytes: number }): void {
     this.#session = session;
+    this.#freeBytes = session.budget.reserve(node.maxBytes);
     const forgetNode = rememberNode(session, node);
     const stopListening = session.onConnection((connected) => {
       if (session.lost.aborted) this.sessionLost();
@@ -60,9 +62,10 @@ export class ClaimLife {
     this.#stopListening = stopBoth;
   }
 
-  /** Forgets a session that is over. */
+  /** Forgets a session that is over, or in which the claim has no node. */
   leaveSession(): void {
     this.#stopListening();
+    this.#freeBytes();
     this.#session = undefined;
   }
 
@@ -71,12 +74,14 @@ export class ClaimLife {
   }
 
   lose(reason: unknown): void {
+    this.#freeBytes();
     if (!this.isReleased) this.#lost.abort(reason);
     this.wakeUp.now();
   }
 
-  /** Listens to the session no more. */
-  end(): void {
+  /** Stops listening to the session. A node that a failed release has left keeps its bytes. */
+  end(node: { readonly mayExist: boolean }): void {
     this.#stopListening();
+    if (!node.mayExist) this.#freeBytes();
   }
 }

@@ -1,5 +1,6 @@
 import { monotonicNow, onAbort } from "@dlock/core/adapter";
-import { downgradedName, parseQueueNode, revokedMark } from "./queue/queue-node.js";
+import { downgradedName, maxNameBytes, parseQueueNode, revokedMark } from "./queue/queue-node.js";
+import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
@@ -12,6 +13,8 @@ import { removeWhenAllowed } from "./stuck-nodes.js";
 export class ClaimNode implements RememberedNode {
   /** True once `verify` has seen the mark of a revocation. */
   isRevoked = false;
+  /** What the node takes from the budget of its session, under any name that it may get. */
+  readonly maxBytes: number;
   readonly #lockPath: string;
   readonly #spec: NodeSpec;
   readonly #life: ClaimLife;
@@ -26,6 +29,7 @@ export class ClaimNode implements RememberedNode {
   #downgrading: Promise<void> | undefined;
 
   constructor(lockPath: string, spec: NodeSpec, life: ClaimLife) {
+    this.maxBytes = pathBytes(lockPath) + 1 + maxNameBytes;
     this.#lockPath = lockPath;
     this.#spec = spec;
     this.#life = life;
@@ -41,9 +45,13 @@ export class ClaimNode implements RememberedNode {
     return `${this.#lockPath}/${this.#location?.name}`;
   }
 
+  get mayExist(): boolean {
+    return this.#location !== undefined || this.#isUncertain;
+  }
+
   get pathPrefix(): string | undefined {
     // All claims of a lock would have this one.
-    if (this.isSole && this.#location === undefined && !this.#isUncertain) return undefined;
+    if (this.isSole && !this.mayExist) return undefined;
     return `${this.#lockPath}/${this.isSole ? this.#identity.name : `_c_${this.#identity.guid}`}`;
   }
 
@@ -83,7 +91,7 @@ export class ClaimNode implements RememberedNode {
 
   /** Resolves when the node is certainly gone, over as many connections as that takes. Rejects when the session ends before. */
   async remove(session: Session): Promise<void> {
-    if (this.#location === undefined && !this.#isUncertain) return;
+    if (!this.mayExist) return;
     await retryOnConnectionLoss(session, async () => {
       if (this.#isUncertain) await this.find(session);
       if (this.#location === undefined) return;

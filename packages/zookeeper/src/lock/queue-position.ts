@@ -87,22 +87,45 @@ export class QueuePosition {
   async leave(session: Session): Promise<void> {
     this.#watch.remove(session);
     await this.#node.remove(session);
+    this.vacate();
+  }
+
+  /** Tells the sweeper that this claim no longer needs the lock node. */
+  vacate(): void {
+    this.#deployment.sweeper.vacated(this.#lockPath);
+  }
+
+  /** Enters the queue. Empty lock nodes count towards a quota, so a refusal sweeps them immediately, and then tries once more. */
+  async #enter(session: Session, mayRetry = true): Promise<QueueSnapshot | undefined | typeof lookAgain> {
+    try {
+      return await this.#createNodes(session);
+    } catch (error) {
+      if (!failedWith(error, "QUOTA_EXCEEDED")) throw error;
+      const swept = await this.#deployment.sweeper.sweepVacated();
+      if (mayRetry && swept.some((path) => path !== this.#lockPath)) return this.#enter(session, false);
+      throw error;
+    }
   }
 
   /**
-   * Makes the claim's node and reads the queue, in one round trip if the lock node exists. Makes the lock node if it is missing; the
-   * server removes it after a while without children. Resolves with `undefined` if another claim has made the sole node.
+   * Makes the claim's node and reads the queue, in one round trip if the lock node exists. Makes the lock node if it is missing.
+   * Resolves with `undefined` if another claim has made the sole node.
    *
    * Does so also for a claim that will not wait. To read the queue first would make two round trips of a free lock, and a server that is
    * behind would show it as taken.
    */
-  async #enter(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
+  async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
     const first = await this.#createNode(session);
     if (first !== lockNodeMissing) return first;
     const created = this.#namespace.createLockNode(session, this.#lockPath);
     created.catch(() => {});
-    const second = await this.#createNode(session);
-    if (second !== lockNodeMissing) return second;
+    try {
+      const second = await this.#createNode(session);
+      if (second !== lockNodeMissing) return second;
+    } finally {
+      // Without a node the claim may never call `leave`.
+      if (this.#node.location === undefined) this.vacate();
+    }
     await created;
     return lookAgain;
   }
@@ -156,6 +179,8 @@ export class QueuePosition {
     const { curator } = this.#deployment.settings;
     const other = otherLibraryOf(name, curator);
     if (other === undefined) return;
+    // A lock object of kazoo fails once its lock node is gone, so dlock does not hasten that.
+    if (other === "kazoo") this.#deployment.sweeper.forget(this.#lockPath);
     const { key } = this.#request;
     const message = `"${key}" is also used with the node names of curator: "${other}" (${name}), and this process has "${curator}". Curator and kazoo wait only for their own names, so two may hold this lock: give all processes the value that suits the other library`;
     this.#deployment.notice("MIXED_NODE_NAMES", message, key);

@@ -28,7 +28,7 @@ export function openProvider(address: EnsembleAddress, options: ZooKeeperOptions
   );
 }
 
-/** The locks below one chroot, which share a session. */
+/** The locks below one chroot, which share their sessions. */
 class SessionProvider implements LockProvider {
   readonly guarantees: Guarantees;
   readonly #address: EnsembleAddress;
@@ -88,7 +88,7 @@ class SessionProvider implements LockProvider {
   }
 
   close(): Promise<void> {
-    return keepProcessAlive(this.#deployment.session.close());
+    return keepProcessAlive(this.#deployment.close());
   }
 
   /** ZooKeeper tells the names of all nodes at once. */
@@ -103,7 +103,7 @@ class SessionProvider implements LockProvider {
 
   async #withSession<Value>(work: (session: Session) => Promise<Value>, key?: string): Promise<Value> {
     try {
-      return await keepProcessAlive(this.#deployment.session.ready(monotonicNow() + defaultBackendTimeout).then(work));
+      return await keepProcessAlive(this.#deployment.sessions.ready(monotonicNow() + defaultBackendTimeout).then(work));
     } catch (error) {
       throw toLockError(error, key);
     }

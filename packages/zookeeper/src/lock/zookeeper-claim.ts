@@ -147,12 +147,13 @@ export class ZooKeeperClaim implements SessionClaim {
     try {
       // Otherwise the servers have removed the node, or will.
       if (session?.lost.aborted === false && !life.isLost) await this.#position.leave(session);
+      else this.#position.vacate();
     } catch (error) {
       if (session === undefined || session.lost.aborted) return;
       if (failedWith(error, "NO_AUTH")) await this.#leaveBehind(session);
       throw toLockError(error, this.#request.key);
     } finally {
-      life.end();
+      life.end(this.#node);
     }
   }
 }

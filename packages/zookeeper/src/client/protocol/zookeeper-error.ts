@@ -35,7 +35,7 @@ const failures = {
 } as const;
 
 /** The reason why a call failed. */
-export type Failure = (typeof failures)[keyof typeof failures] | "TLS_FAILED" | "CLOSED" | "OTHER";
+export type Failure = (typeof failures)[keyof typeof failures] | "TLS_FAILED" | "TOO_MANY_NODES" | "CLOSED" | "OTHER";
 
 /** Failures that a retry cannot change. */
 const final: readonly Failure[] = [
@@ -47,6 +47,7 @@ const final: readonly Failure[] = [
   "UNIMPLEMENTED",
   "LOCAL_SESSION",
   "RECONFIG_DISABLED",
+  "TOO_MANY_NODES",
   "CLOSED",
 ];
 /** Answers that a server may also give after it has made the change. */

@@ -1,14 +1,17 @@
 import type { Settings } from "../../config/options.js";
 import type { EnsembleAddress } from "../../config/url.js";
 import type { Session } from "../../client/session.js";
+import { SessionPool } from "../../client/session-pool.js";
 import { SharedSession } from "../../client/shared-session.js";
+import { ContainerSweeper } from "./container-sweeper.js";
 import { Namespace } from "./namespace.js";
 
-/** One ensemble, as one provider uses it: the shared session, the namespace of the locks, and the settings. */
+/** One ensemble, as one provider uses it: the sessions, the namespace of the locks, and the settings. */
 export class Deployment {
   readonly namespace: Namespace;
-  readonly session: SharedSession;
+  readonly sessions: SessionPool;
   readonly settings: Settings;
+  readonly sweeper: ContainerSweeper;
   readonly #reported = new Set<string>();
 
   /** `reconnected`: see `SharedSession`. */
@@ -18,9 +21,16 @@ export class Deployment {
     reconnected: (session: Session) => void,
   ) {
     this.settings = settings;
-    this.namespace = new Namespace(chroot, settings, (code, message) => this.notice(code, message));
+    this.sweeper = new ContainerSweeper(() => this.sessions.live);
+    this.namespace = new Namespace(chroot, settings, this.sweeper, (code, message) => this.notice(code, message));
     const { sessionTimeout: timeout, tickTime, emit } = settings;
-    this.session = new SharedSession({ servers, auth, tls, timeout, tickTime }, emit, reconnected);
+    const options = { servers, auth, tls, timeout, tickTime };
+    this.sessions = new SessionPool(() => new SharedSession(options, emit, reconnected));
+  }
+
+  /** Ends the sessions. Never rejects. */
+  close(): Promise<void> {
+    return this.sessions.close(() => this.sweeper.close());
   }
 
   /** Reports a notice, only once for each `subject`. */

@@ -33,8 +33,8 @@ export class TokenOffset {
   #largest: StoredOffset | undefined;
   /** The largest token that this process has made. */
   #lastToken: FencingToken = 0n;
-  /** The start of the servers since which the offset was looked after. */
-  #start: ServersStart | undefined;
+  /** The starts of the servers since which the offset was looked after. Each session has its own object for a start. */
+  readonly #caughtUp = new WeakSet<ServersStart>();
 
   /** With an `ownership`, an offset that others may change is refused. */
   constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
@@ -71,7 +71,7 @@ export class TokenOffset {
         }
       }
       before = this.#largest;
-      offset = await this.node.read(session);
+      offset = await this.#readLatest(session);
     }
   }
 
@@ -79,7 +79,7 @@ export class TokenOffset {
   async raise(session: Session, least: bigint): Promise<void> {
     for (;;) {
       const before = this.#largest;
-      const found = await this.node.read(session);
+      const found = await this.#readLatest(session);
       // The caller would take NO_NODE for the end of its own node.
       if (found === undefined)
         throw new LockBackendError(`${this.node.path} is gone`, { retryable: true, noEffect: true });
@@ -91,9 +91,15 @@ export class TokenOffset {
     }
   }
 
+  /** Another session of this provider may have seen a larger offset than the server of this session has received so far. */
+  async #readLatest(session: Session): Promise<StoredOffset | undefined> {
+    const [, offset] = await Promise.all([session.sync(this.node.path), this.node.read(session)]);
+    return offset;
+  }
+
   /** True if the offset was looked after since the servers started. */
   #isCaughtUp({ start }: Session): boolean {
-    return start !== undefined && start === this.#start;
+    return start !== undefined && this.#caughtUp.has(start);
   }
 
   /** Resolves with `undefined` if somebody else was faster. */
@@ -103,7 +109,7 @@ export class TokenOffset {
     // Where the chroot is open, others may have removed the offset. The new one is not below the one that we saw.
     const least = largestOf((now > leastToken ? now : leastToken) - granted.czxid, this.#floorFor(granted));
     const made = await this.node.create(session, markedOffset(least, start?.id ?? 0n));
-    if (made !== undefined) this.#start = start;
+    if (made !== undefined && start !== undefined) this.#caughtUp.add(start);
     return made;
   }
 
@@ -126,7 +132,9 @@ export class TokenOffset {
         this.#checkGrown(this.#largest, offset);
       }
     }
-    if (current !== undefined) [this.#start, this.#largest] = [start, current];
+    if (current === undefined) return undefined;
+    if (start !== undefined) this.#caughtUp.add(start);
+    this.#largest = current;
     return current;
   }
 

@@ -29,6 +29,9 @@ const permit = /-limit-([1-9]\d{0,15})-lock--?\d+$/;
 /** The whole guid has to match, as its last part may be nothing but digits. */
 const downgraded = /^_c_[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}-([1-9]\d{0,18})-__(?:READ|rlock)__-?\d+$/;
 
+/** The longest name of a claim's node, that of a downgraded hold: `_c_<uuid>-<czxid>-__rlock__<number>`. */
+export const maxNameBytes: number = "_c_".length + 36 + 1 + 19 + "-__rlock__".length + 11;
+
 /** Returns the name of a node without the number, which the server adds. */
 export function unnumberedName(guid: string, { mode, limit }: LockKind, markers: Markers): string {
   const kind = limit === 1 ? markers.exclusive : `limit-${limit}-lock-`;

@@ -1,0 +1,94 @@
+import { delay, monotonicNow } from "@dlock/core/adapter";
+import { maxSessionBytes } from "./ephemeral-budget.js";
+import { ZooKeeperError } from "./protocol/zookeeper-error.js";
+import type { Session } from "./session.js";
+import type { SharedSession } from "./shared-session.js";
+
+/** Servers accept 60 connections from one address by default (`maxClientCnxns`), and other clients need some of them. */
+const maxSessions = 32;
+/** A further session is closed after it had no nodes and no new claims for this long. */
+const idleMs = 5_000;
+
+/** The sessions of one provider. It uses only the first one, unless that has no room for more ephemeral nodes. */
+export class SessionPool {
+  readonly #create: () => SharedSession;
+  readonly #first: SharedSession;
+  /** The further sessions, each with the monotonic time at which it was last chosen. */
+  readonly #further = new Map<SharedSession, number>();
+  #isClosed = false;
+
+  constructor(create: () => SharedSession) {
+    this.#create = create;
+    this.#first = create();
+  }
+
+  /** The reason why one of the sessions is not connected; `undefined` if all are. */
+  get lastError(): Error | undefined {
+    return this.#all.find(({ lastError }) => lastError !== undefined)?.lastError;
+  }
+
+  /** One of the open sessions, connected or not. */
+  get live(): Session | undefined {
+    return this.#first.live ?? this.#all.find(({ live }) => live !== undefined)?.live;
+  }
+
+  /**
+   * Resolves with a connected session that had room for `bytes` more when it was chosen. Concurrent callers may have used the room
+   * since. Rejects by the deadline (monotonic ms), and immediately if all sessions are full.
+   */
+  ready(deadline: number, bytes: number = 0): Promise<Session> {
+    if (this.#isClosed) {
+      return Promise.reject(new ZooKeeperError("CLOSED", "this provider is closed", { noEffect: true }));
+    }
+    if (bytes === 0 || hasRoom(this.#first, bytes)) return this.#first.ready(deadline);
+    const shared = Array.from(this.#further.keys()).find((one) => hasRoom(one, bytes)) ?? this.#grow(bytes);
+    if (shared === undefined) return Promise.reject(tooManyNodes());
+    this.#further.set(shared, monotonicNow());
+    return shared.ready(deadline);
+  }
+
+  /** Refuses further calls, runs `lastWork`, and ends all sessions. */
+  async close(lastWork: () => Promise<void>): Promise<void> {
+    this.#isClosed = true;
+    await lastWork();
+    await Promise.all(this.#all.map((shared) => shared.close()));
+  }
+
+  get #all(): readonly SharedSession[] {
+    return [this.#first, ...this.#further.keys()];
+  }
+
+  #grow(bytes: number): SharedSession | undefined {
+    if (this.#all.length >= maxSessions || bytes > maxSessionBytes) return undefined;
+    const shared = this.#create();
+    void this.#closeWhenIdle(shared);
+    return shared;
+  }
+
+  async #closeWhenIdle(shared: SharedSession): Promise<void> {
+    do {
+      await delay(idleMs, { background: true });
+    } while (!this.#isClosed && !this.#isIdle(shared));
+    if (this.#isClosed) return;
+    this.#further.delete(shared);
+    await shared.close();
+  }
+
+  #isIdle(shared: SharedSession): boolean {
+    const chosenAt = this.#further.get(shared) ?? 0;
+    // Claims may be waiting for a session that is connecting, and have not reserved their bytes yet.
+    if (monotonicNow() - chosenAt < idleMs || shared.isOpening) return false;
+    const { live } = shared;
+    return live === undefined || (live.isReady && live.budget.isUnused);
+  }
+}
+
+function hasRoom({ live }: SharedSession, bytes: number): boolean {
+  return live === undefined ? bytes <= maxSessionBytes : live.budget.fits(bytes);
+}
+
+function tooManyNodes(): ZooKeeperError {
+  const limit = `${maxSessions} sessions with ${maxSessionBytes / 1_000_000} MB of node paths each`;
+  const message = `the holds and waiters of this provider have reached its limit of ${limit}`;
+  return new ZooKeeperError("TOO_MANY_NODES", message, { noEffect: true });
+}

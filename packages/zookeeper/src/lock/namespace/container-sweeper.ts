@@ -1,0 +1,127 @@
+import { delay, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { failedWith } from "../../client/protocol/zookeeper-error.js";
+import type { Session } from "../../client/session.js";
+
+/** A key that is locked again within this time keeps its container, which saves the claim a round trip. */
+const idleMs = 1_000;
+const maxBackoffMs = 60_000;
+const sweepIntervalMs = 250;
+const closeTimeoutMs = 500;
+const minBatchSize = 100;
+/** Batches grow with the backlog, so that the sweeper keeps up with any number of callers. */
+const maxBatches = 10;
+
+interface Container {
+  readonly path: string;
+  readonly czxid: bigint;
+  backoffMs: number;
+  dueAt: number;
+}
+
+/**
+ * Deletes empty lock nodes in the background, because the servers remove only 10,000 containers a minute, and before 3.10 none that
+ * never had a child.
+ *
+ * A client cannot tell a container from a persistent node, which kazoo or the application may rely on. So the sweeper deletes only
+ * containers that this provider created, and stays responsible for them while other processes use them.
+ */
+export class ContainerSweeper {
+  readonly #liveSession: () => Session | undefined;
+  readonly #containers = new Map<string, Container>();
+  #isRunning = false;
+
+  /** `liveSession` must not open a session. */
+  constructor(liveSession: () => Session | undefined) {
+    this.#liveSession = liveSession;
+  }
+
+  /** Takes responsibility for a container that this provider has just created. */
+  add(path: string, czxid: bigint): void {
+    this.#containers.set(path, { path, czxid, backoffMs: maxBackoffMs, dueAt: monotonicNow() + maxBackoffMs });
+    this.#start();
+  }
+
+  /** Notes that a claim has left the lock node, which may be empty now. */
+  vacated(path: string): void {
+    const container = this.#containers.get(path);
+    if (container === undefined) return;
+    container.backoffMs = idleMs;
+    container.dueAt = monotonicNow() + idleMs;
+    this.#start();
+  }
+
+  /** Leaves the container to the servers. */
+  forget(path: string): void {
+    this.#containers.delete(path);
+  }
+
+  /** Sweeps the recently vacated containers without waiting until they are idle. Resolves with their paths; never rejects. */
+  async sweepVacated(): Promise<readonly string[]> {
+    const vacated = this.#select(({ backoffMs }) => backoffMs === idleMs);
+    await this.#sweep(vacated);
+    return vacated.map(({ path }) => path);
+  }
+
+  /** Sweeps once more, briefly, and leaves the rest to the servers. Never rejects. */
+  async close(): Promise<void> {
+    if (this.#containers.size === 0) return;
+    const late = (): Error => new Error("the last sweep timed out");
+    const deadline = monotonicNow() + closeTimeoutMs;
+    await withDeadline(() => this.sweepVacated(), deadline, late, { background: false }).catch(() => {});
+    this.#containers.clear();
+  }
+
+  #start(): void {
+    if (!this.#isRunning) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    while (this.#containers.size > 0 && this.#liveSession() !== undefined) {
+      await delay(sweepIntervalMs, { background: true });
+      const now = monotonicNow();
+      await this.#sweep(this.#select(({ dueAt }) => dueAt <= now));
+    }
+    this.#isRunning = false;
+  }
+
+  #select(matches: (container: Container) => boolean): readonly Container[] {
+    return Array.from(this.#containers.values()).filter(matches);
+  }
+
+  /** Works in batches, because the requests of callers queue behind those of the sweeper. */
+  async #sweep(containers: readonly Container[]): Promise<void> {
+    const batchSize = Math.max(minBatchSize, Math.ceil(containers.length / maxBatches));
+    for (let from = 0; from < containers.length; from += batchSize) {
+      const session = this.#liveSession();
+      if (!session?.isReady) return;
+      await Promise.all(containers.slice(from, from + batchSize).map((one) => this.#sweepOne(session, one)));
+    }
+  }
+
+  async #sweepOne(session: Session, container: Container): Promise<void> {
+    const { dueAt } = container;
+    if (await deleteIfEmpty(session, container)) {
+      // A claim may have created the next container at this path meanwhile.
+      if (this.#containers.get(container.path) === container) this.#containers.delete(container.path);
+    } else if (container.dueAt === dueAt) {
+      container.backoffMs = Math.min(2 * container.backoffMs, maxBackoffMs);
+      container.dueAt = monotonicNow() + container.backoffMs;
+    }
+  }
+}
+
+/** Resolves with false if the container needs another attempt later. Never rejects. */
+async function deleteIfEmpty(session: Session, { path, czxid }: Container): Promise<boolean> {
+  try {
+    const stat = await session.exists(path);
+    // The servers have removed the container. A node that has its path now may be persistent.
+    if (stat?.czxid !== czxid) return true;
+    if (stat.numChildren > 0) return false;
+    // The server refuses this if a claim has arrived since the read.
+    await session.delete(path, 0);
+    return true;
+  } catch (error) {
+    return failedWith(error, "NO_NODE", "NO_AUTH", "BAD_VERSION");
+  }
+}
