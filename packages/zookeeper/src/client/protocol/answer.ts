@@ -7,7 +7,10 @@ export const watchXid = -1;
 export interface Answer {
   /** The number of the request that it answers, or `watchXid`. */
   readonly xid: number;
-  /** The last transaction that the server had seen; for a write, its own. */
+  /**
+   * The last transaction that the server had applied. For a write that is its own: the server builds the reply in the thread that
+   * applies all writes, before it applies the next one.
+   */
   readonly zxid: bigint;
   /** 0 means no error. */
   readonly code: number;
