@@ -1,6 +1,7 @@
 import type { FencingToken, LockProvider, LockStatus } from "@dlock/core";
 import { checkFields, type ClaimRequest, type Password, passwordFields, type SessionClaim } from "@dlock/core/adapter";
 import { openProvider } from "./lock/session-provider.js";
+import { isClient, readClient } from "./config/lent-client.js";
 import type { ZooKeeperOptions } from "./config/options.js";
 import { parseUrl } from "./config/url.js";
 
@@ -10,6 +11,12 @@ export interface ZooKeeperServer extends Password {
   readonly url: string;
   /** Options of `node:tls` for connections with TLS, such as `ca`, `cert` and `key`. Default: no TLS, unless the URL says `tls=true`. */
   readonly tls?: object | undefined;
+}
+
+/** A client from `createClient()` of the package `node-zookeeper-client`, connected or not. */
+export interface ZooKeeperClient {
+  connect(): void;
+  getSessionTimeout(): number;
 }
 
 /** A `LockProvider` on ZooKeeper, with all optional methods. */
@@ -27,12 +34,28 @@ export interface ZooKeeperProvider extends LockProvider {
 }
 
 /**
- * Opens the locks below the chroot that a URL names. They share one session, which is opened when it is first needed, and more only for thousands of locks. Throws
- * a `LockConfigError` if the URL or an option is invalid.
+ * Opens the locks below the chroot of a URL or of a client. They share one session, which is opened when it is first needed; only
+ * thousands of locks need more. Throws a `LockConfigError` if the URL, the client or an option is invalid.
+ *
+ * Of a client, dlock reads the servers, the chroot, the session timeout and the credentials. It never uses the client's session, and
+ * never connects or closes the client.
+ *
+ * ```ts
+ * const client = createClient("zk1:2181,zk2:2181,zk3:2181/app"); // from node-zookeeper-client
+ * const locks = await createLocks(zookeeperProvider(client));
+ * ```
  */
-export function zookeeperProvider(where: ZooKeeperServer, options: ZooKeeperOptions = {}): ZooKeeperProvider {
+export function zookeeperProvider(
+  where: ZooKeeperServer | ZooKeeperClient,
+  options: ZooKeeperOptions = {},
+): ZooKeeperProvider {
+  if (isClient(where)) {
+    const { address, sessionTimeout } = readClient(where);
+    return openProvider(address, options, sessionTimeout);
+  }
   checkFields("where", where, ["url", "tls", ...passwordFields]);
-  const { address, query } = parseUrl(where);
+  // `parseUrl` checks the types of the values.
+  const { address, query } = parseUrl(where as ZooKeeperServer);
   checkFields("url", query, []);
   return openProvider(address, options);
 }

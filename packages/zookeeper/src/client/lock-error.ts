@@ -13,7 +13,7 @@ const remedies: Partial<Record<Failure, string>> = {
   LOCAL_SESSION:
     "the servers keep sessions to themselves (localSessionsEnabled), and locks need more: localSessionsUpgradingEnabled=true lets them have it",
   INVALID_ACL:
-    'acl: "creator" needs a user that the server knows: it did not ask for the certificate (ssl.clientAuth), or there is none; user:password@ in the URL names one',
+    'acl: "creator" needs a user that the server knows: it did not ask for the certificate (ssl.clientAuth), or there is none; user:password@ in the URL names one, and with sasl the servers need the SASLAuthenticationProvider',
 };
 
 /** Turns an error of a session into an error of dlock. An error of dlock stays as it is. */

@@ -20,6 +20,8 @@ export interface SessionOptions {
   /** The session timeout in ms that is requested. The server may choose another one: see `Session.timeout`. */
   readonly timeout: number;
   readonly auth?: readonly Credentials[] | undefined;
+  /** See `ConnectionConfig`. */
+  readonly sasl?: boolean | undefined;
   /** Options of `node:tls`. Without them everything is sent in clear. */
   readonly tls?: ConnectionOptions | undefined;
   /** The ensemble's `tickTime` in ms. If it is known, the session is certain for longer. */
@@ -45,13 +47,13 @@ export class Session extends NodeClient {
   readonly #listeners = new Set<(connected: boolean) => void>();
   readonly #waiters = new ReadyWaiters();
 
-  private constructor({ servers, timeout, auth = [], tls, tickTime }: SessionOptions) {
+  private constructor({ servers, timeout, auth = [], sasl, tls, tickTime }: SessionOptions) {
     super();
     this.#validity = new SessionValidity(tickTime);
     this.#connections = new Connections(
       servers,
       Math.round(timeout),
-      { auth, tls },
+      { auth, sasl, tls },
       {
         connected: (sentAt) => this.#connected(sentAt),
         disconnected: () => this.#tellListeners(false),

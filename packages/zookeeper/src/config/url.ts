@@ -79,8 +79,12 @@ function chrootOf(url: unknown, path: string): string {
     .split("/")
     .slice(1)
     .map((name) => decodeUrlPart(url, name));
-  const isInvalid = names.some((name) => /^\.{0,2}$/.test(name) || Array.from(name).some(isForbiddenInName));
-  if (isInvalid || names[0] === "zookeeper")
-    return refuseUrl(url, "a path of ZooKeeper as its chroot, outside of /zookeeper");
+  if (!isValidChroot(names)) return refuseUrl(url, "a path of ZooKeeper as its chroot, outside of /zookeeper");
   return names.map((name) => `/${name}`).join("");
+}
+
+/** True if locks can be kept below the path with these node names. */
+export function isValidChroot(names: readonly string[]): boolean {
+  const isInvalid = names.some((name) => /^\.{0,2}$/.test(name) || Array.from(name).some(isForbiddenInName));
+  return !isInvalid && names[0] !== "zookeeper";
 }

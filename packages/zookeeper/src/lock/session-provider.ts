@@ -21,10 +21,18 @@ import { removeGhosts } from "./own-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 /** Returns the provider of the locks below the chroot of an address. Throws a `LockConfigError` if an option is invalid. */
-export function openProvider(address: EnsembleAddress, options: ZooKeeperOptions): SessionProvider {
+export function openProvider(
+  address: EnsembleAddress,
+  options: ZooKeeperOptions,
+  defaultSessionTimeoutMs?: number,
+): SessionProvider {
   return new SessionProvider(
     address,
-    new Deployment(address, checkOptions(options, address), (session) => void removeGhosts(session)),
+    new Deployment(
+      address,
+      checkOptions(options, address, defaultSessionTimeoutMs),
+      (session) => void removeGhosts(session),
+    ),
   );
 }
 

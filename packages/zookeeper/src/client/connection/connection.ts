@@ -1,7 +1,7 @@
 import { delay, Instant, isError, monotonicNow } from "@dlock/core/adapter";
 import { currentTls } from "@dlock/core/tls";
 import { readAnswer, readWatchedPath, watchXid } from "../protocol/answer.js";
-import { authRequest, loginRequest, readGreeting, type SessionTicket } from "../protocol/login.js";
+import { authRequest, type Identity, loginRequest, readGreeting, type SessionTicket } from "../protocol/login.js";
 import { check, closeSession, exists, type Operation } from "../protocol/operation.js";
 import { unavailable, type ZooKeeperError } from "../protocol/zookeeper-error.js";
 import { explainHangUp } from "../transport/connection-error.js";
@@ -9,12 +9,13 @@ import { type ConnectionConfig, readCredentials } from "../transport/credentials
 import type { Server } from "../transport/server.js";
 import { Wire } from "../transport/wire.js";
 import { PendingCalls } from "./pending-calls.js";
+import { logInWithSasl } from "./sasl-login.js";
 
 /** The server's code for a request that needs credentials (`enforce.auth.enabled`, `sessionRequireClientSASLAuth`). */
 const unauthenticated = -124;
 /** The message for an answer with that code. */
 const credentialsDemanded =
-  "the server demands credentials that it was not given; there are user:password@ in the URL (digest) and tls: { cert, key } (x509), and no SASL";
+  "the server demands credentials that it was not given; there are user:password@ in the URL (digest), the same with sasl=digest-md5 (SASL), and tls: { cert, key } (x509), but no Kerberos";
 /** ms */
 const secondLook = 20;
 
@@ -143,7 +144,7 @@ export class Connection {
    * behind the server, that its leader has just renewed the session, and that the server has seen every earlier transaction. A `sync`
    * proves nothing: a leader without open proposals answers it by itself.
    */
-  async #logIn({ auth, tls }: ConnectionConfig): Promise<void> {
+  async #logIn({ auth, sasl, tls }: ConnectionConfig): Promise<void> {
     const identities = await Promise.all(auth.map(readCredentials));
     const options = tls && (await currentTls(tls));
     if (this.#stage === "closed") return;
@@ -163,14 +164,26 @@ export class Connection {
     if (id !== 0n && this.session.id !== id) throw new RangeError("a greeting to another session");
     this.#stage = "greeted";
     for (const identity of identities) {
-      const { code } = readAnswer(await this.#ask(authRequest(identity)));
-      if (code !== 0) throw unavailable("AUTH_FAILED", "the server refused the credentials");
+      if (sasl && identity.scheme === "digest") await this.#logInWithSasl(identity, id === 0n);
+      else await this.#addAuth(identity);
     }
     const since = monotonicNow();
     if (id !== 0n) await this.#calls.send(check(["/"]));
     // A refusal is an answer too; a broken connection is none.
     else await this.#calls.send(exists("/")).catch((error: ZooKeeperError) => error.noEffect || Promise.reject(error));
     this.#stepped(since);
+  }
+
+  async #addAuth(identity: Identity): Promise<void> {
+    const { code } = readAnswer(await this.#ask(authRequest(identity)));
+    if (code !== 0) throw unavailable("AUTH_FAILED", "the server refused the credentials");
+  }
+
+  async #logInWithSasl(identity: Identity, isNewSession: boolean): Promise<void> {
+    const failure = await logInWithSasl(identity, (request) => this.#ask(request));
+    if (failure === undefined) return;
+    // An existing session outlives the refusal. While a password is being rotated, another server or the next attempt may succeed.
+    throw isNewSession ? unavailable("AUTH_FAILED", failure) : new Error(failure);
   }
 
   async #ask(request: Buffer): Promise<Buffer> {

@@ -43,6 +43,11 @@ export function readGreeting(frame: Buffer): SessionTicket {
   return { timeout, id, password: Uint8Array.from(greeting.data()) };
 }
 
+/** Returns the request for one step of a SASL exchange. */
+export function saslRequest(token: Uint8Array): Buffer {
+  return new RequestWriter(codes.sasl).data(token).end();
+}
+
 /** Returns the request that proves an identity. */
 export function authRequest({ scheme, auth }: Identity): Buffer {
   const request = new RequestWriter(codes.auth).int(0).text(scheme).data(auth).end();

@@ -12,6 +12,7 @@ export const codes = {
   check: 13,
   multi: 14,
   auth: 100,
+  sasl: 102,
   getEphemerals: 103,
 } as const;
 

@@ -23,8 +23,8 @@ export class Deployment {
     this.settings = settings;
     this.sweeper = new ContainerSweeper(() => this.sessions.live);
     this.namespace = new Namespace(chroot, settings, this.sweeper, (code, message) => this.notice(code, message));
-    const { sessionTimeout: timeout, tickTime, emit } = settings;
-    const options = { servers, auth, tls, timeout, tickTime };
+    const { sessionTimeout: timeout, tickTime, sasl, emit } = settings;
+    const options = { servers, auth, sasl, tls, timeout, tickTime };
     this.sessions = new SessionPool(() => new SharedSession(options, emit, reconnected));
   }
 

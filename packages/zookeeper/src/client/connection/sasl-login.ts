@@ -1,0 +1,30 @@
+import { readAnswer } from "../protocol/answer.js";
+import { respondTo } from "../protocol/digest-md5.js";
+import { type Identity, saslRequest } from "../protocol/login.js";
+
+/** Sends a request, and resolves with the frame of its reply. */
+type Send = (request: Buffer) => Promise<Buffer>;
+
+/** Logs in with SASL DIGEST-MD5 as `user:password`. Resolves with the reason if that fails, and with `undefined` if it succeeds. */
+export async function logInWithSasl({ auth }: Identity, send: Send): Promise<string | undefined> {
+  const [user = "", ...password] = Buffer.from(auth).toString().split(":");
+  // ZooKeeper does not negotiate a mechanism. A server with Kerberos rejects the empty token with which DIGEST-MD5 begins.
+  const challenge = await exchange(new Uint8Array(), send);
+  if (challenge === undefined) {
+    return "the server does not accept SASL DIGEST-MD5, so it probably expects Kerberos (GSSAPI), which dlock does not support";
+  }
+  const response = respondTo(challenge, user, password.join(":"));
+  if (response === undefined) {
+    return "the server does not offer SASL DIGEST-MD5, and dlock does not support Kerberos (GSSAPI); add a DigestLoginModule to the server's JAAS file, or remove the option sasl";
+  }
+  const proof = await exchange(response.token, send);
+  // With `allowSaslFailedClients` the server reports no error, sends no token, and treats the client as anonymous.
+  if (!proof) return "the server refused the SASL user or password; compare them with the server's JAAS file";
+  return proof === response.serverProof ? undefined : "the server could not prove that it knows the SASL password";
+}
+
+/** Resolves with the server's token; with `undefined` if the server reports an error. */
+async function exchange(token: Uint8Array, send: Send): Promise<string | undefined> {
+  const { code, body } = readAnswer(await send(saslRequest(token)));
+  return code === 0 ? body.text() : undefined;
+}

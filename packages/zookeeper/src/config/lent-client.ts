@@ -1,0 +1,45 @@
+import { LockConfigError } from "@dlock/core";
+import { parseAddresses } from "@dlock/core/adapter";
+import type { Credentials } from "../client/transport/credentials.js";
+import { type EnsembleAddress, isValidChroot } from "./url.js";
+
+const accepted = "{ url }, or a client from createClient() of node-zookeeper-client";
+
+/** What node-zookeeper-client keeps in `client.connectionManager`. It has no public way to read these settings. */
+interface ConnectionManager {
+  readonly servers: readonly { readonly host: string; readonly port: string | number }[];
+  readonly chrootPath: string | undefined;
+  readonly credentials: readonly Credentials[];
+  readonly options: { readonly sessionTimeout: unknown };
+}
+
+/** True if the value is a client of any library rather than `{ url }`. */
+export function isClient(where: unknown): boolean {
+  return typeof where === "object" && where !== null && "connect" in where && !("url" in where);
+}
+
+/** Reads the settings of a node-zookeeper-client without calling it. Throws a `LockConfigError` for any other client. */
+export function readClient(client: object): { readonly address: EnsembleAddress; readonly sessionTimeout: number } {
+  const { connectionManager: manager } = client as { readonly connectionManager?: Partial<ConnectionManager> };
+  if (!isConnectionManager(manager)) throw new LockConfigError("where", client, accepted);
+  const { servers, chrootPath: chroot = "", credentials, options } = manager;
+  const hosts = servers.map(({ host, port }) => `${host}:${port}`).join(",");
+  if (!isValidChroot(chroot.split("/").slice(1))) {
+    throw new LockConfigError("chroot", chroot, "a client whose chroot is a valid path outside of /zookeeper");
+  }
+  const address = {
+    servers: parseAddresses(hosts, 2_181, hosts, "a client with the connection string host[:port],…[/chroot]"),
+    chroot,
+    // Not a copy: the next connection also uses credentials that the application adds later.
+    auth: credentials,
+    tls: undefined,
+  };
+  // The library also accepts a string, as it comes from an environment variable.
+  return { address, sessionTimeout: Math.trunc(Number(options.sessionTimeout)) };
+}
+
+function isConnectionManager(manager: Partial<ConnectionManager> | undefined): manager is ConnectionManager {
+  const { servers, chrootPath, credentials, options } = manager ?? {};
+  const hasChroot = manager != null && "chrootPath" in manager && ["string", "undefined"].includes(typeof chrootPath);
+  return hasChroot && Array.isArray(servers) && Array.isArray(credentials) && options?.sessionTimeout !== undefined;
+}
