@@ -1,6 +1,6 @@
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { isSelected, openZooKeeper, released, releases } from "@dlock/testbed";
-import { until } from "@dlock/testbed/kit";
+import { assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { reaping } from "../harness.js";
 
@@ -53,6 +53,28 @@ describe.runIf(isSelected("zookeeper"))("a fleet of two versions", async () => {
           await reader.release();
         }
         await (await written).release();
+      });
+
+      test("locks exclude and tokens grow while empty lock nodes are deleted", async () => {
+        const all = await fleet(oldIsFirst);
+        const useKey = async (index: number): Promise<void> => {
+          const own = `${key}:swept:${index}`;
+          let [holders, lastToken] = [0, 0n];
+          const section = async ({ fencingToken }: Lock): Promise<void> => {
+            holders += 1;
+            assertNoOverlap(holders);
+            expect(fencingToken).toBeGreaterThan(lastToken);
+            lastToken = fencingToken;
+            await sleep(2);
+            holders -= 1;
+          };
+          for (let round = 0; round < 2; round++) {
+            await Promise.all(all.map((locks) => locks.withLock(own, { waitTimeout }, section)));
+            // The keys return before, during and after the sweep, which begins after a second.
+            await sleep(900 + 25 * index);
+          }
+        };
+        await Promise.all(Array.from({ length: 20 }, (_, index) => useKey(index)));
       });
 
       test("permits are counted together", async () => {
