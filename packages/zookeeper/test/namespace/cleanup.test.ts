@@ -126,7 +126,7 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
     const before = await locks.withLock("one", (lock) => lock.fencingToken);
     await expect.poll(() => keysIn(`${chroot}/locks`)).toEqual([]);
     await tree.remove(chroot);
-    expect(await locks.withLock("other", (lock) => lock.fencingToken)).toBeGreaterThan(before);
+    expect((await locks.tryAcquire("other"))?.fencingToken).toBeGreaterThan(before);
   });
 
   test("released keys do not use up a quota", async () => {
