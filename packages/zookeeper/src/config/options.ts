@@ -5,7 +5,7 @@ import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapt
 export interface ZooKeeperOptions {
   /**
    * ms of silence after which the servers end the session of this process, and with it all its locks. The servers limit it to
-   * 2 to 20 of their ticks. Default: 30,000, or that of your client.
+   * 2 to 20 of their ticks. Default 30 000. With a client, its session timeout is the default.
    */
   readonly sessionTimeout?: number | undefined;
   /**
