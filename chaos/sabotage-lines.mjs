@@ -90,7 +90,7 @@ export const lines = [
   {
     name: "tokens after a restore from a backup",
     file: "packages/zookeeper/src/lock/namespace/token-offset.ts",
-    edits: [["return start !== undefined && start === this.#start;", "return start !== this.#start || true;"]],
+    edits: [["return start !== undefined && this.#caughtUp.has(start);", "return start !== undefined || true;"]],
     test: "packages/zookeeper/test/provider/restored.test.ts",
     title: "after a restore tokens go on growing",
   },

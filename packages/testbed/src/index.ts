@@ -33,6 +33,7 @@ export {
   type ZooKeeperLink,
 } from "./servers/zookeeper/zookeeper.js";
 export type { ZooKeeperConfig } from "./servers/zookeeper/zookeeper-server.js";
+export { zookeeperKerberos, zookeeperSasl } from "./servers/zookeeper/zookeeper-sasl.js";
 export { zookeeperTls, type TlsPort, type ZooKeeperTls } from "./servers/zookeeper/zookeeper-tls.js";
 export type { ZooKeeperInspector } from "./servers/zookeeper/zookeeper-inspector.js";
 export { startZooKeeperEnsemble, type ZooKeeperEnsemble } from "./servers/zookeeper/zookeeper-ensemble.js";

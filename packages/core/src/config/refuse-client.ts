@@ -6,6 +6,11 @@ const clients = [
   { members: ["client", "raw"], value: "a knex", accepted: "sqlProvider(knex) from @dlock/sql" },
   { members: ["totalCount"], value: "a pool of pg", accepted: "sqlProvider(pool) from @dlock/sql" },
   { members: ["getConnection"], value: "a pool of mysql2", accepted: "sqlProvider(pool) from @dlock/sql" },
+  {
+    members: ["addAuthInfo", "getSessionTimeout"],
+    value: "a ZooKeeper client",
+    accepted: "zookeeperProvider(client) from @dlock/zookeeper",
+  },
 ] as const;
 
 /** Throws a `LockConfigError` that names the function to write, if `where` is the client of a database. */
