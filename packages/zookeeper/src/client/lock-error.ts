@@ -7,12 +7,13 @@ const remedies: Partial<Record<Failure, string>> = {
   NO_AUTH: "the ACL of that node, or of its parent, has to give us cdrw",
   QUOTA_EXCEEDED:
     "the quota of that node, or of one above it, has to leave room for one node for each holder and waiter (setquota)",
+  TOO_MANY_NODES: "release some locks, use shorter keys, or let one lock cover several keys (striped)",
   THROTTLED: "the server has more requests than it can serve (throttledOpWaitTime)",
   NOT_READ_ONLY: "that server is cut off from the others and serves reads only",
   LOCAL_SESSION:
     "the servers keep sessions to themselves (localSessionsEnabled), and locks need more: localSessionsUpgradingEnabled=true lets them have it",
   INVALID_ACL:
-    'acl: "creator" needs a user that the server knows: it did not ask for the certificate (ssl.clientAuth), or there is none; user:password@ in the URL names one',
+    'acl: "creator" needs a user that the server knows: it did not ask for the certificate (ssl.clientAuth), or there is none; user:password@ in the URL names one, and with sasl the servers need the SASLAuthenticationProvider',
 };
 
 /** Turns an error of a session into an error of dlock. An error of dlock stays as it is. */

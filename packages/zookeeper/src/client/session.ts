@@ -1,6 +1,7 @@
 import type { ConnectionOptions } from "node:tls";
 import { type Instant, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { Connections } from "./connection/connections.js";
+import { EphemeralBudget } from "./ephemeral-budget.js";
 import { NodeChecks } from "./node-checks.js";
 import { NodeClient } from "./node-client.js";
 import { check, type Operation } from "./protocol/operation.js";
@@ -19,6 +20,8 @@ export interface SessionOptions {
   /** The session timeout in ms that is requested. The server may choose another one: see `Session.timeout`. */
   readonly timeout: number;
   readonly auth?: readonly Credentials[] | undefined;
+  /** See `ConnectionConfig`. */
+  readonly sasl?: boolean | undefined;
   /** Options of `node:tls`. Without them everything is sent in clear. */
   readonly tls?: ConnectionOptions | undefined;
   /** The ensemble's `tickTime` in ms. If it is known, the session is certain for longer. */
@@ -36,6 +39,7 @@ const reconnectGrace = 300;
  * before it; they are answered in order.
  */
 export class Session extends NodeClient {
+  readonly budget: EphemeralBudget = new EphemeralBudget();
   readonly #connections: Connections;
   readonly #validity: SessionValidity;
   readonly #checks: NodeChecks;
@@ -43,13 +47,13 @@ export class Session extends NodeClient {
   readonly #listeners = new Set<(connected: boolean) => void>();
   readonly #waiters = new ReadyWaiters();
 
-  private constructor({ servers, timeout, auth = [], tls, tickTime }: SessionOptions) {
+  private constructor({ servers, timeout, auth = [], sasl, tls, tickTime }: SessionOptions) {
     super();
     this.#validity = new SessionValidity(tickTime);
     this.#connections = new Connections(
       servers,
       Math.round(timeout),
-      { auth, tls },
+      { auth, sasl, tls },
       {
         connected: (sentAt) => this.#connected(sentAt),
         disconnected: () => this.#tellListeners(false),

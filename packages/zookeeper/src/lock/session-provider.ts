@@ -21,14 +21,22 @@ import { removeGhosts } from "./own-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 /** Returns the provider of the locks below the chroot of an address. Throws a `LockConfigError` if an option is invalid. */
-export function openProvider(address: EnsembleAddress, options: ZooKeeperOptions): SessionProvider {
+export function openProvider(
+  address: EnsembleAddress,
+  options: ZooKeeperOptions,
+  defaultSessionTimeoutMs?: number,
+): SessionProvider {
   return new SessionProvider(
     address,
-    new Deployment(address, checkOptions(options, address), (session) => void removeGhosts(session)),
+    new Deployment(
+      address,
+      checkOptions(options, address, defaultSessionTimeoutMs),
+      (session) => void removeGhosts(session),
+    ),
   );
 }
 
-/** The locks below one chroot, which share a session. */
+/** The locks below one chroot, which share their sessions. */
 class SessionProvider implements LockProvider {
   readonly guarantees: Guarantees;
   readonly #address: EnsembleAddress;
@@ -88,7 +96,7 @@ class SessionProvider implements LockProvider {
   }
 
   close(): Promise<void> {
-    return keepProcessAlive(this.#deployment.session.close());
+    return keepProcessAlive(this.#deployment.close());
   }
 
   /** ZooKeeper tells the names of all nodes at once. */
@@ -103,7 +111,7 @@ class SessionProvider implements LockProvider {
 
   async #withSession<Value>(work: (session: Session) => Promise<Value>, key?: string): Promise<Value> {
     try {
-      return await keepProcessAlive(this.#deployment.session.ready(monotonicNow() + defaultBackendTimeout).then(work));
+      return await keepProcessAlive(this.#deployment.sessions.ready(monotonicNow() + defaultBackendTimeout).then(work));
     } catch (error) {
       throw toLockError(error, key);
     }
