@@ -11,7 +11,7 @@ function isInstalled(): boolean {
   }
 }
 
-// It may have to be compiled, so only `npm run test:drivers` installs it.
+// It may have to be compiled, so only `pnpm --filter scripts test:drivers` installs it.
 describe.runIf(isInstalled())("on better-sqlite3", () => {
   sqliteLaws("better-sqlite3");
 });
