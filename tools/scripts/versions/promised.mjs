@@ -42,7 +42,6 @@ export const promised = [
   {
     name: "SQLite",
     promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",
-    byOtherTests: "libsql 0.5.29, Node 22.24 and later",
-    unavailable: "better-sqlite3",
+    byOtherTests: "libsql 0.5.29, better-sqlite3 12.11.1, Node 22.24 and later",
   },
 ];
