@@ -151,4 +151,19 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
     );
     expect(await keysIn(chroot)).toEqual(["held"]);
   });
+
+  test("calls that a quota refuses at the same time share their sweeps", async () => {
+    const chroot = `/${name()}`;
+    await tree.create(chroot);
+    await setQuota(chroot, "byteHardLimit=100");
+    const locks = await openLocks(chroot);
+    await locks.acquire("held", { owner: "short" });
+    const keys = Array.from({ length: 100 }, (_, index) => `refused:${index}`);
+    const refuse = (key: string): Promise<void> =>
+      expect(locks.tryAcquire(key, { owner: "x".repeat(100) })).rejects.toThrow("QUOTA_EXCEEDED");
+    const counts = await zookeeper.count(() => Promise.all(keys.map(refuse)));
+    // A call makes at most two attempts, each with up to nine requests.
+    expect(counts["packets_received"]).toBeLessThan(20 * keys.length);
+    expect(await keysIn(chroot)).toEqual(["held"]);
+  });
 });

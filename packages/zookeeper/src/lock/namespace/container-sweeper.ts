@@ -16,6 +16,8 @@ interface Container {
   readonly czxid: bigint;
   backoffMs: number;
   dueAt: number;
+  /** The attempt to delete it that is running or has succeeded. Sweeps share it, because every call that a quota refuses starts one. */
+  attempt?: Promise<void> | undefined;
 }
 
 /**
@@ -95,7 +97,8 @@ export class ContainerSweeper {
     for (let from = 0; from < containers.length; from += batchSize) {
       const session = this.#liveSession();
       if (!session?.isReady) return;
-      await Promise.all(containers.slice(from, from + batchSize).map((one) => this.#sweepOne(session, one)));
+      const batch = containers.slice(from, from + batchSize);
+      await Promise.all(batch.map((one) => (one.attempt ??= this.#sweepOne(session, one))));
     }
   }
 
@@ -104,10 +107,12 @@ export class ContainerSweeper {
     if (await deleteIfEmpty(session, container)) {
       // A claim may have created the next container at this path meanwhile.
       if (this.#containers.get(container.path) === container) this.#containers.delete(container.path);
-    } else if (container.dueAt === dueAt) {
-      container.backoffMs = Math.min(2 * container.backoffMs, maxBackoffMs);
-      container.dueAt = monotonicNow() + container.backoffMs;
+      return;
     }
+    container.attempt = undefined;
+    if (container.dueAt !== dueAt) return;
+    container.backoffMs = Math.min(2 * container.backoffMs, maxBackoffMs);
+    container.dueAt = monotonicNow() + container.backoffMs;
   }
 }
 
