@@ -5,6 +5,8 @@ import type { Session } from "../../client/session.js";
 /** A key that is locked again within this time keeps its container, which saves the claim a round trip. */
 const idleMs = 1_000;
 const maxBackoffMs = 60_000;
+/** Until its first claim leaves, a container is almost surely in use, and a process may hold 100,000 of them for hours. */
+const maxHeldBackoffMs = 3_600_000;
 const sweepIntervalMs = 250;
 const closeTimeoutMs = 500;
 const minBatchSize = 100;
@@ -14,6 +16,7 @@ const maxBatches = 10;
 interface Container {
   readonly path: string;
   readonly czxid: bigint;
+  wasVacated: boolean;
   backoffMs: number;
   dueAt: number;
   /** The attempt to delete it that is running or has succeeded. Sweeps share it, because every call that a quota refuses starts one. */
@@ -39,7 +42,8 @@ export class ContainerSweeper {
 
   /** Takes responsibility for a container that this provider has just created. */
   add(path: string, czxid: bigint): void {
-    this.#containers.set(path, { path, czxid, backoffMs: maxBackoffMs, dueAt: monotonicNow() + maxBackoffMs });
+    const dueAt = monotonicNow() + maxBackoffMs;
+    this.#containers.set(path, { path, czxid, wasVacated: false, backoffMs: maxBackoffMs, dueAt });
     this.#start();
   }
 
@@ -47,6 +51,7 @@ export class ContainerSweeper {
   vacated(path: string): void {
     const container = this.#containers.get(path);
     if (container === undefined) return;
+    container.wasVacated = true;
     container.backoffMs = idleMs;
     container.dueAt = monotonicNow() + idleMs;
     this.#start();
@@ -111,7 +116,7 @@ export class ContainerSweeper {
     }
     container.attempt = undefined;
     if (container.dueAt !== dueAt) return;
-    container.backoffMs = Math.min(2 * container.backoffMs, maxBackoffMs);
+    container.backoffMs = Math.min(2 * container.backoffMs, container.wasVacated ? maxBackoffMs : maxHeldBackoffMs);
     container.dueAt = monotonicNow() + container.backoffMs;
   }
 }
