@@ -30,15 +30,16 @@ export class StallWarnings {
 
   renewalFailed(error: unknown): void {
     if (!hasCode(error, this.#connector.source.family.codes.lockTimeout)) return;
-    this.#report("TABLE_LOCKED", `locks cannot be renewed, so held ones are lost at their ttl: ${messageOf(error)}`);
+    const message = `locks cannot be renewed, so held ones are lost at their ttl: ${messageOf(error)}`;
+    this.#report({ code: "TABLE_LOCKED", message });
   }
 
   #poolerIsSlow(): void {
     const message = `statements wait at the connection pooler of ${this.#connector.source.value}: its pool is probably full. Renewals wait there too, so held locks are lost if that lasts for their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or the URL of the server itself`;
-    this.#report("CONNECTIONS_TAKEN", message);
+    this.#report({ code: "CONNECTIONS_TAKEN", message });
   }
 
-  #report(code: string, message: string): void {
+  #report({ code, message }: { readonly code: string; readonly message: string }): void {
     if (monotonicNow() < (this.#reportedAt.get(code) ?? Number.NEGATIVE_INFINITY) + reportIntervalMs) return;
     this.#reportedAt.set(code, monotonicNow());
     this.#connector.emit({ code, message });
