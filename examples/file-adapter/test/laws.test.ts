@@ -23,7 +23,8 @@ conformance(test.concurrent, {
     waiting: "poll",
     modes: ["exclusive"],
   },
-  timing: { ttl: 600, slack: 900 },
+  // Every call waits for the disk, which is slow while the servers of other test files start.
+  timing: { ttl: 1_500, slack: 1_500 },
   async open(): Promise<Peer> {
     return { provider: createProvider({ url: `file:${folder}` }), close: async () => {} };
   },

@@ -28,6 +28,8 @@ describe.runIf(isSelected("postgres"))("tables that default privileges open to o
     expect(notice?.message).toMatch(/let (?=.*anon)(?=.*Web user).* change public\.dlock_leases.*\?schema=/);
     // Once they are there, somebody may have granted these rights on purpose.
     expect(await noticesOf("")).toEqual([]);
-    expect(await noticesOf("?schema=private")).toEqual([]);
+    // The new tables are closed, but the first ones are still on the search path.
+    const codes = (await noticesOf("?schema=private")).map(({ code }) => code);
+    expect(new Set(codes)).toEqual(new Set(["TABLE_ELSEWHERE"]));
   });
 });
