@@ -51,7 +51,8 @@ async function runInOrder(steps) {
 async function passes({ name, command, show = false }) {
   const start = performance.now();
   const [program, ...args] = command.split(" ");
-  const { status, output } = await run(program, args, { show: false, timeout: 1_200_000 });
+  // This only ends what hangs. In .ci/run a step gets little CPU time for as long as the slow tests run.
+  const { status, output } = await run(program, args, { show: false, timeout: 2_400_000 });
   if ((show || status !== 0) && output !== "") console.log(output.trimEnd());
   const seconds = ((performance.now() - start) / 1000).toFixed(1);
   console.log(`${status === 0 ? "ok    " : "FAILED"} ${name} (${seconds} s)`);
