@@ -1,5 +1,5 @@
 // The `prepare` script of the repository, which package managers run after an installation.
-import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root, run } from "./run.mjs";
 import { published } from "./tarballs.mjs";
@@ -26,11 +26,13 @@ async function buildGitDependency() {
     await runScript(source, "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
     await runScript(source, "tools/scripts/bundle.mjs");
     await runScript(source, "tools/scripts/pack-hooks.mjs", "prepack");
-    for (const file of ["dist", "config.schema.json", "errors.md", "LAYOUT.md", "README.md"]) {
-      if (!existsSync(join(source, file))) continue;
-      cpSync(join(source, file), join(target, file), { recursive: true, filter: (path) => !path.endsWith(".map") });
-    }
     const manifest = JSON.parse(readFileSync(join(source, "package.json"), "utf8"));
+    const entries = manifest.files
+      .filter((pattern) => !pattern.startsWith("!"))
+      .map((pattern) => pattern.split("/")[0]);
+    for (const entry of new Set([...entries, "README.md"])) {
+      cpSync(join(source, entry), join(target, entry), { recursive: true, filter: (path) => !path.endsWith(".map") });
+    }
     // The root package links the command: npm reads these manifests too late for the first installation.
     for (const field of ["scripts", "devDependencies", "bin"]) delete manifest[field];
     writeFileSync(join(target, "package.json"), JSON.stringify(manifest, null, 2).replaceAll('"workspace:', '"'));
