@@ -1,6 +1,6 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
-/** The codes of notices about locks that may exclude nobody, a wait that may never end, or a job that does not run. */
+/** The codes of notices about a possible loss of mutual exclusion, a wait that may never end, or a job that does not run. */
 const grave: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
