@@ -14,7 +14,7 @@ export {
 } from "./connection/secret.js";
 export { decodeUrlPart, mergeOptions, passwordHint, queryOf, refuseUrl, splitUrl } from "./connection/url-options.js";
 export { checkDuration, checkFields, checkOneOf } from "./contract/check.js";
-export type { BaseClaim, Claim, LeaseClaim, SessionClaim } from "./contract/claim.js";
+export type { BaseClaim, Claim, LeaseClaim, SessionClaim, Transfer } from "./contract/claim.js";
 export { checkRequest, type ClaimRequest, limitConflict } from "./contract/claim-request.js";
 export { checkFloor, largestToken } from "./contract/fencing-token.js";
 export type { InspectOptions, ProviderContext, ProviderEntry, ProviderFactory } from "./contract/provider.js";

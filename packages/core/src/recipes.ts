@@ -3,3 +3,12 @@ export { once } from "./recipes/jobs/once.js";
 export { checkOnceOptions, type OnceOptions } from "./recipes/jobs/once-options.js";
 export { runNow, type RunNowOptions } from "./recipes/jobs/run-now.js";
 export { nextStripe, striped, type Striped, type StripeTask } from "./recipes/striped.js";
+export { acquirePermits, type PermitOptions } from "./recipes/permits.js";
+export {
+  createTicket,
+  extendTicket,
+  releaseTicket,
+  type ResumeOptions,
+  resumeTicket,
+  type TicketOptions,
+} from "./recipes/tickets.js";

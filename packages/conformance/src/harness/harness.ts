@@ -56,7 +56,16 @@ export interface Alias {
  * An optional method of a provider or claim. `waitTurn` need not be listed where waiting is "push". Where waiting is "poll", a backend may
  * have it to poll in a cheaper way than `tryAcquire`.
  */
-export type Offer = "inspect" | "list" | "forceRelease" | "revoke" | "evict" | "raise" | "downgrade" | "waitTurn";
+export type Offer =
+  | "inspect"
+  | "list"
+  | "forceRelease"
+  | "revoke"
+  | "evict"
+  | "raise"
+  | "downgrade"
+  | "transfer"
+  | "waitTurn";
 
 /** The speed of the backend; all values in ms. */
 export interface Timing {

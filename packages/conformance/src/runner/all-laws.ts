@@ -29,6 +29,7 @@ import { sharedOrder } from "../laws/modes/shared-order.js";
 import { leaders } from "../laws/recipes/leader.js";
 import { onlyOnce } from "../laws/recipes/once.js";
 import { stripedLocks } from "../laws/recipes/striped.js";
+import { tickets } from "../laws/recipes/tickets.js";
 import { manyKeys } from "../laws/waiting/many-keys.js";
 import { order } from "../laws/waiting/order.js";
 import { reentry } from "../laws/waiting/reentry.js";
@@ -60,6 +61,7 @@ const lawsByArea: readonly Law[] = [
   ...stripedLocks,
   ...leaders,
   ...onlyOnce,
+  ...tickets,
   ...cleanup,
   ...input,
   ...listing,

@@ -13,6 +13,7 @@ import { permitDefects } from "./modes/permit-defects.js";
 import { quorumDefects } from "./quorums/quorum-defects.js";
 import { forceDefects } from "./server/force-defects.js";
 import { serverDefects } from "./server/server-defects.js";
+import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
 import { findSurprises } from "./surprises.js";
 import { inVirtualTime } from "../model/virtual-time.js";
@@ -30,6 +31,7 @@ const defects = Object.entries({
   ...textDefects,
   ...forceDefects,
   ...quorumDefects,
+  ...ticketDefects,
 });
 /** This law looks at everything that is thrown into the process. */
 const unhandled = "faults/nothing-unhandled";
@@ -73,6 +75,7 @@ describe("the broken providers together", () => {
     "loss/own-end",
     "loss/result-kept",
     "renewal/rate",
+    "tickets/unsupported",
     "waiting/abort-in-section",
     "waiting/everybody-served",
     "waiting/free-again",

@@ -5,7 +5,10 @@ import { describe } from "vitest";
 import { virtualTest } from "../model/virtual-time.js";
 import { memoryGuarantees, memoryMembers, members } from "./memory-members.js";
 
-const forwarding = { ...members, offers: [...(members.offers ?? []), "downgrade"] } satisfies Partial<Harness>;
+const forwarding = {
+  ...members,
+  offers: [...(members.offers ?? []), "downgrade", "transfer"],
+} satisfies Partial<Harness>;
 
 describe("prefix", () =>
   conformance(

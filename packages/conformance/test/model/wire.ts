@@ -2,7 +2,7 @@ import type { Link } from "@dlock/conformance";
 import { LockBackendError } from "@dlock/core";
 import { checkKey, monotonicNow } from "@dlock/core/adapter";
 import type { LockProvider, LockStatus, Signal } from "@dlock/core";
-import type { Claim, ClaimRequest } from "@dlock/core/adapter";
+import type { Claim, ClaimRequest, Transfer } from "@dlock/core/adapter";
 
 type State = "healthy" | "frozen" | "cut" | "deaf";
 
@@ -136,6 +136,10 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
       downgrade: () => wire.request(async () => inner().downgrade?.() ?? false),
     }),
     ...(claim.raise && { raise: (floor: bigint) => wire.request(async () => inner().raise?.(floor) ?? false) }),
+    ...(claim.transfer && {
+      transfer: (transfer: Transfer, deadline: number) =>
+        wire.request(async () => inner().transfer?.(transfer, deadline), deadline),
+    }),
     release: () => wire.request(() => inner().release(), monotonicNow() + request.ttl),
   };
 }

@@ -28,6 +28,8 @@ export interface LockRequest {
   readonly localHandoffs: number;
   /** Set for the single try of a job. */
   readonly plan?: TryPlan | undefined;
+  /** If set, the call takes the lock over from this ticket, and never takes a free lock. */
+  readonly ticketId?: string | undefined;
 }
 
 /** The values for the options that a call leaves out. */

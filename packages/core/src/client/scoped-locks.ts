@@ -32,6 +32,12 @@ import { holdersOfWholeKey, prefixTwice } from "./whole-key.js";
 /** The longest time, in ms, that `close` waits for releases, even if `backendTimeout` is longer. */
 const closeTimeout = 10_000;
 
+interface Scope {
+  readonly coordinator: LockCoordinator;
+  readonly defaults: Defaults;
+  readonly prefix: string;
+}
+
 /** The `Locks` that a user gets: all keys start with one prefix. */
 export class ScopedLocks implements Locks {
   static {
@@ -53,6 +59,12 @@ export class ScopedLocks implements Locks {
     if (!(#coordinator in locks) || !locks.#coordinator.emitter.hears("tickEnded")) return;
     const call = { key: locks.#wholeKey(key), owner: owner ?? locks.#defaults.owner };
     locks.#coordinator.emitter.emit("tickEnded", { ...call, ...ending });
+  }
+
+  /** Returns the internals that recipes need, or `undefined` for any other implementation of `Locks`. */
+  static scopeOf(locks: unknown): Scope | undefined {
+    if (typeof locks !== "object" || locks === null || !(#coordinator in locks)) return undefined;
+    return { coordinator: locks.#coordinator, defaults: locks.#defaults, prefix: locks.#prefix };
   }
 
   readonly #coordinator: LockCoordinator;

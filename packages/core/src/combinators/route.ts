@@ -1,5 +1,5 @@
 import type { LockStatus } from "../contract/lock-status.js";
-import { withoutMarkTag } from "../contract/mark-key.js";
+import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
@@ -33,7 +33,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const spelling = new RouteSpelling(table);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
   const find = (key: string): LockProvider => {
-    const pattern = index.mostSpecific(withoutMarkTag(key));
+    const pattern = index.mostSpecific(withoutMarkTag(withoutGateTag(key)));
     const provider = pattern === undefined ? fallback : table.get(pattern);
     spelling.check(key, provider);
     if (provider) return provider;

@@ -70,6 +70,31 @@ export interface BaseClaim {
   readonly raise?: ((floor: FencingToken) => Promise<boolean>) | undefined;
   /** Turns an exclusive hold into a shared one in one step. Resolves with false when the hold is gone. */
   readonly downgrade?: (() => Promise<boolean>) | undefined;
+  /**
+   * Moves an exclusive lease between this claim and a ticket in one atomic step. A ticket holds the lock as a claim
+   * does, but no process renews it. Only a backend with leases offers this, and only for a claim with `limit: 1`.
+   *
+   * - If the source holds the lock, the target holds it from now on, for exactly `ttl`, with a larger fencing token.
+   * - If the target already holds it, as after a lost reply or in an extension, it keeps its token and owner, and its
+   *   lease lasts for at least `ttl` from now.
+   * - Otherwise nothing changes, also if the lock is free or the hold has expired or was revoked.
+   *
+   * Resolves with the target's token, or with `undefined` if nothing changed. The rules of `tryAcquire` about
+   * `deadline`, errors and `release` apply.
+   */
+  readonly transfer?: ((transfer: Transfer, deadline: number) => Promise<FencingToken | undefined>) | undefined;
+}
+
+/** The source and the target of `Claim.transfer`. The id of a ticket is 32 random hexadecimal digits. */
+export interface Transfer {
+  /** The id of the ticket that is the source. If it is absent, the source is the claim itself. */
+  readonly fromTicket?: string | undefined;
+  /** The id of the ticket that is the target. If it is absent, the target is the claim itself. */
+  readonly toTicket?: string | undefined;
+  /** The label of the target. */
+  readonly owner: string;
+  /** The length of the target's lease, in milliseconds. */
+  readonly ttl: number;
 }
 
 /**

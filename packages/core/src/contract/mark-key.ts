@@ -6,6 +6,14 @@ export const markTag = "#dlock:finished";
 const maxJobKeyBytes = 1_024 - markTag.length;
 const cutBytes = 900;
 
+/** Ends the key of the gate lock under which `acquirePermits` collects the permits of a semaphore. */
+export const gateTag = "#dlock:gate";
+
+/** Returns the key of the semaphore for the key of a gate, and any other key unchanged. Both take the same route. */
+export function withoutGateTag(key: string): string {
+  return typeof key === "string" && key.endsWith(gateTag) ? key.slice(0, -gateTag.length) : key;
+}
+
 /** Returns the key of a job's mark. It begins with the job's key, so that prefixes and permissions cover both. */
 export function markKeyOf(key: string): string {
   if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;

@@ -16,6 +16,7 @@ import { Hold } from "./hold.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import type { Successor } from "./successor.js";
+import { resumingClaim } from "./ticket-transfer.js";
 
 /**
  * Turns claims to one provider into holds, and knows all holds that live. Everything that waits gets its claims and its
@@ -48,7 +49,12 @@ export class HoldRegistry implements HoldContext {
       const accepted = "none: this backend cannot reserve fencing tokens";
       throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key);
     }
-    return new TrackedClaim(claim, request, this.latency);
+    const { ticketId } = request;
+    return new TrackedClaim(
+      ticketId === undefined ? claim : resumingClaim(claim, request, ticketId),
+      request,
+      this.latency,
+    );
   }
 
   /** Reports an attempt that failed and will be made again. */

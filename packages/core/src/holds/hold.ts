@@ -6,7 +6,7 @@ import type { TrackedClaim } from "../claims/tracked-claim.js";
 import { type LockMode, notLeased } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { removeItem } from "../collections/remove-item.js";
-import { asLockError, type LockLostError } from "../errors/errors.js";
+import { asLockError, LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
@@ -14,6 +14,7 @@ import { driftMargin } from "../time/drift-margin.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { HoldContext } from "./hold-context.js";
 import { signReceipt } from "./receipt.js";
+import { discardTicket, sendTransfer } from "./ticket-transfer.js";
 
 /**
  * One hold, which several sections may share. Members that `Lock` has too do what is said there. It ends in one of three
@@ -107,6 +108,30 @@ export class Hold implements KeepAliveListener {
     if (until !== undefined && until > monotonicNow()) return this.#releaseAt(until);
     const passesClaim = this.handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
     return passesClaim ? this.#passClaimOn(this.handoff).finally(this.context.releases.begin()) : this.#release();
+  }
+
+  /** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
+  async transferToTicket(ticketId: string, ttlMs: number): Promise<void> {
+    const { key, request, tracked, context } = this;
+    this.shares -= 1;
+    const deadline = this.#stopRenewing();
+    const expiresAt = monotonicNow() + ttlMs;
+    const onDone = context.releases.begin();
+    // With the holder's own label, waiters would warn about a dead holder once that process has exited.
+    const transfer = { toTicket: ticketId, owner: `ticket from ${this.owner}`, ttl: ttlMs };
+    try {
+      const token = await sendTransfer(tracked.claim, key, transfer, deadline);
+      if (token === undefined) throw new LockLostError(key, "was lost before its ticket was created");
+      this.#released(undefined, expiresAt);
+      onDone();
+    } catch (error) {
+      this.#released(error);
+      void discardTicket(context.provider, request, ticketId).then(onDone);
+      throw error;
+    } finally {
+      // After a success this only clears the adapter's state: the claim can no longer affect the lock.
+      context.releases.abandon(tracked, request.backendTimeout);
+    }
   }
 
   renewed(took: number): void {

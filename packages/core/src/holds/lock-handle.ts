@@ -5,10 +5,11 @@ import { checkDuration, checkEnd, checkTtl } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
-import { LockLostError } from "../errors/errors.js";
+import { LockConfigError, LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
+import { checkTicketSupport } from "./ticket-transfer.js";
 
 /** The lock that a caller gets: a share in a hold, which as a rule nobody else shares. */
 export class LockHandle implements Lock {
@@ -82,6 +83,25 @@ export class LockHandle implements Lock {
 
   release(): Promise<boolean> {
     return (this.#released ??= this.#release());
+  }
+
+  /** Implements `createTicket`. Every check comes before the lock is given up. */
+  async transferToTicket(ticketId: string, ttlMs: number): Promise<void> {
+    const { hold, key } = this;
+    checkTicketSupport(hold.tracked.claim, key);
+    this.throwIfLost();
+    const isReentered = hold.shares > 1 || this.#left !== undefined;
+    if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {
+      const accepted = "an exclusive lock without a limit, which no nested call has re-entered";
+      const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;
+      throw new LockConfigError("lock", key, accepted, key, undefined, message);
+    }
+    const transferred = hold.transferToTicket(ticketId, ttlMs);
+    this.#released = transferred.then(
+      () => true,
+      () => false,
+    );
+    await transferred;
   }
 
   toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number } {

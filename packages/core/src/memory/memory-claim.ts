@@ -1,5 +1,5 @@
 import type { ClaimRequest } from "../contract/claim-request.js";
-import type { LeaseClaim } from "../contract/claim.js";
+import type { LeaseClaim, Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 import { LockBackendError } from "../errors/errors.js";
@@ -56,6 +56,17 @@ export class MemoryClaim implements LeaseClaim {
 
   async raise(floor: FencingToken): Promise<boolean> {
     return this.#store.raise(this.#request, floor);
+  }
+
+  get transfer(): LeaseClaim["transfer"] {
+    // A named store may have been created by an older copy of this package.
+    if (!("transfer" in this.#store)) return undefined;
+    return async (transfer: Transfer, deadline: number) => {
+      if (this.#released) return undefined;
+      if (monotonicNow() <= deadline) return this.#store.transfer(this.#request, transfer);
+      const { key } = this.#request;
+      throw new LockBackendError(`The transfer of "${key}" came after its deadline.`, { key, retryable: true });
+    };
   }
 
   async release(): Promise<void> {

@@ -1,4 +1,5 @@
 import type { ClaimRequest } from "../contract/claim-request.js";
+import type { Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { TransientMap } from "../collections/transient-map.js";
@@ -94,6 +95,25 @@ export class MemoryStore {
       const held = holds.has(id);
       if (held) this.#tokens.raise(key, floor, now);
       return held;
+    });
+  }
+
+  /** Implements `Claim.transfer`. */
+  transfer(request: ClaimRequest, { fromTicket, toTicket, owner, ttl }: Transfer): FencingToken | undefined {
+    const sourceId = fromTicket === undefined ? request.id : `ticket/${fromTicket}`;
+    const targetId = toTicket === undefined ? request.id : `ticket/${toTicket}`;
+    return this.#change(request.key, ({ holds }, now) => {
+      const current = holds.get(targetId) ?? holds.get(sourceId);
+      if (current === undefined || current.revoked) return undefined;
+      if (holds.has(targetId)) {
+        current.expires = Math.max(current.expires, now + ttl);
+        return current.token;
+      }
+      const token = this.#tokens.next(request.key, now);
+      const target = { ...request, id: targetId, owner };
+      holds.delete(sourceId);
+      holds.set(targetId, { request: target, token, since: now, expires: now + ttl, revoked: false });
+      return token;
     });
   }
 

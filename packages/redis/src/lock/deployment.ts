@@ -1,6 +1,7 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import { CommandConnections } from "../client/command-connections.js";
-import { ReplicatedCommands } from "../client/replicated-commands.js";
+import type { Script } from "../client/driver/script.js";
+import { ReplicatedCommands, type ReplicatedReply } from "../client/replicated-commands.js";
 import { warnOfEviction } from "../client/server-findings.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import type { ServerName } from "../client/driver/server-name.js";
@@ -153,6 +154,17 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
       // The request behind it fails too, and says why.
       () => {},
     );
+  }
+
+  /** Runs a script, and waits for the replicas if the option `replicas` is set. Rejects with the driver's error. */
+  async runReplicated<Args, Reply>(
+    script: Script<Args, Reply>,
+    keys: LockKeys,
+    args: Args,
+    deadline: number,
+  ): Promise<ReplicatedReply<Reply>> {
+    if (this.#replicated !== undefined) return this.#replicated.run(script, keys, args, deadline);
+    return { reply: await this.connections.run(script, keys, args, deadline), acknowledged: true };
   }
 
   /** Emits a notice, once for each code. */

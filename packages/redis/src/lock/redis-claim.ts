@@ -16,6 +16,7 @@ import { Lease } from "./lease.js";
 import type { Standing } from "./names/claim-name.js";
 import { claimError, isOtherType, scriptError } from "./script-error.js";
 import { downgradeScript } from "./scripts/downgrade.js";
+import { transferHold } from "./transfer.js";
 
 /** ms that calls without a deadline may wait for a connection. */
 const connectTimeout = 4_000;
@@ -83,6 +84,15 @@ export class RedisClaim implements LeaseClaim {
       checkFloor(floor, this.#request.key);
       return this.#run(this.#deployment.scripts.raise, { floor });
     });
+  }
+
+  get transfer(): LeaseClaim["transfer"] {
+    // Redisson's layouts store a hash, which the script does not read.
+    if (this.#deployment.settings.layout !== "dlock") return undefined;
+    return (transfer, deadline) =>
+      this.#steps.tryAcquire(deadline, () =>
+        transferHold(this.#deployment, this.acquisition, this.#request.key, transfer, deadline).catch(this.#fail),
+      );
   }
 
   release(): Promise<void> {

@@ -29,7 +29,7 @@ export function sqliteLaws(driver: Driver): void {
       waiting: "poll",
       modes: ["exclusive", "shared", "semaphore"],
     },
-    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade"],
+    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade", "transfer"],
     // Processes come and go while they are measured.
     timing: { ttl: 600, slack: 900 },
     open,

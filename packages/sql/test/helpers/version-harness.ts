@@ -13,7 +13,7 @@ export const guarantees: Guarantees = {
 
 /** The guarantees of the strategy `version` on any server, and what all its harnesses share. No residue: rows of free and of dead keys stay for a day, so that their tokens go on from there. */
 export const shared: Pick<Harness, "offers" | "timing"> = {
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade", "transfer"],
   // Drivers and more than a hundred laws share one process, on whatever machine it is.
   timing: { ttl: 800, slack: 800 },
 };

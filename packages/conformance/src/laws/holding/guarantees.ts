@@ -15,10 +15,11 @@ export const guarantees: readonly Law[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness of an earlier release does not name these three, and may test a provider that passes them on.
+        // A harness of an earlier release does not name these four, and may test a provider that passes them on.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),
+        transfer: claim.transfer !== undefined && offers(context.harness, "transfer"),
         raise: claim.raise !== undefined,
         downgrade: claim.downgrade !== undefined,
         waitTurn: claim.waitTurn !== undefined,

@@ -53,6 +53,16 @@ export function newClaimName(
   return `${process}:${kind}${randomName()}:${latest.label}`;
 }
 
+/** Returns how the name of a ticket starts. The ticket's id stands where the name of a claim has its process. */
+export function ticketPrefix(ticketId: string): string {
+  return `${ticketId}:ticket:`;
+}
+
+/** Returns the name under which a ticket holds a lock, without the layout mark. Older releases read it as a claim. */
+export function ticketName(ticketId: string, owner: string): string {
+  return ticketPrefix(ticketId) + encoded(owner);
+}
+
 /** Returns the mark of the layout in which a claim stands. */
 export function markOf(claimName: string): string {
   return claimName.slice(0, claimName.indexOf(".") + 1);

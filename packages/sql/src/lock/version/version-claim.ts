@@ -7,8 +7,10 @@ import {
   isRetryable,
   type LeaseClaim,
   monotonicNow,
+  type Transfer,
 } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
+import { transferLease } from "../leases/lease-transfer.js";
 import type { Leases } from "../leases/leases.js";
 import { revokedId } from "../leases/revoked-claim.js";
 import { callTimeout, type LeaseAccess, TurnWait } from "./turn-wait.js";
@@ -117,6 +119,17 @@ export class VersionClaim implements LeaseClaim {
       const done = await holders.downgrade(this.#request, this.#limits());
       this.#places = done ? [place] : before;
       return done;
+    });
+  }
+
+  transfer(transfer: Transfer, deadline: number): Promise<FencingToken | undefined> {
+    return this.#steps.tryAcquire(deadline, async () => {
+      const limits = { deadline, signal: this.#steps.released };
+      const isResuming = transfer.toTicket === undefined;
+      // The statement may take effect without a reply, so from now on a release has to reach the database.
+      this.#inDoubt ||= isResuming;
+      const token = await transferLease(this.#access.leases.table, this.#request, transfer, limits);
+      return isResuming ? this.#tokenOf(token) : token;
     });
   }
 

@@ -33,6 +33,11 @@ export interface LeaseStatements {
   readonly renewAll: string;
   /** Makes every later version exceed `:floor`, if the lease is the claim's and has not ended. */
   readonly raise: string;
+  /**
+   * Gives the unexpired lease of `:source` to `:claim`, with a larger version, unless `:deadline` has passed. If
+   * `:claim` already has the lease, the statement only extends it.
+   */
+  readonly transfer: string;
   /** Ends the lease if it is the claim's. */
   readonly giveUp: string;
   /** Ends the leases of the `:keys` that belong to one of the `:claims`, as `renewAll` restarts them. Left out: leases end one by one. */

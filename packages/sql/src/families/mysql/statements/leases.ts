@@ -126,6 +126,15 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.expires = ${now} + ${ttl}`,
     raise: `UPDATE ${table} SET version = GREATEST(version, CAST(:floor AS SIGNED))
 WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
+    // MySQL assigns columns from left to right, so `claim` has to come last. The `+ 1` makes every matched row count as
+    // affected, also on a connection without the flag FOUND_ROWS.
+    transfer: `UPDATE ${table} SET
+  version = IF(claim = :claim, version, GREATEST(version + 1, ${now})),
+  expires = GREATEST(IF(claim = :claim, expires + 1, 0), ${now} + ${ttl}),
+  owner = IF(claim = :claim, owner, :owner),
+  claim = :claim
+WHERE \`key\` = :key AND expires > ${now} AND ${notLate}
+  AND (claim = :claim OR claim = :source AND ${countable("version")})`,
     giveUp: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim`,
     giveUpAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED

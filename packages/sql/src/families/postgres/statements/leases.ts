@@ -159,6 +159,14 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
 ) UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting, own WHERE lease.key = own.key`,
     raise: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
+    transfer: `WITH ${set("lock_timeout", "1s")}
+UPDATE ${table} SET
+  version = CASE WHEN claim = :claim THEN version ELSE greatest(version + 1, ${now}) END,
+  expires = greatest(CASE WHEN claim = :claim THEN expires ELSE 0 END, ${now} + ${ttl}),
+  owner = CASE WHEN claim = :claim THEN owner ELSE :owner END,
+  claim = :claim
+FROM setting WHERE key = :key AND expires > ${now} AND ${notLate}
+  AND (claim = :claim OR claim = :source AND ${countable("version")})`,
     // A crash of the server may undo it: the lease then ends by itself.
     giveUp: `WITH ${set("synchronous_commit", "off")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,

@@ -68,6 +68,12 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
 WHERE key IN (SELECT value FROM json_each(:keys)) AND claim IN (SELECT value FROM json_each(:claims)) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = max(version, CAST(:floor AS INTEGER))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
+    transfer: `UPDATE ${table} SET
+  version = CASE WHEN claim = :claim THEN version ELSE max(version + 1, ${now} * 1000) END,
+  expires = max(CASE WHEN claim = :claim THEN expires ELSE 0 END, ${now} + CAST(:ttl AS INTEGER)),
+  owner = CASE WHEN claim = :claim THEN owner ELSE :owner END,
+  claim = :claim
+WHERE key = :key AND expires > ${now} AND (claim = :claim OR claim = :source AND ${countable("version")})`,
     giveUp: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim = :claim`,
     remaining: `SELECT key, expires - ${now} AS remaining FROM ${table}
 WHERE key IN (SELECT value FROM json_each(:keys))`,

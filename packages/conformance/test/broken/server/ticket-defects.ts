@@ -1,0 +1,83 @@
+import type { Harness } from "@dlock/conformance";
+import type { LockProvider } from "@dlock/core";
+import type { Claim, ClaimRequest } from "@dlock/core/adapter";
+import { memoryProvider } from "@dlock/core/memory";
+import { memoryHarness } from "../../memory-harness.js";
+import { Network } from "../../model/network.js";
+import type { Defect } from "../defect.js";
+
+type Send = NonNullable<Claim["transfer"]>;
+type Breakage = (send: Send, claim: Claim, request: ClaimRequest, sound: LockProvider) => Send;
+
+/** The memory store, with the transfers of every claim changed on the server's side of the wire. */
+function withTransfer(breakage: Breakage): Harness {
+  const sound = memoryProvider();
+  const provider: LockProvider = {
+    ...sound,
+    claim(request) {
+      const claim = sound.claim(request);
+      return Object.defineProperty(claim, "transfer", { value: breakage(claim.transfer!, claim, request, sound) });
+    },
+  };
+  const { open } = new Network(
+    () => provider,
+    () => {},
+  );
+  const { name, guarantees, offers, timing } = memoryHarness();
+  return { name, guarantees, offers, timing, open, openLinked: open };
+}
+
+export const ticketDefects: Readonly<Record<string, Defect>> = {
+  "reports a small token for a resumed ticket": {
+    harness: () => withTransfer((send) => async (transfer, deadline) => (await send(transfer, deadline)) && 1n),
+    breaks: "tickets/round-trip",
+  },
+  "grants a used ticket again": {
+    harness: () =>
+      withTransfer((send, _claim, { key }, sound) => async (transfer, deadline) => {
+        const token = await send(transfer, deadline);
+        return transfer.toTicket ? token : (token ?? (await sound.inspect!(key)).holders[0]?.fencingToken);
+      }),
+    breaks: "tickets/one-winner",
+    also: { "an expired ticket is granted too": ["tickets/expiry"] },
+  },
+  "lets the first holder end the lock after the transfer": {
+    harness: () =>
+      withTransfer((send, _claim, { key }, sound) => async (transfer, deadline) => {
+        const token = await send(transfer, deadline);
+        if (token === undefined && !transfer.fromTicket) await sound.forceRelease!(key);
+        return token;
+      }),
+    breaks: "tickets/former-holder",
+  },
+  "refuses a repeated transfer": {
+    harness: () =>
+      withTransfer((send) => {
+        const sent = new Set<string>();
+        return async (transfer, deadline) => {
+          if (sent.has(JSON.stringify(transfer))) return undefined;
+          sent.add(JSON.stringify(transfer));
+          return send(transfer, deadline);
+        };
+      }),
+    breaks: "tickets/lost-reply",
+  },
+  "ignores the deadline of a transfer": {
+    harness: () => withTransfer((send) => (transfer) => send(transfer, Number.POSITIVE_INFINITY)),
+    breaks: "tickets/late-request",
+  },
+  "takes a free lock for an expired ticket": {
+    harness: () =>
+      withTransfer((send, claim) => async (transfer, deadline) => {
+        return (await send(transfer, deadline)) ?? (transfer.toTicket ? undefined : claim.tryAcquire(deadline));
+      }),
+    breaks: "tickets/expiry",
+  },
+  "only pretends to extend a ticket": {
+    harness: () =>
+      withTransfer((send) => (transfer, deadline) => {
+        return send(transfer.fromTicket === transfer.toTicket ? { ...transfer, ttl: 10 } : transfer, deadline);
+      }),
+    breaks: "tickets/extension",
+  },
+};

@@ -1,0 +1,62 @@
+import type { FencingToken } from "@dlock/core";
+import { monotonicNow, type Transfer } from "@dlock/core/adapter";
+import { toLockError } from "../client/errors/lock-error.js";
+import type { Acquisition } from "./acquisition.js";
+import type { Deployment } from "./deployment.js";
+import { ticketName, ticketPrefix } from "./names/claim-name.js";
+import { claimError } from "./script-error.js";
+import { transferScript } from "./scripts/transfer.js";
+
+/** The first reply from a server may report a late request only because its clock was not known yet. */
+const maxLateReplies = 3;
+
+/** Implements `Claim.transfer` for the claim of `acquisition`. Rejects with the driver's error. */
+export async function transferHold(
+  deployment: Deployment,
+  acquisition: Acquisition,
+  key: string,
+  transfer: Transfer,
+  deadline: number,
+): Promise<FencingToken | undefined> {
+  const { connections, settings } = deployment;
+  const { fromTicket, toTicket, owner, ttl } = transfer;
+  const { keys, layout, claimName } = acquisition.standing;
+  const ownPrefix = `${claimName.slice(layout.mark.length)}|`;
+  const args = {
+    targetName: toTicket === undefined ? claimName : layout.mark + ticketName(toTicket, owner),
+    targetPrefix: toTicket === undefined ? ownPrefix : ticketPrefix(toTicket),
+    sourcePrefix: fromTicket === undefined ? ownPrefix : ticketPrefix(fromTicket),
+    ttlMs: ttl,
+  };
+  await connections.ready(deadline);
+  if (toTicket === undefined) deployment.testPublishing(keys, claimName, ttl);
+  // From here on the claim may hold the lock, so its release has to reach the server.
+  acquisition.requests += 1;
+  try {
+    for (let lateReplies = 0; lateReplies < maxLateReplies; lateReplies++) {
+      const sentAt = monotonicNow();
+      const timedArgs = { ...args, deadline: connections.serverTime(keys.slot, deadline) };
+      const { reply, acknowledged, refusal } = await deployment.runReplicated(
+        transferScript,
+        keys,
+        timedArgs,
+        deadline,
+      );
+      if (reply.outcome === "refused") return undefined;
+      if (reply.outcome === "late") {
+        connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
+        continue;
+      }
+      if (acknowledged) return acquisition.tokenOf(reply.fence);
+      if (refusal !== undefined) throw toLockError(refusal, key);
+      throw claimError(key, `has fewer than ${settings.replicas} replicas that acknowledged the transfer in time`);
+    }
+  } catch (error) {
+    if (acquisition.requests > 1 || !(await deployment.lacksNewRights(error, layout, keys.lock))) throw error;
+    // The server rejected the claim's only request, so the claim can start over in the layout that the user may access.
+    acquisition.requests = 0;
+    acquisition.joins(deployment.layout);
+    return transferHold(deployment, acquisition, key, transfer, deadline);
+  }
+  throw claimError(key, "got the request after its deadline", { noEffect: true });
+}

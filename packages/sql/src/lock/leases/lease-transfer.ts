@@ -1,0 +1,45 @@
+import { type FencingToken, LockBackendError } from "@dlock/core";
+import { type ClaimRequest, messageOf, monotonicNow, type Transfer } from "@dlock/core/adapter";
+import type { CallLimits } from "../../families/contract/database.js";
+import { corruptRow, tokenIn } from "../../families/tables/corrupt-row.js";
+import { textOf } from "./column-text.js";
+import type { PreparedTable } from "./prepared-table.js";
+
+/** The first attempt may count as late only because the server's clock was set forward. */
+const maxAttempts = 3;
+
+/** Implements `Claim.transfer`. A ticket holds a lease like any claim, under the id `ticket/…`. */
+export function transferLease(
+  table: PreparedTable,
+  { key, id }: ClaimRequest,
+  { fromTicket, toTicket, owner, ttl }: Transfer,
+  limits: CallLimits,
+): Promise<FencingToken | undefined> {
+  const { statements, clock } = table;
+  const storedKey = statements.stored(key);
+  const source = fromTicket === undefined ? id : `ticket/${fromTicket}`;
+  const target = toTicket === undefined ? id : `ticket/${toTicket}`;
+  return table.use(limits, async (run) => {
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const bindings = { key: storedKey, source, claim: target, owner, ttl, deadline: clock.at(limits.deadline) };
+      const { affected } = await run(statements.transfer, bindings);
+      const { rows } = await run(statements.holder, { key: storedKey }).catch((cause: unknown) => {
+        // The error may claim that nothing took effect, which is true of the read but not of the update.
+        const message = `Cannot confirm the transfer of "${key}": ${messageOf(cause)}`;
+        throw new LockBackendError(message, { key, cause, retryable: true });
+      });
+      const [lease] = rows;
+      const holder = textOf(lease?.["claim"] ?? "");
+      if (holder !== source && holder !== target) return undefined;
+      if (affected === 1 && holder === target) return tokenIn(textOf(lease?.["token"]), table.name, key);
+      // The lease is still there, but the update skipped it: the statement was late, or the version cannot grow.
+      const sentAt = monotonicNow();
+      const [row] = (await run(statements.look, {})).rows;
+      const serverTime = Number(row?.["clock"]);
+      if (!(serverTime >= bindings.deadline)) throw corruptRow(table.name, key, "version");
+      clock.learn(serverTime, sentAt);
+    }
+    const message = `The database received the transfer of "${key}" after its deadline. Try again.`;
+    throw new LockBackendError(message, { key, retryable: true, noEffect: true });
+  });
+}
