@@ -12,7 +12,7 @@ export function runExample([name, ...args]) {
   if (file === undefined)
     throw new PreparationError(`npm run example -- NAME: ${[...programs().keys(), "next"].join(", ")}`);
   const start = (env) => run(process.execPath, [file, ...args], { env });
-  return name === "worker" ? withRedis(start) : start();
+  return ["worker", "ticket"].includes(name) ? withRedis(start) : start();
 }
 
 /** The programs by their names: each file in examples/programs, and the main program of each other folder. */

@@ -28,6 +28,8 @@ function entryPoints(home) {
 /** What may be said of each name. */
 class Surface {
   lines = new Map();
+  /** The required members of interfaces and type aliases, each with the path of its type. */
+  requiredMembers = new Map();
 
   add(name, text = "") {
     if (!this.lines.has(name)) this.lines.set(name, new Set());
@@ -81,6 +83,7 @@ function addTypes(surface, home) {
       if (property.name.startsWith("__#") || ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) continue;
       const name = `${path}.${property.name.replace(/^__@(\w+)@\d+$/, "[$1]")}`;
       if (property.flags & ts.SymbolFlags.Optional) surface.add(name, "left out");
+      else if (!(inside[0].flags & ts.SymbolFlags.Class)) surface.requiredMembers.set(name, path);
       const comment = ts.displayPartsToString(property.getDocumentationComment(types));
       const [, value] = /\bdefault:? (`[^`]+`|true|false|\d[\d ]*)/i.exec(comment) ?? [];
       if (value !== undefined) surface.add(name, `default ${value.trim()}`);
@@ -160,6 +163,17 @@ function recorded() {
   return surface;
 }
 
+/** Returns the required members that were added to a released type. They break programs that implement or mock it. */
+function addedRequirements(now, released) {
+  const recordedPaths = new Set();
+  for (const name of released.lines.keys()) {
+    for (const { index } of name.matchAll(/[.(<[]|$/g)) recordedPaths.add(name.slice(0, index));
+  }
+  return [...now.requiredMembers]
+    .filter(([member, type]) => recordedPaths.has(type) && !recordedPaths.has(member))
+    .map(([member]) => `new required member: ${member}; make it optional, or export a function instead`);
+}
+
 const byText = (one, other) => (one < other ? -1 : 1);
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: "boolean" } } });
 const [now, released] = [await surfaceOf(resolve(positionals[0] ?? root)), recorded()];
@@ -174,6 +188,7 @@ if (values.write) {
     const missing = [...texts].filter((text) => !found.has(text));
     return missing.length === 0 ? [] : [`narrower: ${name}, without ${missing.join(" | ")}`];
   });
+  problems.push(...addedRequirements(now, released));
   for (const problem of problems) console.log(problem);
   // A compiler that finds no types finds nothing wrong.
   if (released.lines.size < 1_000) console.log(`${record} has only ${released.lines.size} lines`);

@@ -115,4 +115,17 @@ describe.concurrent("each program does what its page says", () => {
     const balances = await start("worker", { REDIS_URL: redis.url }).end();
     expect(balances.toSorted()).toEqual(["Ada: 100", "Edsger: 100", "Grace: 100"]);
   });
+
+  test.runIf(isSelected("redis"))(
+    "ticket: an order stays locked in the queue, and a duplicate job is skipped",
+    async () => {
+      const redis = await openRedis();
+      expect(await start("ticket", { REDIS_URL: redis.url }).end()).toEqual([
+        "order-7: locked",
+        "order-7: shipped",
+        "order-7: skipped, the ticket is used or expired",
+        "order-7: free",
+      ]);
+    },
+  );
 });

@@ -1,5 +1,6 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
+import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisSentinel } from "@dlock/testbed";
 import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -32,6 +33,14 @@ describe("a hold that replicas have to acknowledge", () => {
     redis.replication.freeze();
     expect(await holder.tryAcquire(soon())).toBe(token);
     expect(await redis.primary.client.get(`dlock:${key}`)).toContain(String(token));
+  });
+
+  test("is not resumed from a ticket while they are unreachable", async () => {
+    await using locks = await createLocks(open(redis.url, { replicas: 1, replicaTimeout: 500 }).provider);
+    const first = await createTicket(await locks.acquire(name()), { ttl: 60_000 });
+    const second = await createTicket((await resumeTicket(locks, first))!, { ttl: 60_000 });
+    redis.replication.freeze();
+    await expect(resumeTicket(locks, second)).rejects.toThrow("replicas");
   });
 
   test("shares the WAIT with other calls of the same time", async () => {

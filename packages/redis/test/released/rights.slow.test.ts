@@ -1,3 +1,5 @@
+import { createLocks } from "@dlock/core";
+import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedis } from "@dlock/testbed";
 import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -36,6 +38,20 @@ test.each([{}, { mode: "shared" }] as const)(
     expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([told, told, [], told]);
   },
 );
+
+test("a ticket passes between users with the permissions of 0.1.0 and with all permissions", async () => {
+  const providers = [asFirst(), open(redis.url), asFirst(), asFirst()].map(({ provider }) => provider);
+  const [first, ...others] = await Promise.all(providers.map((provider) => createLocks(provider)));
+  let lock = await first!.acquire(name());
+  for (const locks of others) {
+    const resumed = await resumeTicket(locks, await createTicket(lock, { ttl: 60_000 }));
+    expect(resumed!.fencingToken).toBeGreaterThan(lock.fencingToken);
+    lock = resumed!;
+    await lock.extend();
+  }
+  expect(await lock.release()).toBe(true);
+  expect(await redis.client.exists(`dlock:${lock.key}`)).toBe(0);
+});
 
 test("a user without any right to locks hears of the present ones only", async () => {
   await redis.client.acl("SETUSER", "nobody", "reset", "on", ">secret", "~other:*", "&*", "+@all");

@@ -3,7 +3,14 @@ import type { Fault } from "../faults/fault.js";
 import { linkFaultsOn } from "../faults/link-faults.js";
 import { processFaults, killedUnheard } from "../faults/process-faults.js";
 import { twoAtOnce } from "../faults/together.js";
-import { asVariant, type Environment, type OpenEnvironment, withHandoffs, withOptions } from "./environment.js";
+import {
+  asVariant,
+  type Environment,
+  type OpenEnvironment,
+  withHandoffs,
+  withOptions,
+  withTickets,
+} from "./environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
@@ -54,6 +61,10 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-cluster": clusterEnvironment,
   "redis-sentinel": sentinelEnvironment,
   sqlite: sqliteEnvironment,
+  "redis-tickets": asVariant(withTickets(redisEnvironment), "link-frozen", "link-cut"),
+  "postgres-tickets": asVariant(withTickets(postgres), "link-frozen", "link-cut"),
+  "mariadb-tickets": asVariant(withTickets(mariadb), "link-frozen", "link-cut"),
+  "sqlite-tickets": asVariant(withTickets(sqliteEnvironment)),
   "postgres-roles": rolesEnvironment,
   "postgres-search-path": searchPathEnvironment,
   "zookeeper-released": withReleases(zookeeper),

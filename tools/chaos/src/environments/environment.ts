@@ -14,6 +14,8 @@ export interface Environment extends FaultSite {
   readonly timeScale?: number;
   /** The callers of one process hand a lock on among themselves so many times; default: they do not. */
   readonly localHandoffs?: number;
+  /** If true, workers pass each exclusive lock through a ticket before they use it. */
+  readonly usesTickets?: boolean;
   /** Time in ms from the first wait of a process until its claims are sure to get a place in the queue; default: 0. */
   readonly untilListening?: number;
   /** True if waiters are not served in order here, whatever the guarantees of this build say. */
@@ -62,6 +64,14 @@ export function withHandoffs(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
     const environment = await open(workers, clock);
     return { ...environment, name: `${environment.name}-handoff`, localHandoffs: 5 };
+  };
+}
+
+/** Returns the same environment for workers that turn their locks into tickets, and resume each ticket twice. */
+export function withTickets(open: OpenEnvironment): OpenEnvironment {
+  return async (workers, clock) => {
+    const environment = await open(workers, clock);
+    return { ...environment, name: `${environment.name}-tickets`, usesTickets: true };
   };
 }
 

@@ -69,6 +69,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
       timeScale: environment.timeScale ?? environment.ttl,
       loops: localHandoffs === undefined ? loops : 2 * loops,
       localHandoffs,
+      usesTickets: environment.usesTickets,
       defect,
     };
     return WorkerProcess.start(config, registers, record);

@@ -29,6 +29,8 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
     { nemesis: "all", seconds: 16 },
   ],
   "redis-handoff": [{ nemesis: "holder-killed,holder-paused,clock-back", seconds: 14 }],
+  "redis-tickets": [{ nemesis: "all", seconds: 14 }],
+  "postgres-tickets": [{ nemesis: "all", seconds: 14 }],
   zookeeper: [
     { nemesis: "none", seconds: 10 },
     { nemesis: "waiter-killed", seconds: 16 },

@@ -18,6 +18,8 @@ export interface WorkerConfig {
   readonly loops: number;
   /** The callers of the process hand a lock on among themselves so many times; default: they do not. */
   readonly localHandoffs?: number | undefined;
+  /** If true, the worker passes each exclusive lock through a ticket before it uses it. */
+  readonly usesTickets?: boolean | undefined;
   /** The defect of the provider; default: none. */
   readonly defect?: DefectName | undefined;
 }

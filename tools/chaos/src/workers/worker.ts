@@ -10,6 +10,7 @@ import { certainty, isEnding } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
 import { Listeners } from "./listeners.js";
 import { type AttemptPlan, planAttempt } from "./plan.js";
+import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
 type Strike = Extract<WorkerCommand, { command: "strike" }>;
@@ -82,13 +83,12 @@ class Worker {
     const { mode, limit, waitTimeout } = options;
     const renews = options.autoRenew;
     this.#record({ op: "acquire", phase: "invoke", hold, key, mode, limit, waitTimeout, alone, renews });
+    const { locks } = this.#opened;
+    const owner = alone ? hold : this.#config.proc;
     let lock: Lock;
     try {
-      lock = await this.#opened.locks.acquire(key, {
-        ...options,
-        owner: alone ? hold : this.#config.proc,
-        signal: this.#end,
-      });
+      lock = await locks.acquire(key, { ...options, owner, signal: this.#end });
+      if (this.#config.usesTickets && plan.writes) lock = await passThroughTicket(locks, lock, plan, owner);
     } catch (error) {
       // The errors of an earlier release are of its own classes.
       const phase = (error as LockError).code === "LOCK_BACKEND" ? "info" : "fail";

@@ -1,0 +1,199 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createLocks, type Locks } from "@dlock/core";
+import { acquirePermits, createTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
+import { isSelected, openMariadb, openPostgres, openRedis, released, releases } from "@dlock/testbed";
+import { describe, expect, onTestFinished, test } from "vitest";
+
+const workerTtl = 2_000;
+const ticketCount = 1_000;
+const keyCount = 10;
+
+async function serverUrl(opening: Promise<{ url: string; stop: () => Promise<unknown> }>): Promise<string> {
+  const server = await opening;
+  onTestFinished(async () => void (await server.stop()));
+  return server.url;
+}
+
+async function sqliteUrl(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "dlock-tickets-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return `sqlite:${folder}/locks.db`;
+}
+
+async function open(url: string, create = createLocks): Promise<Locks> {
+  const locks = await create(url, { connect: true, on: { warning() {} } });
+  onTestFinished(() => locks.close());
+  return locks;
+}
+
+interface Outcome {
+  /** Set if this worker resumed the ticket. */
+  token?: bigint;
+  /** A time at which the worker certainly held the lock. */
+  heldAt?: bigint;
+  wasKilled?: true;
+}
+
+/** A worker process that is replaced when it is killed. */
+class Worker {
+  #starting: Promise<ChildProcess>;
+  readonly url: string;
+
+  constructor(url: string) {
+    this.url = url;
+    this.#starting = this.#start();
+  }
+
+  async #start(): Promise<ChildProcess> {
+    const program = new URL("child/ticket-worker.mjs", import.meta.url);
+    const child = fork(program, [this.url, String(workerTtl)], { execArgv: [], serialization: "advanced" });
+    child.setMaxListeners(0);
+    child.once("disconnect", () => {
+      if (!this.isStopped) this.#starting = this.#start();
+    });
+    await once(child, "message");
+    return child;
+  }
+
+  isStopped = false;
+
+  async deliver(job: { id: number; ticket: string; diesIfResumed: boolean }): Promise<Outcome> {
+    const child = await this.#starting;
+    const outcome: Outcome = {};
+    if (!child.connected) return { wasKilled: true };
+    return new Promise((resolve) => {
+      const finish = () => {
+        child.off("message", onMessage).off("disconnect", onDisconnect);
+        resolve(outcome);
+      };
+      const onDisconnect = () => {
+        outcome.wasKilled = true;
+        finish();
+      };
+      const onMessage = (message: { id: number; type: string; token: bigint; at: bigint }) => {
+        if (message.id !== job.id) return;
+        if (message.type === "resumed") outcome.token = message.token;
+        if (message.type === "held") outcome.heldAt = message.at;
+        if (message.type === "done") finish();
+      };
+      child.on("message", onMessage).on("disconnect", onDisconnect);
+      child.send(job, () => {});
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    (await this.#starting).kill("SIGKILL");
+  }
+}
+
+describe.for([
+  { name: "SQLite", isAvailable: true, openUrl: sqliteUrl },
+  { name: "Redis", isAvailable: isSelected("redis"), openUrl: () => serverUrl(openRedis()) },
+  { name: "PostgreSQL", isAvailable: isSelected("postgres"), openUrl: () => serverUrl(openPostgres()) },
+  { name: "MariaDB", isAvailable: isSelected("mariadb"), openUrl: () => serverUrl(openMariadb()) },
+])("on $name", ({ isAvailable, openUrl }) => {
+  test.runIf(isAvailable)(
+    "1,000 tickets, each delivered to two workers that get killed, never overlap",
+    { retry: 0 },
+    async () => {
+      const url = await openUrl();
+      const locks = await open(url);
+      const workers = [new Worker(url), new Worker(url)];
+      onTestFinished(async () => void (await Promise.all(workers.map((worker) => worker.stop()))));
+      const count = { created: 0, resumed: 0, killedHolders: 0 };
+
+      async function sendTickets(key: string): Promise<void> {
+        let lock = await locks.acquire(key);
+        while (count.created < ticketCount) {
+          const id = count.created++;
+          const ticket = await createTicket(lock, { ttl: 60_000 });
+          // This process competes as well, so it would get the lock too early if the ticket or the winner lost it.
+          const next = locks.acquire(key).then((next) => ({ next, grantedAt: process.hrtime.bigint() }));
+          const job = { id, ticket, diesIfResumed: id % 200 === 100 };
+          const outcomes = await Promise.all(workers.map((worker) => worker.deliver(job)));
+          const winners = outcomes.filter(({ token }) => token !== undefined);
+          expect(winners.length).toBeLessThanOrEqual(1);
+          const [winner] = winners;
+          if (winner) count.resumed += 1;
+          else expect(outcomes.some(({ wasKilled }) => wasKilled)).toBe(true);
+          if (!winner) await releaseTicket(locks, ticket);
+          if (winner?.wasKilled) {
+            count.killedHolders += 1;
+            const left = (await locks.inspect(key)).holders.find((holder) => holder.fencingToken === winner.token);
+            expect(left?.expiresIn ?? 0).toBeLessThanOrEqual(workerTtl);
+          }
+          const granted = await next;
+          if (winner?.heldAt) expect(granted.grantedAt).toBeGreaterThan(winner.heldAt);
+          if (winner) expect(winner.token).toBeGreaterThan(lock.fencingToken);
+          lock = granted.next;
+          expect(lock.fencingToken).toBeGreaterThan(winner?.token ?? 0n);
+        }
+        await lock.release();
+      }
+
+      await Promise.all(Array.from({ length: keyCount }, (_, index) => sendTickets(`order:${index}`)));
+      expect(count.resumed).toBeGreaterThan(900);
+      expect(count.killedHolders).toBeGreaterThan(0);
+    },
+  );
+
+  test.runIf(isAvailable)(
+    "callers that each need 3 of 4 permits all finish, beside a stream of single permits",
+    { retry: 0 },
+    async () => {
+      const url = await openUrl();
+      const [small, ...large] = await Promise.all([open(url), open(url), open(url), open(url)]);
+      let inUse = 0;
+      let maxInUse = 0;
+      let isOver = false;
+      async function use(permits: number): Promise<void> {
+        inUse += permits;
+        maxInUse = Math.max(maxInUse, inUse);
+        await new Promise((resolve) => setTimeout(resolve, 3));
+        inUse -= permits;
+      }
+      async function takeSingles(): Promise<void> {
+        while (!isOver) await small.withLock("gpu", { limit: 4 }, () => use(1));
+      }
+      const singles = takeSingles();
+      await Promise.all(
+        large.map(async (locks) => {
+          for (let round = 0; round < 5; round++) {
+            await using gpus = await acquirePermits(locks, "gpu", { permits: 3, limit: 4, waitTimeout: 60_000 });
+            await use(gpus.locks.length);
+          }
+        }),
+      ).finally(() => (isOver = true));
+      await singles;
+      expect(maxInUse).toBeGreaterThanOrEqual(3);
+      expect(maxInUse).toBeLessThanOrEqual(4);
+    },
+  );
+
+  test.runIf(isAvailable).for(releases)(
+    "version %s sees a ticket as a held lock, and counts each permit",
+    async (release, { skip }) => {
+      const old = released(release) ?? skip();
+      const url = await openUrl();
+      const oldLocks = await open(url, (old("@dlock/core") as { createLocks: typeof createLocks }).createLocks);
+      const locks = await open(url);
+      await oldLocks.withLock("order", () => {});
+      const ticket = await createTicket(await locks.acquire("order"), { ttl: 60_000 });
+      expect(await oldLocks.tryAcquire("order")).toBeUndefined();
+      const waiting = oldLocks.acquire("order");
+      const resumed = await resumeTicket(locks, ticket);
+      await resumed!.extend();
+      await resumed!.release();
+      expect((await waiting).fencingToken).toBeGreaterThan(resumed!.fencingToken);
+
+      expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeDefined();
+      await acquirePermits(locks, "gpu", { permits: 3, limit: 4 });
+      expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeUndefined();
+    },
+  );
+});

@@ -1,0 +1,111 @@
+import { createLocks, type Locks } from "@dlock/core";
+import { route } from "@dlock/core/combinators";
+import { memoryProvider } from "@dlock/core/memory";
+import { acquirePermits } from "@dlock/core/recipes";
+import { expect, test } from "vitest";
+import { useOwnTime } from "../support.js";
+
+useOwnTime();
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+async function holdersByKey(locks: Locks): Promise<Record<string, number>> {
+  const found: Record<string, number> = {};
+  for await (const { key, holders } of locks.list()) found[key] = holders.length;
+  return found;
+}
+
+test("each permit is one holder of the semaphore, and the gate is free afterwards", async () => {
+  await using locks = await createLocks(route({ routes: { gpu: memoryProvider() } }));
+  const gpus = await acquirePermits(locks, "gpu", { permits: 3, limit: 8 });
+  expect(await holdersByKey(locks)).toEqual({ gpu: 3 });
+  expect(await gpus.release()).toBe(true);
+  expect(await holdersByKey(locks)).toEqual({});
+});
+
+test("two callers whose permits come free one by one do not deadlock", async () => {
+  const provider = memoryProvider();
+  await using first = await createLocks(provider);
+  await using second = await createLocks(provider);
+  const singles = await Promise.all([1, 2, 3, 4].map(() => first.acquire("gpu", { limit: 4 })));
+  const runs = [first, second].map(async (locks) => {
+    await using _gpus = await acquirePermits(locks, "gpu", { permits: 3, limit: 4, waitTimeout: 60_000 });
+  });
+  for (const single of singles) await sleep(10).then(() => single.release());
+  await expect(Promise.all(runs)).resolves.toHaveLength(2);
+});
+
+test("a stream of single permits does not starve a caller that needs all of them", async () => {
+  const provider = memoryProvider();
+  await using small = await createLocks(provider);
+  await using large = await createLocks(provider);
+  let isServed = false;
+  const stream = [7, 11, 13, 17, 19, 23].map(async (ms) => {
+    while (!isServed) await small.withLock("gpu", { limit: 4 }, () => sleep(ms));
+  });
+  await sleep(50);
+  const gpus = await acquirePermits(large, "gpu", { permits: 4, limit: 4, waitTimeout: 1_000 }).finally(() => {
+    isServed = true;
+  });
+  expect(gpus.locks).toHaveLength(4);
+  await gpus.release();
+  await Promise.all(stream);
+});
+
+test.for([0, 500])("with a waitTimeout of %i ms, a caller that gets only a part returns it", async (waitTimeout) => {
+  await using locks = await createLocks("memory:", { waitTimeout });
+  await acquirePermits(locks, "gpu", { permits: 2, limit: 4 });
+  const startedAt = performance.now();
+  const waits = [1, 2].map(() =>
+    acquirePermits(locks, "gpu", { permits: 3, limit: 4 }).catch((error: unknown) => error),
+  );
+  expect(await Promise.all(waits)).toMatchObject([1, 2].map(() => ({ code: "LOCK_TIMEOUT", key: "gpu" })));
+  expect(performance.now() - startedAt).toBeLessThan(waitTimeout + 10);
+  expect(await holdersByKey(locks)).toEqual({ gpu: 2 });
+});
+
+test("an aborted wait rejects with the signal's reason, and returns its part", async () => {
+  await using locks = await createLocks("memory:");
+  await locks.acquire("gpu", { limit: 2 });
+  const controller = new AbortController();
+  setTimeout(() => controller.abort("cancelled"), 100);
+  await expect(acquirePermits(locks, "gpu", { permits: 2, limit: 2, signal: controller.signal })).rejects.toBe(
+    "cancelled",
+  );
+  expect(await holdersByKey(locks)).toEqual({ gpu: 1 });
+});
+
+test("a caller that loses the gate returns its part and starts again", async () => {
+  const provider = memoryProvider();
+  await using locks = await createLocks(provider, { ttl: 3_000, on: { warning() {} } });
+  const single = await locks.acquire("gpu", { limit: 2 });
+  const waiting = acquirePermits(locks, "gpu", { permits: 2, limit: 2 });
+  await sleep(10);
+  const newest = (await locks.inspect("gpu")).holders.at(-1)!.fencingToken;
+  await provider.forceRelease!("gpu#dlock:gate");
+  await sleep(2_000);
+  await single.release();
+  for (const permit of (await waiting).locks) expect(permit.fencingToken).toBeGreaterThan(newest);
+});
+
+test("a permit that expires during the wait, with autoRenew: false, fails the call", async () => {
+  await using locks = await createLocks("memory:", { on: { warning() {} } });
+  await locks.acquire("gpu", { limit: 2 });
+  const waiting = acquirePermits(locks, "gpu", { permits: 2, limit: 2, ttl: 1_000, autoRenew: false });
+  await expect(waiting).rejects.toMatchObject({ code: "LOCK_LOST" });
+});
+
+test.for([
+  [{ permits: 5, limit: 4 }, "permits"],
+  [{ permits: 0, limit: 4 }, "permits"],
+  [{ permits: 1.5, limit: 4 }, "permits"],
+  [{ permits: 2 }, "limit"],
+  [{ permits: 2, limit: 3 }, "limit"],
+  [{ permits: 2, limit: 4, mode: "shared" }, "options"],
+  [undefined, "options"],
+] as const)("%j is refused, and nothing is left", async ([options, field]) => {
+  await using locks = await createLocks("memory:");
+  await locks.acquire("gpu", { limit: 4 });
+  await expect(acquirePermits(locks, "gpu", options as never)).rejects.toMatchObject({ code: "LOCK_CONFIG", field });
+  expect(await holdersByKey(locks)).toEqual({ gpu: 1 });
+});

@@ -1,0 +1,25 @@
+import { type Lock, LockBackendError, type Locks } from "@dlock/core";
+import { createTicket, resumeTicket } from "@dlock/core/recipes";
+import type { AttemptPlan } from "./plan.js";
+
+/**
+ * Turns the lock into a ticket and resumes that twice, as a queue that delivers a job twice would. The history records
+ * all of this as part of the acquisition, so the checkers apply to the resumed lock unchanged.
+ */
+export async function passThroughTicket(locks: Locks, lock: Lock, plan: AttemptPlan, owner: string): Promise<Lock> {
+  const { ttl, autoRenew, backendTimeout } = plan.options;
+  const options = { ttl, autoRenew, backendTimeout, owner };
+  const results = await createTicket(lock, { ttl: lock.ttl }).then(
+    (ticket) => Promise.allSettled([resumeTicket(locks, ticket, options), resumeTicket(locks, ticket, options)]),
+    () => [],
+  );
+  const [winner, duplicate] = results.flatMap((result) => (result.status === "fulfilled" && result.value) || []);
+  if (winner !== undefined && duplicate !== undefined) {
+    // An uncaught error counts as a crashed worker, which fails the run.
+    queueMicrotask(() => {
+      throw new Error(`The ticket for "${plan.key}" was resumed twice.`);
+    });
+  }
+  if (winner !== undefined) return winner;
+  throw new LockBackendError("The lock did not survive its ticket.", { key: plan.key });
+}
