@@ -1,4 +1,4 @@
-// Writes what each backend guarantees, read from the providers themselves, into docs/promises.md and into core, for `recommend`; and how long
+// Writes what each backend guarantees, read from the providers themselves, into docs/guarantees.md and into core, for `recommend`; and how long
 // a free lock takes, from the results of the benchmarks, into the README. `--check` writes nothing and fails when any of them is stale. No provider
 // connects.
 import { readFileSync } from "node:fs";
@@ -67,7 +67,7 @@ export const knownBackends: readonly { readonly name: string; readonly guarantee
 `;
 
 await update("packages/core/src/backends/known-backends.ts", () => data);
-await update("docs/promises.md", between("guarantees", table));
+await update("docs/guarantees.md", between("guarantees", table));
 
 const choices = [
   ["Redis or Valkey", "`redis://`", "redis", "fast, and fair: first come, first served"],

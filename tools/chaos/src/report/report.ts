@@ -40,7 +40,7 @@ The figures are of the commit \`${commit}\`, measured on ${day}.${others}${gaps}
 
 - **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault, or a mix of all, on one [setup](../tools/chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
 - **Violations that the guarantees do not announce: ${total(unannounced)}.**
-- There were ${total((cell) => cell.announced)} [announced](promises.md) ones. The backend forgot a hold or ended it early, tokens went back after lost data and a moved clock, or a connection ended and the server knew that milliseconds before the holder.
+- There were ${total((cell) => cell.announced)} [announced](guarantees.md) ones. The backend forgot a hold or ended it early, tokens went back after lost data and a moved clock, or a connection ended and the server knew that milliseconds before the holder.
 - A register that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} writes of former holders**, and refused ${total((cell) => cell.refused)}. A register without tokens accepted ${total((cell) => cell.unfenced)}.
 - The checkers noticed ${controls.filter(({ noticed }) => noticed.length > 0).length} of ${controls.length} providers that were broken on purpose.
 
@@ -52,7 +52,7 @@ ${rows.join("\n")}
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each \\
-  --sections ${sections} --faults ${faults} --seed ${seed} --report docs/faults.md
+  --sections ${sections} --faults ${faults} --seed ${seed} --report docs/fault-injection.md
 \`\`\`
 `;
 }

@@ -136,7 +136,7 @@ export function databaseEnvironment(
     const poolerFaults = pooler ? serverFaults(() => pooler.server, { what: "pooler" }) : [];
     // MySQL and MariaDB count in whole seconds how long a connection may be silent before they end it with its locks.
     const inSeconds = name !== "postgres" && strategy !== "version";
-    // Without TLS, the first login to MySQL with a password needs the server's key: see docs/access.md.
+    // Without TLS, the first login to MySQL with a password needs the server's key: see docs/tls-and-passwords.md.
     const query = name === "mysql" ? "?allowPublicKeyRetrieval=true" : "";
     const entry = (url: string) => ({
       url: (file ? url.replace(`:${password}@`, "@") : url) + query,
