@@ -1,4 +1,4 @@
-// Not the global one, which tests may have stopped.
+// Imported rather than global, because fake timers in a test may have replaced the global function.
 import { setImmediate } from "node:timers";
 import { inspect } from "node:util";
 import { checkObject, checkOneOf } from "../contract/check.js";
@@ -14,8 +14,8 @@ import { warnProcess } from "./process-warning.js";
 import { withJson } from "./with-json.js";
 
 /**
- * Calls the listeners of one `Locks`. A listener that fails causes a process warning: it must not end the section that
- * it listens to.
+ * Dispatches the events of one `Locks`. A listener that throws only causes a process warning, so that it cannot break
+ * the critical section that it observes.
  */
 export class Emitter {
   readonly #listeners: { readonly [Name in LockEventName]: Set<LockListener<LockEventName>> } = {
@@ -34,7 +34,7 @@ export class Emitter {
 
   constructor(listeners: LockListeners = {}) {
     checkObject("on", listeners, "an object of listeners");
-    // Members of a class are no entries of the object.
+    // Also check every known event name, because `Object.keys` misses the methods of a class instance.
     for (const name of new Set([...Object.keys(listeners), ...Object.keys(this.#listeners)]) as Set<LockEventName>) {
       const listener: unknown = listeners[name];
       if (listener === undefined) continue;
@@ -49,13 +49,13 @@ export class Emitter {
     checkOneOf("event", name, Object.keys(this.#listeners));
     if (typeof listener !== "function") throw new LockConfigError(`on ${name}`, listener, "a function");
     const listeners = this.#listeners[name];
-    // A wrapper of its own, so that the same function added twice is removed once.
+    // Each registration gets its own wrapper, so a function that was added twice can be removed one registration at a
+    // time.
     const entry = (event: LockEvents[LockEventName]) => listener(event as LockEvents[Name]);
     listeners.add(entry);
     return () => listeners.delete(entry);
   }
 
-  /** True if somebody listens for events of this name. */
   hears(name: LockEventName): boolean {
     return this.#listeners[name].size > 0;
   }
@@ -63,30 +63,35 @@ export class Emitter {
   emit<Name extends LockEventName>(name: Name, event: LockEvents[Name]): void {
     if (!this.hears(name)) return;
     const shown = withJson(withoutSecrets(event));
-    // A listener may add others, which are for the next event.
+    // Iterate over a copy: a listener that is added during this event should only receive later events.
     const listeners = [...this.#listeners[name]];
     for (const listener of listeners) tell(listener, shown);
   }
 
-  /** Emits a `warning`, with the address of the text about its code. Tells it as a process warning if nobody listens for it. */
+  /**
+   * Emits a `warning` event with a link to the documentation of its code. Falls back to a process warning if the event
+   * has no listener.
+   */
   warn(notice: ProviderNotice): void {
     const warning = { ...notice, helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
     if (this.hears("warning")) return this.emit("warning", warning);
-    // The caller who gets the locks now may add a listener at once.
-    setImmediate(() => this.hears("warning") || warnProcess(withoutSecrets(warning)));
+    // Wait one turn of the event loop: the caller may add a listener right after `createLocks` resolves.
+    setImmediate(() => {
+      if (!this.hears("warning")) warnProcess(withoutSecrets(warning));
+    });
   }
 }
 
-/** Hides credentials: providers of third parties report the words of drivers, and listeners write them into logs. */
+/** Masks credentials. Third-party providers pass driver messages through, and listeners write them to logs. */
 function withoutSecrets<Event extends LockEvents[LockEventName]>(event: Event): Event {
   const shown = "error" in event ? { ...event, error: masked(event.error) } : event;
   return "message" in shown ? { ...shown, message: printable(maskedText(shown.message, shown.key)) } : shown;
 }
 
-/** Calls a listener. Never throws, also when the listener does. */
+/** Calls a listener and reports its failure as a process warning. Never throws. */
 export function tell<Event>(listener: (event: Event) => void, event: Event): void {
   try {
-    // A listener may be an async function, although its type says otherwise.
+    // The listener may be an async function, even though its type says that it returns nothing.
     Promise.resolve(listener(event)).catch(warn);
   } catch (error) {
     warn(error);
@@ -94,6 +99,6 @@ export function tell<Event>(listener: (event: Event) => void, event: Event): voi
 }
 
 function warn(error: unknown): void {
-  // As text: `emitWarning` does not accept an error of another realm, as Jest makes them.
+  // Pass a string, because `emitWarning` rejects errors from another realm, such as those that Jest creates.
   process.emitWarning(`a listener of dlock failed: ${isError(error) ? error.stack : inspect(error)}`);
 }

@@ -3,45 +3,53 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { ProviderNotice } from "../contract/provider.js";
 import type { LockLostError } from "../errors/errors.js";
 
-/** The call that an event is about. */
+/** Identifies the call that an event belongs to. */
 export interface CallInfo {
-  /** The whole key, prefix included. */
+  /** The full key, including the prefix. */
   readonly key: string;
   readonly owner: string;
   readonly mode: LockMode;
 }
 
-/** The hold that an event is about. */
+/** Identifies the hold that an event belongs to. */
 export interface HoldInfo extends CallInfo {
   readonly fencingToken: FencingToken;
 }
 
-/** The events of `Locks`, by name. All durations are ms. In JSON, the fencing token of an event is a decimal string. */
+/**
+ * The events of `Locks`, by name. Durations are in milliseconds. `JSON.stringify` writes an event's fencing token as a
+ * decimal string.
+ */
 export interface LockEvents {
-  /** The first answer was "not free": the caller waits, or returns if it does not wait. */
+  /** The lock was not free on the first attempt. The call now waits, or returns if it is a non-blocking call. */
   contended: CallInfo;
-  /** A call got the lock, after it `waited`. */
+  /** A call acquired the lock. `waited` is how long that took. */
   acquired: HoldInfo & { readonly waited: number };
-  /** A call ended without the lock: its time was over, its signal aborted, the locks were closed, or the backend failed. */
+  /**
+   * A call ended without the lock because it timed out, its signal aborted, `close` was called, or the backend failed.
+   */
   abandoned: CallInfo & { readonly waited: number; readonly reason: unknown };
-  /** The backend confirmed a renewal. `took`: from the request to the answer. */
+  /** The backend confirmed a renewal. `took` is the round-trip time. */
   renewed: HoldInfo & { readonly took: number };
-  /** One renewal failed. It is tried again while the hold is still certain, for `remaining` more. */
+  /** A renewal failed. dlock retries while the lock is still known to be held, which is for another `remaining` ms. */
   renewFailed: HoldInfo & { readonly error: unknown; readonly remaining: number };
-  /** A hold may have ended before it was given up. */
+  /** The lock may have expired or been taken away before its holder released it. */
   lost: HoldInfo & { readonly heldFor: number; readonly reason: LockLostError };
   /**
-   * A hold was given up, and the backend confirmed it. `expiresIn`: `Lock.expireIn` left it at the backend, where it
-   * ends by itself after that time. `took`: the last part of `heldFor`, in which the backend was asked.
+   * The backend confirmed a release. `took` is the duration of the release, and is included in `heldFor`. After
+   * `Lock.expireIn`, `expiresIn` is the time until the backend lets the lock expire.
    */
   released: HoldInfo & { readonly heldFor: number; readonly took: number; readonly expiresIn?: number | undefined };
-  /** A hold was given up, and the backend did not confirm it: it ends by its ttl at the latest. */
+  /** The backend did not confirm a release. The lock expires after its ttl at the latest. */
   releaseFailed: HoldInfo & { readonly heldFor: number; readonly took: number; readonly error: unknown };
-  /** The backend failed, and the call goes on waiting. */
+  /** A request to the backend failed, and the call keeps waiting. */
   backendFailed: CallInfo & { readonly error: unknown };
   /**
-   * A call of `once` or `runNow` has ended, after `took`. `"ran"`: this process ran the task. `"skipped"`: the lock was not free.
-   * `"failed"`: the call rejected with `error`, which is that of the task, of the backend, or of a lost lock.
+   * A call to `once` or `runNow` has finished. `took` is its duration, and `outcome` is one of:
+   *
+   * - `"ran"`: this process ran the task.
+   * - `"skipped"`: the lock was not free.
+   * - `"failed"`: the call rejected with `error`, because the task threw, the backend failed, or the lock was lost.
    */
   tickEnded: Pick<CallInfo, "key" | "owner"> & {
     readonly outcome: "ran" | "skipped" | "failed";
@@ -49,15 +57,15 @@ export interface LockEvents {
     readonly error?: unknown;
   };
   /**
-   * A notice for people: of the backend, about the configuration file that was found or not taken, or about a wait for
-   * a lock that this very process holds.
+   * A message for operators: a notice from the backend, a note on which configuration file was used or ignored, or a
+   * warning that a call is waiting for a lock that its own process holds.
    */
   warning: ProviderNotice;
 }
 
 /** The name of an event. */
 export type LockEventName = keyof LockEvents;
-/** Hears one kind of event. */
+/** A listener for one event. It may be async. If it throws or rejects, dlock emits a process warning. */
 export type LockListener<Name extends LockEventName> = (event: LockEvents[Name]) => void;
-/** Listeners by the names of their events. */
+/** Listeners, keyed by event name. */
 export type LockListeners = { readonly [Name in LockEventName]?: LockListener<Name> | undefined };

@@ -1,22 +1,31 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus } from "../contract/lock-status.js";
 
-/** The holds that `Locks.forceRelease` ends: the one with a token as `inspect` shows it, or all that the key has at the call. */
+/**
+ * Selects the holds that `Locks.forceRelease` ends. Pass the `fencingToken` that `inspect` shows to end one hold, or
+ * `any: true` to end every hold that the key has at the time of the call.
+ */
 export type ForceReleaseOptions = (
   | { readonly fencingToken: FencingToken; readonly any?: undefined }
   | { readonly any: true; readonly fencingToken?: undefined }
 ) & {
-  /** ms that a holder gets to give the lock up, before it is taken away; default 30 000. A holder hears of it at its next renewal. */
+  /**
+   * How long a holder has to release the lock before it is evicted, in milliseconds. The holder learns of the request
+   * at its next renewal. Default: 30,000.
+   */
   readonly grace?: number | undefined;
 };
 
 /** The result of `Locks.forceRelease`. */
 export interface ForceReleaseResult {
-  /** The holds that were found, and are over now. Empty if there was none. */
+  /** The holds that were found and have now ended. Empty if no hold matched. */
   readonly ended: readonly HolderStatus[];
   /**
-   * true: the signal of each holder has aborted: the holder has confirmed that, or its lease has run out. false: a holder may still work without knowing
-   * it, because its hold was taken away or ended without a word from it; or none was found, but a present holder may have the token (`tokenMayDiffer`).
+   * True if the signal of every affected holder has aborted, because the holder confirmed it or its lease expired.
+   *
+   * False if a holder may still be working, unaware that it has lost the lock. That happens when its hold was evicted
+   * or ended without a confirmation. It is also false if no hold matched but a current holder may have the given token
+   * (see `tokenMayDiffer`).
    */
   readonly certain: boolean;
 }

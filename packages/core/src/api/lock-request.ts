@@ -8,7 +8,7 @@ import type { AcquireOptions, LocksOptions } from "./options.js";
 import { processLabel } from "./process-label.js";
 import { type TryPlan, tryPlan } from "./try-plan.js";
 
-/** One call, checked and with its defaults filled in. The fields are those of `AcquireOptions`. */
+/** The validated options of one call, with defaults applied. `AcquireOptions` documents the fields. */
 export interface LockRequest {
   readonly key: string;
   readonly owner: string;
@@ -19,18 +19,21 @@ export interface LockRequest {
   readonly autoRenew: boolean;
   readonly maxHold: number;
   readonly waitTimeout: number;
-  /** true: the call resolves with `undefined` when the lock is not free. Its `waitTimeout` is 0. */
+  /**
+   * True for `tryAcquire` and `tryWithLock`, which resolve with `undefined` if the lock is not free. `waitTimeout` is
+   * then 0.
+   */
   readonly once: boolean;
   readonly backendTimeout: number;
   readonly signal: Signal | undefined;
   readonly alive: "lease" | undefined;
-  /** `handoff.local` of the options; 0 without it. */
+  /** The `handoff.local` option, or 0 if it is not set. */
   readonly localHandoffs: number;
-  /** Set for the single try of a job. */
+  /** Set when a scheduled job makes the call. */
   readonly plan?: TryPlan | undefined;
 }
 
-/** The values for the options that a call leaves out. */
+/** The values used for options that a call omits. */
 export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout">;
 
 const tryFields = [
@@ -46,10 +49,10 @@ const tryFields = [
   "alive",
   "handoff",
 ];
-/** The names of all options of a call that waits. */
+/** The option names that a blocking call accepts. */
 export const acquireFields: readonly string[] = [...tryFields, "waitTimeout"];
 
-/** Throws `LockConfigError` that names the field, the value and the accepted values. */
+/** Validates the per-call defaults among the options of `createLocks`. Throws `LockConfigError`. */
 export function checkDefaults(options: LocksOptions): Defaults {
   const { ttl = 30_000, waitTimeout = Number.POSITIVE_INFINITY, backendTimeout = defaultBackendTimeout } = options;
   return {
@@ -61,8 +64,8 @@ export function checkDefaults(options: LocksOptions): Defaults {
 }
 
 /**
- * Checks the options of one call; the key is checked already. `once`: the call does not wait. Throws `LockConfigError` that names the field, the value and the accepted
- * values.
+ * Validates the options of one call and applies the defaults. The caller has already validated the key. Throws
+ * `LockConfigError`.
  */
 export function checkLockRequest(key: string, options: AcquireOptions, defaults: Defaults, once: boolean): LockRequest {
   checkFields("options", options, once ? tryFields : acquireFields);
@@ -94,12 +97,15 @@ export function checkLockRequest(key: string, options: AcquireOptions, defaults:
   };
 }
 
-/** Returns a time that ends, also for `Infinity`: it is sent to backends as a deadline. */
+/** Caps `Infinity` at a finite value, because the timeout is sent to backends as a deadline. */
 function checkBackendTimeout(value: unknown, key?: string): number {
   return Math.min(checkDuration("backendTimeout", value, 1, key), longestTimer);
 }
 
-/** One more µs for each token: tokens that follow the clock must not run ahead of it. Two requests to a backend take longer than that. */
+/**
+ * Tokens follow the clock in microseconds and must not run ahead of it. Each hand-off adds 1 to the token, so this
+ * limit allows 100 µs, which is less than two requests to a backend take.
+ */
 const mostHandoffs = 100;
 
 function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireOptions): number {
@@ -115,7 +121,7 @@ function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireO
   return local as number;
 }
 
-/** Returns the fields that every event about a call has. */
+/** Returns the fields that all events about a call have in common. */
 export function callInfo({ key, owner, mode }: LockRequest): Pick<LockRequest, "key" | "owner" | "mode"> {
   return { key, owner, mode };
 }

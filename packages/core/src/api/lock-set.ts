@@ -2,19 +2,19 @@
 import type { Signal } from "../contract/signal.js";
 import type { Lock } from "./lock.js";
 
-/** Several locks that are held and given up together. */
+/** The result of `Locks.acquireAll`: several locks that are held and released together. */
 export interface LockSet {
-  /** In the order of their keys. */
+  /** The individual locks, sorted by key. */
   readonly locks: readonly Lock[];
-  /** Aborts when the first of the locks may have ended, with its `LockLostError` as the reason. */
+  /** Aborts as soon as any of the locks may be lost. The reason is that lock's `LockLostError`. */
   readonly signal: Signal;
-  /** Throws `LockLostError` unless all of them are certain now and for `marginMs` more. */
+  /** Throws `LockLostError` unless every lock is known to be held now and for another `marginMs`. */
   throwIfLost(marginMs?: number): void;
   /**
-   * Gives all locks up. Idempotent, never rejects. Resolves with false when one of them was lost before, or when the
-   * backend did not confirm the end of one.
+   * Releases all the locks. Idempotent, and never rejects. Resolves with false if any lock was already lost or the
+   * backend did not confirm its release.
    */
   release(): Promise<boolean>;
-  /** Calls `release`. Resolves when that does, after 1 000 ms at the latest. */
+  /** Calls `release` and waits up to one second for it. */
   [Symbol.asyncDispose](): Promise<void>;
 }

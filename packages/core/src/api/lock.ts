@@ -3,60 +3,69 @@ import type { LockMode } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 
-/** A lock that is held. The hold ends once: it is given up by `release` or `expireIn`, or it is lost. */
+/** An acquired lock. It is held until you call `release` or `expireIn`, or until it is lost. */
 export interface Lock {
-  /** The whole key, prefix included. */
+  /** The full key, including the prefix. */
   readonly key: string;
-  /** `"shared"` after `downgrade`. */
+  /** The current mode. It changes to `"shared"` after `downgrade`. */
   readonly mode: LockMode;
+  /** Send this token with every write, so that the protected resource can reject writes from a stale holder. */
   readonly fencingToken: FencingToken;
-  /** ms that a dead holder keeps the lock. The backend may have made it longer than what was asked for. */
+  /**
+   * How long a crashed holder blocks others, in milliseconds. The backend may have raised it above the requested value.
+   */
   readonly ttl: number;
   /**
-   * Aborts when the hold may have ended, with a `LockLostError` as its reason. While this process runs, that is before
-   * anybody else can get the lock. Never aborts because of `release`.
+   * Aborts with a `LockLostError` when the lock may be lost. As long as this process is running, that happens before
+   * another client can acquire the lock. `release` does not abort it.
    */
   readonly signal: Signal;
   /**
-   * Throws `LockLostError` unless the hold is certain now and for `marginMs` more. Compares clocks at the call, so it
-   * is exact also after a blocked event loop.
+   * Throws `LockLostError` unless the lock is known to be held now and for another `marginMs`. It reads the clock on
+   * every call, so it is accurate even right after the event loop was blocked.
    */
   throwIfLost(marginMs?: number): void;
-  /** Returns the ms for which the hold is certain without another renewal; 0 when it is lost or given up. */
+  /**
+   * Returns how many milliseconds the lock is known to be held without another renewal, or 0 if it is lost or released.
+   */
   certainFor(): number;
   /**
-   * Restarts the lease now. `ttl`: ms that it lasts, now and after later renewals; default: as before. Rejects with
-   * `LockLostError` when the hold is gone, and with `LockBackendError` when nobody knows.
+   * Renews the lease now. If you pass a `ttl` in milliseconds, it applies to this and all later renewals.
+   *
+   * Rejects with `LockLostError` if the lock is lost, and with `LockBackendError` if the outcome is unknown.
    */
   extend(ttl?: number): Promise<void>;
   /**
-   * Turns an exclusive hold into a shared one, in one step: nobody gets in between, and waiting readers may enter.
-   * Rejects with `LockConfigError`, and changes nothing, when the backend cannot do that or when other sections share
-   * the hold. Otherwise treat the hold as shared from the call on, even when it rejects: with `LockBackendError` when
-   * nobody knows, and with `LockLostError` when the hold is gone.
+   * Atomically turns an exclusive lock into a shared one. No writer can get in between, and waiting readers may enter.
+   *
+   * Rejects with `LockConfigError`, and changes nothing, if the backend cannot downgrade or reentrant calls share the
+   * lock. In every other case, treat the lock as shared from the moment you call this method, even if it rejects. It
+   * rejects with `LockBackendError` if the outcome is unknown, and with `LockLostError` if the lock is lost.
    */
   downgrade(): Promise<void>;
   /**
-   * Gives the lock up, but leaves it at the backend for `ms` more, counted from this call; 0 releases it at once.
-   * Nothing renews it any more, and neither the process nor `close` waits for its end.
+   * Gives up the lock, but keeps others out for another `ms` milliseconds, counted from this call. With 0, the lock is
+   * released immediately. Renewal stops, and neither the process nor `close` waits for the lock to expire.
    *
-   * Resolves with true when the backend confirmed it. Resolves with false when the hold was lost before, or when nobody
-   * knows: an event tells which, and the lease ends at the time that was asked for, or a ttl after its last renewal.
-   * Rejects with `LockConfigError`, and gives nothing up, where a hold ends with its process (`alive` is not
-   * `"lease"`).
+   * Resolves with true if the backend confirmed the new expiry. Resolves with false if the lock was already lost or the
+   * outcome is unknown; the `lost` and `releaseFailed` events tell these apart. The lease then expires either at the
+   * requested time or one ttl after its last renewal. Rejects with `LockConfigError`, and keeps the lock, if the
+   * backend ends locks when their process exits (its `alive` guarantee is not `"lease"`).
    *
-   * The first call of `release` and `expireIn` decides. A hold that several sections share ends when the last of them
-   * gives it up; it is left for the longest time that any of them asked for.
+   * Only the first call to `release` or `expireIn` has an effect. If reentrant calls share the lock, it is held until
+   * the last of them gives it up, and then expires at the latest time that any of them requested.
    */
   expireIn(ms: number): Promise<boolean>;
   /**
-   * Gives the lock up. Idempotent, never rejects. Resolves with false when the lock was known to be lost before, or
-   * when the backend did not confirm the end (an event tells). true does not prove that nobody else had the lock
-   * meanwhile.
+   * Releases the lock. Idempotent, and never rejects.
+   *
+   * Resolves with false if the lock was already known to be lost or the backend did not confirm the release; the `lost`
+   * and `releaseFailed` events have the details. A result of true does not prove that no other client held the lock in
+   * the meantime.
    */
   release(): Promise<boolean>;
-  /** Returns the token as a string, because JSON has no bigint. */
+  /** Serializes the fencing token as a decimal string, because JSON has no bigint. */
   toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number };
-  /** Calls `release`. Resolves when that does, after 1 000 ms at the latest. */
+  /** Calls `release` and waits up to one second for it. */
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -7,76 +7,213 @@ import type { Lock } from "./lock.js";
 import type { LockSet } from "./lock-set.js";
 import type { AcquireOptions, CloseOptions, TryOptions } from "./options.js";
 
-/** The work that is done while the lock is held. */
+/** The critical section: a function that runs while the lock is held. */
 export type Task<Result> = (lock: Lock) => Result | PromiseLike<Result>;
 
 /**
- * The locks of one backend. Every method rejects with `LockConfigError` on bad input, and with `LockClosedError` after
- * `close`.
+ * The lock API, as returned by `createLocks`. Methods reject with `LockConfigError` on invalid input, and with
+ * `LockClosedError` after `close`.
  */
 export interface Locks {
-  /** The promises of the backend. */
+  /** What the backend guarantees about mutual exclusion, failover, fencing and fairness. */
   readonly guarantees: Guarantees;
   /**
-   * Waits for the lock as `acquire` does, runs the task, and releases the lock. Resolves with the result of the task.
-   * Rejects with the error of the task, if it throws one. Rejects with `LockLostError`, which has the `result`, when
-   * the task returned but the hold was lost before. A release that fails is an event, not an error. The outcome waits
-   * for the release, for 1 000 ms at most.
+   * Waits for the lock like `acquire`, runs the task, and releases the lock. Resolves with the task's result, or
+   * rejects with the task's error.
+   *
+   * If the lock was lost before the task returned, rejects with a `LockLostError` whose `result` property holds the
+   * task's result. The call waits up to one second for the release. A failed release emits `releaseFailed` and does not
+   * reject the call.
+   *
+   * @example
+   * ```ts
+   * const status = await locks.withLock("order:42", async ({ signal }) => {
+   *   const response = await fetch("http://localhost:3000/orders/42/ship", { method: "POST", signal });
+   *   return response.status;
+   * });
+   * ```
    */
   withLock<Result>(key: string, task: Task<Result>): Promise<Result>;
+  /**
+   * Waits for the lock with the given options, runs the task, and releases the lock. Resolves with the task's result.
+   * Rejects with the task's error, or with `LockLostError` if the lock was lost before the task returned.
+   *
+   * @example
+   * ```ts
+   * await locks.withLock("order:42", { waitTimeout: 5_000 }, (lock) => {
+   *   console.log(`Holding ${lock.key} with token ${lock.fencingToken}`);
+   * });
+   * ```
+   */
   withLock<Result>(key: string, options: AcquireOptions | undefined, task: Task<Result>): Promise<Result>;
-  /** Runs the task as `withLock` does, but does not wait: resolves with `undefined` when the lock is not free. */
+  /**
+   * Like `withLock`, but does not wait. Resolves with `{ result }` if the task ran, and with `undefined` if the lock
+   * was not free.
+   *
+   * @example
+   * ```ts
+   * const outcome = await locks.tryWithLock("report", () => "written");
+   * console.log(outcome ? outcome.result : "Another process is writing the report.");
+   * ```
+   */
   tryWithLock<Result>(key: string, task: Task<Result>): Promise<{ readonly result: Result } | undefined>;
+  /**
+   * Like `withLock` with options, but does not wait. Resolves with `{ result }` if the task ran, and with `undefined`
+   * if the lock was not free.
+   *
+   * @example
+   * ```ts
+   * const outcome = await locks.tryWithLock("exports", { limit: 3 }, () => "exported");
+   * console.log(outcome ? outcome.result : "Three exports are already running.");
+   * ```
+   */
   tryWithLock<Result>(
     key: string,
     options: TryOptions | undefined,
     task: Task<Result>,
   ): Promise<{ readonly result: Result } | undefined>;
   /**
-   * Waits for the lock. Rejects with `LockTimeoutError` when others hold it until `waitTimeout`, with the reason of
-   * `signal` when that aborts, with `LockBackendError` when the backend fails, and with `LockReentryError` when the
-   * caller's own section holds it. A lock that the backend grants after that is given back.
+   * Waits for the lock and resolves with it. You must release it; `withLock` does that for you. Rejects with:
+   *
+   * - `LockTimeoutError` if others still hold the lock after `waitTimeout`.
+   * - The reason of `signal` if it aborts.
+   * - `LockBackendError` if the backend fails.
+   * - `LockReentryError` if the call is made inside a `withLock` for the same key.
+   *
+   * If the backend grants the lock after the call has rejected, dlock releases it.
+   *
+   * @example
+   * ```ts
+   * const lock = await locks.acquire("order:42", { waitTimeout: 5_000 });
+   * try {
+   *   console.log(`Holding token ${lock.fencingToken}`);
+   * } finally {
+   *   await lock.release();
+   * }
+   * ```
    */
   acquire(key: string, options?: AcquireOptions): Promise<Lock>;
-  /** Tries once, without waiting and without a place in the queue. Resolves with `undefined` when the lock is not free. */
+  /**
+   * Tries to acquire the lock without waiting or joining the queue. Resolves with `undefined` if the lock is not free.
+   *
+   * @example
+   * ```ts
+   * const lock = await locks.tryAcquire("report");
+   * if (lock) {
+   *   try {
+   *     console.log("Writing the report");
+   *   } finally {
+   *     await lock.release();
+   *   }
+   * }
+   * ```
+   */
   tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined>;
   /**
-   * Waits for the locks of all keys, within one `waitTimeout`. Takes them in the same order in every process (sorted,
-   * without duplicates), and renews those that it has while it waits for the others. Rejects as `acquire` does, and
-   * holds nothing then; the `key` of the error is the one that was not free.
+   * Acquires the locks for all keys within a single `waitTimeout`. To avoid deadlocks, it removes duplicates and takes
+   * the keys in sorted order. It renews the locks that it already holds while it waits for the rest.
+   *
+   * Rejects like `acquire`, and then holds none of the locks. The error's `key` names the lock that it could not get.
+   *
+   * @example
+   * ```ts
+   * const accounts = await locks.acquireAll(["account:1", "account:2"]);
+   * try {
+   *   console.log(accounts.locks.map((lock) => lock.fencingToken));
+   * } finally {
+   *   await accounts.release();
+   * }
+   * ```
    */
   acquireAll(keys: readonly string[], options?: AcquireOptions): Promise<LockSet>;
   /**
-   * Returns locks that put `prefix` before every key. They share queues, connections and listeners with these. Their
-   * `close` does nothing.
+   * Returns a view that prepends `prefix` to every key. The view shares queues, connections and listeners with this
+   * object, and its `close` does nothing.
+   *
+   * @example
+   * ```ts
+   * const orders = locks.prefixed("order:");
+   * await orders.withLock("42", (lock) => console.log(lock.key)); // order:42
+   * ```
    */
   prefixed(prefix: string): Locks;
-  /** Resolves with the holders and waiters of a key. Rejects with `LockConfigError` when the backend cannot tell. */
+  /**
+   * Resolves with the current holders and waiters of a key. Rejects with `LockConfigError` if the backend does not
+   * support inspection.
+   *
+   * @example
+   * ```ts
+   * const { holders, waiters } = await locks.inspect("order:42");
+   * console.log(`Held by ${holders[0]?.owner}, ${waiters.length} waiting`);
+   * ```
+   */
   inspect(key: string): Promise<LockStatus>;
   /**
-   * Finds the locks that somebody holds or waits for. In `pattern`, each `*` stands for any number of characters, also none; default: all locks. A lock
-   * that changes hands meanwhile may be left out, or come twice. Rejects with `LockConfigError` when the backend cannot tell.
+   * Iterates over the locks that have a holder or a waiter. In `pattern`, `*` matches zero or more characters; the
+   * default matches every key. A lock that changes hands during the iteration may be skipped or appear twice.
+   *
+   * Rejects with `LockConfigError` if the backend does not support listing.
+   *
+   * @example
+   * ```ts
+   * for await (const { key, holders } of locks.list("order:*")) {
+   *   console.log(key, holders[0]?.owner);
+   * }
+   * ```
    */
   list(pattern?: string): AsyncIterable<LockStatus>;
   /**
-   * Ends the hold of somebody else, and tells the holder first: its signal aborts at its next renewal, and the lock is free when it has released it, or
-   * after half of its ttl more. A hold that is still there after `grace` is taken away. Resolves when the holds are over.
+   * Takes a lock away from its holder, and resolves when the hold has ended. The holder is notified first: its signal
+   * aborts at its next renewal. The lock becomes free when the holder releases it, or half a ttl later at most. A hold
+   * that still exists after `grace` is evicted.
    *
-   * Rejects with `LockBackendError` when a hold is still there that the backend cannot take away (SQL with `for-update` or `advisory`); its holder stays
-   * asked. Rejects with `LockConfigError` when the backend offers nothing of this.
+   * Rejects with `LockBackendError` if a hold remains that the backend cannot evict (SQL with the `for-update` or
+   * `advisory` strategy). The request to release stays in effect in that case. Rejects with `LockConfigError` if the
+   * backend does not support forced release at all.
+   *
+   * @example
+   * ```ts
+   * const [holder] = (await locks.inspect("report")).holders;
+   * if (holder) {
+   *   const { certain } = await locks.forceRelease("report", { fencingToken: holder.fencingToken });
+   *   if (!certain) console.warn(`${holder.owner} may still be working.`);
+   * }
+   * ```
    */
   forceRelease(key: string, options: ForceReleaseOptions): Promise<ForceReleaseResult>;
   /**
-   * Adds a listener, and returns the function that removes it. A listener that throws causes a process warning and
-   * nothing else.
+   * Adds an event listener and returns a function that removes it. A listener that throws only causes a process
+   * warning.
+   *
+   * @example
+   * ```ts
+   * const unsubscribe = locks.on("lost", ({ key, reason }) => console.error(`Lost ${key}`, reason));
+   * unsubscribe();
+   * ```
    */
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void;
   /**
-   * Refuses new calls, and rejects those that wait with `LockClosedError`. Gives running sections, and single tries that are on their way, `grace` ms, then
-   * aborts the signals of the locks that remain, and releases them. A later call with less `grace` cuts it short.
+   * Shuts down gracefully. New calls and waiting calls reject with `LockClosedError`. Current holders, and non-blocking
+   * attempts that are in flight, get `grace` milliseconds to finish. After that, dlock aborts the signals of the
+   * remaining locks and releases them. Calling `close` again with a shorter `grace` shortens the wait.
+   *
    * Resolves when the connections that dlock opened are closed.
+   *
+   * @example
+   * ```ts
+   * await locks.close({ grace: 10_000 });
+   * ```
    */
   close(options?: CloseOptions): Promise<void>;
-  /** Calls `close`, without `grace`. */
+  /**
+   * Calls `close` without a grace period. If `close` was already called, waits for it instead.
+   *
+   * @example
+   * ```ts
+   * import { createLocks } from "@dlock/core";
+   *
+   * await using locks = await createLocks("memory:");
+   * ```
+   */
   [Symbol.asyncDispose](): Promise<void>;
 }

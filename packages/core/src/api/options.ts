@@ -3,75 +3,103 @@ import type { Requirements } from "../contract/requirements.js";
 import type { Signal } from "../contract/signal.js";
 import type { LockListeners } from "./events.js";
 
-/** The options of a call that does not wait. All times are ms. */
+/** The options of `tryAcquire` and `tryWithLock`. All durations are in milliseconds. */
 export interface TryOptions {
-  /** ms that a dead holder keeps the lock; default 30 000. A living holder renews it every third of that. */
+  /**
+   * How long a crashed holder blocks others, in milliseconds. A running holder renews the lock automatically after
+   * every third of this time. Default: 30,000.
+   */
   readonly ttl?: number | undefined;
-  /** false: nothing renews the hold, and it ends after `ttl`, on every backend; `extend` moves that end. Default true. */
+  /**
+   * Set to false to turn off automatic renewal. The lock then expires after `ttl` on every backend, unless you call
+   * `extend`. Default: true.
+   */
   readonly autoRenew?: boolean | undefined;
-  /** ms after which renewal stops, so that a task that hangs loses the lock. Default: never. */
+  /**
+   * Stops renewal after this many milliseconds, so that a task that hangs eventually loses the lock. Default: no limit.
+   */
   readonly maxHold?: number | undefined;
-  /** ms for which the backend may stay silent or fail before the call rejects with `LockBackendError`; default 10 000. */
+  /**
+   * How long the backend may fail or not respond before the call rejects with `LockBackendError`, in milliseconds.
+   * Default: 10,000.
+   */
   readonly backendTimeout?: number | undefined;
   /**
-   * Cancels the wait at once: the call rejects with the reason of the signal. Does not end a lock that is held. For a time limit use `waitTimeout`:
-   * Node 20 may forget an `AbortSignal.timeout` that is only used in `AbortSignal.any`.
+   * Cancels the wait: the call immediately rejects with the signal's reason. It does not release a lock that is already
+   * held.
+   *
+   * Use `waitTimeout` for a time limit, because Node 20 may garbage-collect an `AbortSignal.timeout` that is only
+   * referenced by `AbortSignal.any`.
    */
   readonly signal?: Signal | undefined;
-  /** `"shared"`: beside other readers. Default `"exclusive"`. */
+  /** Use `"shared"` for a read lock, which other readers can hold at the same time. Default: `"exclusive"`. */
   readonly mode?: LockMode | undefined;
-  /** The number of holders at a time, for a semaphore. Every holder has to give the same. Default 1. */
+  /**
+   * Turns the lock into a semaphore with this many concurrent holders. All callers must pass the same limit. Default:
+   * 1.
+   */
   readonly limit?: number | undefined;
   /**
-   * true: a call inside a `withLock` of the same key, in the same async context, shares its hold; parallel calls inside
-   * it wait for each other. Default false: a call that would wait for its own section rejects with `LockReentryError`.
+   * Set to true to let a call share the lock of an enclosing `withLock` for the same key in the same async context.
+   * Concurrent nested calls still wait for each other.
+   *
+   * Default: false, so a nested call that would deadlock rejects with `LockReentryError`.
    */
   readonly reentrant?: boolean | undefined;
-  /** A label for people who inspect the lock; default `host:pid`. */
+  /** A label that identifies the holder in `inspect`, `list` and events. Default: `host:pid`. */
   readonly owner?: string | undefined;
   /**
-   * `"lease"`: the hold must not end with its process, as `lock.expireIn` needs it. The call rejects with
-   * `LockConfigError`, before anything is sent, for a key whose backend ends the hold with its session or connection.
-   * Default: any backend will do.
+   * Set to `"lease"` to require a lock that can outlive its process, which `lock.expireIn` needs. If the key's backend
+   * ties locks to a session or connection, the call rejects with `LockConfigError` before it sends anything. Default:
+   * any backend is accepted.
    */
   readonly alive?: "lease" | undefined;
   /**
-   * `local`: the number of waiters of this process that may take the lock over one after the other, each with a fencing
-   * token of its own, without a request to the backend (1 to 100). Then the lock goes to the next claim in the queue. Others
-   * wait longer, by that many holds for each claim before theirs. The waiters have to give the same `handoff`, `ttl`, `owner` and `backendTimeout`. For exclusive locks without a limit that are
-   * renewed. Default: every lock comes from the backend.
+   * Lets up to `local` waiters (1 to 100) in this process take over the lock in turn without a request to the backend.
+   * Each gets its own fencing token. After that, the lock goes to the next claim in the backend's queue. Other
+   * processes wait longer, by up to `local` extra holds for each claim ahead of them.
+   *
+   * The waiters must pass the same `handoff`, `ttl`, `owner` and `backendTimeout`. Hand-off requires an exclusive lock
+   * with automatic renewal and no `limit`. Default: every acquisition goes through the backend.
    */
   readonly handoff?: { readonly local: number } | undefined;
 }
 
-/** The options of a call that waits for a lock. */
+/** The options of `acquire`, `acquireAll` and `withLock`. */
 export interface AcquireOptions extends TryOptions {
-  /** ms to wait, the first try included. 0: one try, however long its round trip takes. Default: for ever. */
+  /**
+   * How long to wait for the lock, in milliseconds, including the first attempt. With 0, the call makes a single
+   * attempt and waits for its reply. Default: wait forever.
+   */
   readonly waitTimeout?: number | undefined;
 }
 
-/** The options of `createLocks`. `ttl`, `waitTimeout`, `backendTimeout` and `owner` are defaults for every call. */
+/** The options of `createLocks`. */
 export interface LocksOptions {
+  /** The default `ttl` of every call: how long a crashed holder blocks others, in milliseconds. Default: 30,000. */
   readonly ttl?: number | undefined;
+  /** The default `waitTimeout` of every call, in milliseconds. Default: wait forever. */
   readonly waitTimeout?: number | undefined;
+  /** The default `backendTimeout` of every call: how long the backend may fail, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
+  /** The default `owner` label of every call. Default: `host:pid`. */
   readonly owner?: string | undefined;
-  /** Text that is put before every key. */
+  /** A string that is prepended to every key. */
   readonly prefix?: string | undefined;
   /**
-   * The guarantees that the backend has to give at least; otherwise `createLocks` rejects with `LockConfigError`. Of
-   * several values the weakest is enough. `alive` has to be one of those that are named, and `modes` has to have all of
-   * them.
+   * The minimum guarantees that the backend must provide; otherwise `createLocks` rejects with `LockConfigError`. If
+   * you list several values, the weakest is sufficient. There are two exceptions: `alive` must match one of the listed
+   * values, and `modes` must include all of them.
    */
   readonly require?: Requirements | undefined;
-  /** Listeners that hear all events from the start, also those of the first connect. */
+  /** Event listeners. Unlike those added later with `on`, they also receive events from the initial connection. */
   readonly on?: LockListeners | undefined;
-  /** true: reach the backend before `createLocks` resolves. Default false: at the first call that needs it. */
+  /** Set to true to connect before `createLocks` resolves. Default: false, which connects on first use. */
   readonly connect?: boolean | undefined;
 }
 
 /** The options of `Locks.close`. */
 export interface CloseOptions {
-  /** ms that running sections get before the signals of their locks abort; default 0. */
+  /** How long current holders have to finish before their signals abort, in milliseconds. Default: 0. */
   readonly grace?: number | undefined;
 }

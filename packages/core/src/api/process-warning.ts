@@ -1,6 +1,6 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
-/** The codes of notices about a possible loss of mutual exclusion, a wait that may never end, or a job that does not run. */
+/** Notices with these codes mean that mutual exclusion may be violated, a wait may never end, or a job does not run. */
 const grave: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
@@ -25,12 +25,15 @@ const grave: ReadonlySet<string> = new Set([
   "TABLE_LOCKED",
   "TABLE_OPEN",
 ]);
-/** The warnings that were given: each is a code with a kind of key. `order:1` and `order:2` are of one kind. */
+/** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */
 const given = new Set<string>();
-/** The most warnings of one process, because there may be any number of kinds of keys. */
+/** Bounds the warnings per process, because an application can have any number of key patterns. */
 const most = 100;
 
-/** Warns through `process.emitWarning` of a notice that no listener hears: only if it is grave, and once for each kind. */
+/**
+ * Reports a notice through `process.emitWarning`, for use when no listener receives it. Only critical notices are
+ * reported, and only once for each code and key pattern.
+ */
 export function warnProcess({ code, message, key = "", helpUrl: detail }: ProviderNotice): void {
   const kind = `${code} ${key.replaceAll(/[\da-f-]*\d[\da-f-]*/gi, "*")}`;
   if (!grave.has(code) || given.has(kind) || given.size >= most) return;

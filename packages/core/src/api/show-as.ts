@@ -1,6 +1,7 @@
 /**
- * Makes a console show the instances of a class as `show` says. Without that, the printer of Chai and Vitest calls any method `inspect`, with a number
- * for the key, and nobody hears that it rejects.
+ * Defines how `util.inspect` and the console print instances of a class. Without this hook, the printer in Chai and
+ * Vitest calls any method named `inspect`. It would pass `Locks.inspect` a number as the key, which causes an unhandled
+ * rejection.
  */
 export function showAs<Instance extends object>(prototype: Instance, show: (instance: Instance) => unknown): void {
   Object.defineProperty(prototype, Symbol.for("nodejs.util.inspect.custom"), {

@@ -1,27 +1,30 @@
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
 
 /**
- * The option by which `once` and `runNow` give `tryWithLock` a `TryPlan`. As a symbol it is no part of the public API, it passes
- * through wrappers of `Locks`, and the `Locks` of another copy of this package ignore it.
+ * The hidden option through which `once` and `runNow` pass a `TryPlan` to `tryWithLock`. Because it is a symbol, it
+ * stays out of the public API, it passes through wrappers around `Locks`, and another copy of this package ignores it.
  */
 export const tryPlan: unique symbol = Symbol("tryPlan");
 
-/** Turns a single try into the try of a job, which no other call repeats before the next tick. Times are monotonic ms. */
+/**
+ * Adds retries to a non-blocking attempt. Scheduled jobs need them, because a failed attempt would otherwise skip the
+ * job until its next tick. Times are on the monotonic clock.
+ */
 export interface TryPlan {
-  /** The claim retries until this time after a request whose outcome is unknown. */
+  /** After a request with an unknown outcome, the claim retries until this time. */
   readonly retryUntil: number;
-  /** After this time, a free lock no longer proves that the job has not run, so a refusal is not checked again. */
+  /** Rechecks of a refusal stop at this time, because a free lock then no longer proves that the job has not run. */
   readonly recheckUntil: number;
-  /** Called after each refusal. Resolves with true if the claim should try again. A rejection ends the call. */
+  /** Called each time the lock is found held. Resolve with true to try again. A rejection fails the call. */
   onRefusal(refusal: Refusal): Promise<boolean>;
 }
 
-/** A try that found its lock held. */
+/** What `TryPlan.onRefusal` can use to investigate why the lock is held. */
 export interface Refusal {
   readonly provider: LockProvider;
-  /** The whole key, prefix included. */
+  /** The full key, including the prefix. */
   readonly key: string;
-  /** Sends a request that is safe to repeat, and retries it until `retryUntil`. Rejects with errors of dlock only. */
+  /** Sends an idempotent request, and retries it until `retryUntil`. Rejects only with a `LockError`. */
   send<Reply>(request: () => Promise<Reply>): Promise<Reply>;
   warn(notice: ProviderNotice): void;
 }

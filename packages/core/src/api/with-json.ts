@@ -1,13 +1,13 @@
 /**
- * Returns a copy that `JSON.stringify` accepts: fencing tokens are decimal strings there. A copy of the copy, as
- * `{ ...event }` makes it, has plain tokens again.
+ * Returns a copy whose `toJSON` writes fencing tokens as decimal strings, because `JSON.stringify` throws on a bigint.
+ * `toJSON` is not enumerable, so a further copy such as `{ ...event }` loses it.
  */
 export function withJson<Value extends object>(value: Value): Value {
   return Object.defineProperty({ ...value }, "toJSON", { value: toJson });
 }
 
 function toJson(this: object): unknown {
-  // The copy has no `toJSON`, which would be called again.
+  // Spreading drops `toJSON`, which would otherwise recurse forever.
   return JSON.parse(
     JSON.stringify({ ...this }, (_, item: unknown) => (typeof item === "bigint" ? String(item) : item)),
   );

@@ -1,12 +1,12 @@
 import { settledWithin } from "../time/delay.js";
 
-/** ms in which a healthy backend confirms a release. */
+/** A healthy backend confirms a release within this time. */
 const longest = 1_000;
 
 /**
- * Resolves when the release has settled, after 1 000 ms at the latest: a backend that fails must not hold back the
- * result of a task. The release goes on meanwhile, an event tells how it ended, and `close` waits for it. Keeps the
- * process alive until it resolves.
+ * Waits up to one second for a release, and keeps the process alive meanwhile. The wait is bounded so that a failing
+ * backend cannot delay the result of a task. A slower release continues in the background: an event reports its
+ * outcome, and `close` waits for it.
  */
 export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
   return settledWithin(longest, [release]);

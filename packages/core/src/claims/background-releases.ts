@@ -4,16 +4,17 @@ import { PlainSignal } from "../time/plain-signal.js";
 import { awaitConfirmation } from "./await-confirmation.js";
 import type { TrackedClaim } from "./tracked-claim.js";
 
-/** Releases claims in the background, and knows for `close` which releases have not come to their end yet. */
+/** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {
   readonly #closed = new PlainSignal();
   #unfinished = 0;
-  /** Called when the last release on its way has come to its end. */
+  /** Called when the last pending release finishes. */
   #onFinished: () => void = () => {};
 
   /**
-   * Releases a claim that nobody waits for. A process that ends meanwhile leaves it to its ttl only where the backend fails.
-   * `backendTimeout`: ms for the first tries.
+   * Releases a claim without making the caller wait. The process stays alive briefly for the release, so an exiting
+   * process only leaves the claim to expire if the backend is failing. `backendTimeout` bounds the first round of
+   * retries.
    */
   abandon(claim: TrackedClaim, backendTimeout: number): void {
     const until = monotonicNow() + backendTimeout;
@@ -21,33 +22,36 @@ export class BackgroundReleases {
   }
 
   /**
-   * Abandons the claim at `at` (monotonic ms), if it needs that. Nothing waits for it, `close` neither: the claim ends
-   * by itself anyway.
+   * Schedules `abandon` for the monotonic time `at`, if the claim needs it. Neither the process nor `close` waits for
+   * this, because the claim expires anyway.
    */
   abandonAt(at: number, claim: TrackedClaim, backendTimeout: number): void {
-    // The timer keeps the whole claim in memory, for a day in the case of a daily job.
+    // Avoid the timer if possible: it keeps the whole claim in memory, which for a daily job means a full day.
     if (!claim.needsLateRelease) return;
     const { signal } = this.#closed;
-    void delay(at - monotonicNow(), { background: true, signal }).then(
-      () => signal.aborted || this.abandon(claim, backendTimeout),
-    );
+    void delay(at - monotonicNow(), { background: true, signal }).then(() => {
+      if (!signal.aborted) this.abandon(claim, backendTimeout);
+    });
   }
 
-  /** Makes `finished` wait for a release that begins. Returns the function to call when it has come to its end. */
+  /** Registers a pending release for `drain` to wait for. Call the returned function when the release has finished. */
   begin(): () => void {
     this.#unfinished += 1;
     return this.#end;
   }
 
-  /** Drops what was planned by `abandonAt`, now and later. */
+  /** Cancels all current and future `abandonAt` timers. */
   close(): void {
     this.#closed.abort("closed");
   }
 
-  /** Resolves when all releases have come to their end, after `timeout` ms at the latest. */
+  /** Waits up to `timeoutMs` for all pending releases to finish. */
   async finished(timeout: number): Promise<void> {
     if (this.#unfinished === 0) return;
-    await settledWithin(timeout, [new Promise<void>((resolve) => (this.#onFinished = resolve))]);
+    const allFinished = new Promise<void>((resolve) => {
+      this.#onFinished = resolve;
+    });
+    await settledWithin(timeout, [allFinished]);
   }
 
   readonly #end = (): void => {

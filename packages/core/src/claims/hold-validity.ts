@@ -6,28 +6,29 @@ import type { Instant } from "../time/instant.js";
 import { isFresh, leaseEnd, LeaseValidity } from "./lease-validity.js";
 import { type LeaseTerms, RequestedLease } from "./requested-lease.js";
 
-/** The request that got a hold. */
+/** The timing of the request that acquired a hold. All times are on the monotonic clock. */
 export interface HoldStart {
-  /** The time before it was sent: the hold is certain from here on. */
+  /** The moment just before the request was sent. The lease counts from here. */
   readonly asked: Instant;
-  /** Monotonic ms until which an earlier attempt of this claim may still take effect; default: none can. */
+  /** An earlier attempt by the same claim may still take effect until this time. Omit it if no such attempt exists. */
   readonly doubtfulUntil?: number | undefined;
-  /** Monotonic ms from which the limits of the request count; default: `asked`. */
+  /** The time from which `maxHold` and the requested ttl count. Default: `asked`. */
   readonly since?: number | undefined;
 }
 
 /**
- * Knows at every instant whether a hold certainly exists, by the clock of this process alone. Counts from before the last
- * acknowledged request was sent.
+ * Decides whether a lock is certainly still held, using only this process's clock. The lease counts from just before
+ * the last acknowledged request was sent, so it always expires here before it expires on the server.
  */
 export abstract class HoldValidity {
   protected readonly key: string;
   protected readonly claim: Claim;
   protected readonly lease: LeaseValidity;
   protected readonly requested: RequestedLease;
-  /** Why the last renewal failed. */
+  /** The error of the last renewal, if it failed. */
   protected failure: unknown;
   #aborter: AbortController | undefined;
+  /** How the hold ended, or `undefined` while it lasts. */
   #end: LockLostError | "given up" | undefined;
 
   constructor(claim: Claim, { asked, doubtfulUntil, since = asked.at }: HoldStart, terms: LeaseTerms) {
@@ -37,62 +38,71 @@ export abstract class HoldValidity {
     this.lease = new LeaseValidity(asked, claim.ttl ?? terms.ttl, doubtfulUntil);
   }
 
-  /** ms that a dead holder keeps the lock. */
+  /** How long a crashed holder blocks others, in milliseconds. */
   get ttl(): number {
     return this.claim.ttl ?? this.requested.ttl;
   }
 
-  /** Aborts when the hold may have ended; never when it was given up. */
+  /** Aborts when the lock may be lost. It does not abort after `giveUp`. */
   get signal(): Signal {
-    // Made when first asked for: most sections are over long before anything could be lost.
+    // Created lazily, because most critical sections finish without ever reading the signal.
     this.#aborter ??= new AbortController();
     if (this.#end instanceof LockLostError && !this.#aborter.signal.aborted) this.#aborter.abort(this.#end);
     return this.#aborter.signal;
   }
 
-  /** Monotonic ms up to which the hold is certain, as far as is known now. */
+  /** The monotonic time until which the lock is currently known to be held. */
   get deadline(): number {
     const end = "certainUntil" in this.claim ? this.claim.certainUntil() : this.lease.end;
     return Math.min(end, this.requested.end);
   }
 
-  /** True if the hold is a lease: it ends by its time, also without its process. */
+  /** True if the hold is a lease, which expires at a set time whether or not its process is still running. */
   get leased(): boolean {
     return isLease(this.claim);
   }
 
-  /** True if the hold is over at this instant: given up, or lost. */
+  /** True if the hold has been given up or lost. */
   get ended(): boolean {
     return this.loss() !== undefined || this.#end !== undefined;
   }
 
-  /** Returns the loss if the hold is not certain at this instant. Exact, because it compares clocks. */
+  /**
+   * Returns the `LockLostError` if the lock is lost. It checks the clock, so it detects an expiry even if no timer has
+   * fired yet, and then ends the hold.
+   */
   loss(): LockLostError | undefined {
     if (this.#end === undefined) {
-      if (this.lease.suspended) this.lose("may have ended while the machine slept");
-      else if (monotonicNow() < this.deadline) return undefined;
-      // A claim that is made of several may stop being certain before it tells.
-      else if (this.claim.revoked) this.loseByForce();
-      else this.lose(`was not renewed in time${this.#ttlHint}`, this.failure);
+      if (this.lease.suspended) {
+        this.lose("may have ended while the machine slept");
+      } else if (monotonicNow() < this.deadline) {
+        return undefined;
+      } else if (this.claim.revoked) {
+        // The deadline of a composite claim, such as a quorum, may pass before the claim reports its revocation.
+        this.loseByForce();
+      } else {
+        this.lose(`was not renewed in time${this.#ttlHint}`, this.failure);
+      }
     }
     return this.#end instanceof LockLostError ? this.#end : undefined;
   }
 
-  /** Throws `LockLostError` unless the hold is certain for `margin` ms more. */
+  /** Throws `LockLostError` unless the lock is known to be held for at least another `marginMs`. */
   throwIfLost(margin = 0): void {
     const loss = this.loss();
     if (loss !== undefined) throw loss;
     if (this.#end !== undefined) throw new LockLostError(this.key, "was given up");
     const remaining = this.deadline - monotonicNow();
     if (remaining < margin) {
-      throw new LockLostError(this.key, `is certain for ${Math.floor(remaining)} ms more, ${margin} were asked for`);
+      const why = `is only guaranteed for another ${Math.floor(remaining)} ms, less than the required ${margin} ms`;
+      throw new LockLostError(this.key, why);
     }
   }
 
   /**
-   * Returns the start of another hold on the same claim, by a caller who asked for `ttl` too. Returns `undefined` if the
-   * lease has another ttl, is half over, or may still be changed by a request without an answer; also if a shorter one may
-   * be in force, because several requests were on their way together.
+   * Returns the `HoldStart` for handing this claim to another caller that requested `ttl`. Returns `undefined` if the
+   * lease is not safe to reuse: it has a different ttl, more than half of it has elapsed, a request with an unknown
+   * outcome may still change it, or overlapping renewals may have left a shorter lease in effect.
    */
   startFor(ttl: number): HoldStart | undefined {
     const asked = this.lease.settledBy;
@@ -102,25 +112,25 @@ export abstract class HoldValidity {
     return isFresh(this.claim, asked, ttl) ? { asked, since: monotonicNow() } : undefined;
   }
 
-  /** Stops renewing. From here on the end of the hold is no loss. The caller releases the claim. */
+  /** Stops renewing. After this call, expiry no longer counts as a loss. The caller must release the claim. */
   giveUp(): void {
     this.#end ??= "given up";
     this.stopTimers();
   }
 
-  /** Ends the hold as lost, for a reason of core's own. */
+  /** Marks the hold as lost. `why` completes the error message `the hold on "key" …`. */
   lose(why: string, cause?: unknown): void {
     if (this.#end === undefined) this.#endAsLost(new LockLostError(this.key, why, { cause }));
   }
 
-  /** Ends the hold as lost, because it was revoked. */
+  /** Marks the hold as lost because `forceRelease` revoked it. */
   loseByForce(): void {
     if (this.#end === undefined) {
       this.#endAsLost(new LockLostError(this.key, "was released by force", { revoked: true }));
     }
   }
 
-  /** Ends the hold as lost, because its claim says so. */
+  /** Marks the hold as lost because the claim reported that the backend ended it. */
   protected loseAtBackend(cause?: unknown): void {
     if (this.claim.revoked) this.loseByForce();
     else this.lose("was ended by the backend", cause);
@@ -135,10 +145,10 @@ export abstract class HoldValidity {
 
   protected abstract stopTimers(): void;
 
-  /** Called once, after `signal` aborted. */
+  /** Called once, after `signal` has aborted. */
   protected abstract reportLoss(reason: LockLostError): void;
 
-  /** Some users give a ttl in seconds, where ms are meant. */
+  /** Points out the unit if the ttl is very short, because some users pass seconds instead of milliseconds. */
   get #ttlHint(): string {
     return this.ttl < 1_000 ? `: its ttl is ${this.ttl} milliseconds` : "";
   }

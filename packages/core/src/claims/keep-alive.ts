@@ -10,37 +10,40 @@ import { Renewal } from "./renewal.js";
 import { renewalTime } from "./renewal-time.js";
 import type { LeaseTerms } from "./requested-lease.js";
 
-/** The request for a hold, as far as `KeepAlive` needs it. */
+/** The lock options that `KeepAlive` needs. */
 export interface KeepAliveTerms extends LeaseTerms {
-  /** ms that one call to the backend may take; default 10 000. */
+  /** The timeout for one request to the backend, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
 }
 
-/** Hears what becomes of a hold. */
+/** Receives the renewal and loss events of a hold. Durations are in milliseconds. */
 export interface KeepAliveListener {
-  /** `took`: ms from the request to the answer. */
+  /** A renewal succeeded. `took` is its round-trip time. */
   renewed?(took: number): void;
-  /** One renewal failed. `remaining`: ms for which the hold is still certain. */
+  /** A renewal failed. The lock is still known to be held for `remaining` milliseconds. */
   renewFailed?(error: unknown, remaining: number): void;
-  /** Called once, after `signal` aborted. */
+  /** Called once when the lock is lost, after `signal` has aborted. */
   lost?(reason: LockLostError): void;
 }
 
 const idle = Promise.resolve();
 const none: readonly Promise<unknown>[] = [];
 
-/** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
+/** Renews a hold until it is given up or lost. `HoldValidity` tracks whether the lock is still held. */
 export class KeepAlive extends HoldValidity {
-  /** The calls that may still take effect. Each resolves when its answer came. Nobody may be waiting for it any more. */
+  /**
+   * The requests in flight, including those that have timed out but may still take effect. Each promise resolves when
+   * its request settles.
+   */
   unanswered: readonly Promise<unknown>[] = none;
   readonly #listener: KeepAliveListener;
   readonly #backendTimeout: number;
-  /** Made for the first renewal, or for a hold without any: most holds are over before that. */
+  /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
   #expiry: DeadlineTimer | undefined;
   readonly #nextRenewal = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
-  /** Resolves when the next call may be sent. */
+  /** The tail of the request queue. It resolves when the next request may be sent. */
   #turn = idle;
-  #stopListening: (() => void) | undefined;
+  readonly #stopListening: (() => void) | undefined;
 
   constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener: KeepAliveListener = {}) {
     super(claim, start, terms);
@@ -52,15 +55,18 @@ export class KeepAlive extends HoldValidity {
   }
 
   /**
-   * Restarts the lease at `ttl` ms, which later renewals keep; default: the ttl as before. Rejects with `LockLostError`
-   * when the hold is gone, and with `LockBackendError` when nobody knows.
+   * Renews the lease now. If `ttl` is given, it applies to this and all later renewals. Rejects with `LockLostError` if
+   * the lock is lost, and with `LockBackendError` if the outcome is unknown.
    */
   async extend(ttl?: number): Promise<void> {
     this.throwIfLost();
     await this.#forCaller((limit) => this.#renew(this.#begin(ttl ?? this.requested.ttl), limit, false));
   }
 
-  /** Runs a step on the claim between two renewals. Rejects with `LockLostError` when the hold is gone then. */
+  /**
+   * Runs an operation on the claim, such as a downgrade, between two renewals. Rejects with `LockLostError` if the lock
+   * is lost before or after it.
+   */
   change(step: () => Promise<void>): Promise<void> {
     const silent = () => this.#silenceError("a change");
     return this.#forCaller((limit) => withDeadline(() => this.#track(step()), limit, silent, { background: false }));
@@ -76,13 +82,14 @@ export class KeepAlive extends HoldValidity {
     this.#listener.lost?.(reason);
   }
 
-  /** `span`: ms that the lease lasts from `from` on. */
+  /** Schedules the next renewal, or the expiry check, for a lease that lasts `durationMs` starting at `from`. */
   #setTimers(from: number, span: number): void {
     const next = renewalTime(from, span);
+    // A session needs heartbeats even with `autoRenew: false`.
     const keep = this.requested.autoRenew || !this.leased;
     const renews = this.claim.renew !== undefined && keep && next < this.requested.renewUntil;
     if (renews) this.#nextRenewal.set(next);
-    // The renewal sets it before it asks: most holds are over before that.
+    // If a renewal comes first, it starts the expiry timer itself. Most holds end before that, which saves a timer.
     if (renews && next < this.deadline) this.#expiry?.clear();
     else this.#watchExpiry();
   }
@@ -92,7 +99,7 @@ export class KeepAlive extends HoldValidity {
     this.#expiry.set(this.deadline);
   }
 
-  /** The deadline came, or has moved since the timer was set. */
+  /** The deadline may have moved since the timer was set. If so, wait for the new deadline. */
   #checkExpiry(): void {
     if (this.loss() === undefined) this.#watchExpiry();
   }
@@ -112,14 +119,15 @@ export class KeepAlive extends HoldValidity {
     this.failure = error;
     const now = monotonicNow();
     this.#listener.renewFailed?.(error, this.deadline - now);
-    // The listener may have given it up.
+    // The listener may have released the lock.
     if (now >= this.requested.renewUntil || this.ended) return;
-    // The answer may still come. But when it does, the next one has to be on its way.
+    // A request that timed out has already waited long enough, so retry immediately. Its reply may still arrive, but by
+    // then the next renewal must be in flight.
     const waitedEnough = overdue && this.#backendTimeout >= this.ttl / 3;
     this.#nextRenewal.set(waitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
   }
 
-  /** Makes a call for somebody who needs the hold before and after it. */
+  /** Queues a request on behalf of a caller, and verifies that the lock is held both before and after it. */
   async #forCaller(call: (limit: number) => Promise<void>): Promise<void> {
     try {
       await this.#inTurn((limit) => {
@@ -132,12 +140,12 @@ export class KeepAlive extends HoldValidity {
     }
   }
 
-  /** Makes one call at a time, as long as each is answered by its `limit` (monotonic ms). */
+  /** Serializes requests: each starts when the previous one has settled or timed out. `call` receives its deadline. */
   #inTurn(call: (limit: number) => Promise<void>): Promise<void> {
-    // There has to be time for further requests before the hold ends.
+    // Time out after a third of the ttl, to leave time for retries before the lease expires.
     const patience = () => Math.min(this.#backendTimeout, Math.max(this.ttl / 3, 5));
     const done = this.#turn.then(() => call(Math.min(this.deadline, monotonicNow() + patience())));
-    // The caller hears of an error; the next call only has to wait.
+    // The caller handles the error through the returned promise. The next request only needs to wait.
     this.#turn = done.catch(() => {});
     return done;
   }
@@ -145,19 +153,23 @@ export class KeepAlive extends HoldValidity {
   #begin(ttl: number): Renewal {
     const renewal = new Renewal(this.lease, ttl, this.claim.ttl);
     if (!renewal.shortens) return renewal;
-    // The shorter lease may be in force from now on, and its next renewal cannot wait as long as this answer may take.
+    // The shorter lease may take effect at any moment, so its next renewal must not queue behind this request.
     this.requested.setTtl(ttl, renewal.askedAt);
     this.#setTimers(renewal.askedAt, renewal.provenTtl);
     this.#turn = idle;
     return renewal;
   }
 
-  /** Waits for the answer until `limit` (monotonic ms). A later answer counts all the same. */
+  /** Sends a renewal and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
   #renew(renewal: Renewal, limit: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
-      if (!(await this.#track(renewal.send(this.claim)))) this.loseAtBackend();
-      // A late answer proves nothing for a hold that has ended by now.
-      else if (!this.ended) this.#confirm(renewal, background);
+      const isHeld = await this.#track(renewal.send(this.claim));
+      if (!isHeld) {
+        this.loseAtBackend();
+        return;
+      }
+      // A late reply must not revive a hold that has already ended.
+      if (!this.ended) this.#confirm(renewal, background);
     };
     const silent = (): Error => {
       renewal.overdue = true;
@@ -170,20 +182,25 @@ export class KeepAlive extends HoldValidity {
     const { ttl, askedAt } = renewal;
     this.failure = undefined;
     const isNewest = renewal.confirm();
-    // An answer may come after that to a later `extend`.
-    const sets = background ? isNewest && this.requested.autoRenew : askedAt >= this.requested.ttlSince;
-    if (!background && sets) this.requested.setTtl(ttl, askedAt);
-    // A heartbeat keeps a session alive; only `extend` moves the end of a hold that is not to be renewed.
-    if (sets) this.requested.restart(askedAt);
-    // After an overdue one, the next renewal is planned already.
+    if (background) {
+      // With `autoRenew: false` this was a session heartbeat, which must not lengthen the hold.
+      if (isNewest && this.requested.autoRenew) this.requested.restart(askedAt);
+    } else if (askedAt >= this.requested.ttlSince) {
+      // Replies can arrive out of order, so only the latest `extend` sets the ttl.
+      this.requested.setTtl(ttl, askedAt);
+      this.requested.restart(askedAt);
+    }
+    // If this renewal timed out, the next one is already scheduled.
     if (renewal.overdue) this.#watchExpiry();
     else this.#setTimers(askedAt, renewal.provenTtl);
     this.#listener.renewed?.(monotonicNow() - askedAt);
   }
 
-  /** Returns the same promise. */
+  /** Lists the request in `unanswered` until it settles. Returns the same promise. */
   #track<Value>(call: Promise<Value>): Promise<Value> {
-    const forget = (): void => void (this.unanswered = this.unanswered.filter((other) => other !== settled));
+    const forget = (): void => {
+      this.unanswered = this.unanswered.filter((pending) => pending !== settled);
+    };
     const settled: Promise<unknown> = call.then(forget, forget);
     this.unanswered = [...this.unanswered, settled];
     return call;

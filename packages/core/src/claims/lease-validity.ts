@@ -4,68 +4,66 @@ import { driftMargin } from "../time/drift-margin.js";
 import { Instant } from "../time/instant.js";
 
 /**
- * ms after which a request that was never answered is taken for lost on its way: no adapter keeps a silent connection
- * that long.
+ * A request without a reply is assumed to have been dropped after this time, because no adapter keeps an unresponsive
+ * connection open that long.
  */
 const longestDoubt = 10_000;
 
-/** The entry of one `Renewal`. */
+/** The record that `LeaseValidity` keeps for one renewal request. */
 export interface LeaseRestart {
+  /** The moment just before the request was sent. */
   readonly asked: Instant;
-  /** ms that were asked for. */
+  /** The requested ttl, in milliseconds. */
   readonly ttl: number;
   /**
-   * ms that the lease certainly lasts if the request takes effect: the shortest ttl of all requests that are on their
-   * way with it.
+   * The lease duration that a successful reply proves, in milliseconds. This is the shortest ttl among this request and
+   * all requests that overlap it.
    */
   readonly provenTtl: number;
 }
 
 /**
- * Returns the monotonic ms up to which a claim is certainly held, after a success of the request that was sent at
- * `asked`.
+ * Returns the monotonic time until which a claim certainly holds its lock, given that the request sent at `sent`
+ * succeeded.
  */
 export function certainUntil(claim: Claim, asked: Instant, ttl: number): number {
   if (asked.suspendedSince || claim.lost?.aborted) return Number.NEGATIVE_INFINITY;
   return "certainUntil" in claim ? claim.certainUntil() : leaseEnd(asked.at, claim.ttl ?? ttl);
 }
 
-/**
- * Returns the monotonic ms up to which a lease certainly lasts that was asked for at `askedAt`: its end, less what the
- * two clocks may drift apart meanwhile.
- */
+/** Returns the monotonic time until which a lease requested at `sentAt` certainly lasts, allowing for clock drift. */
 export function leaseEnd(askedAt: number, ttl: number): number {
   return askedAt + ttl - driftMargin(ttl);
 }
 
-/** True if a hold is certain now, and for at least half of its ttl more. */
+/** True if the lock is certainly held for at least another half of its ttl. */
 export function isFresh(claim: Claim, asked: Instant, ttl: number): boolean {
   return certainUntil(claim, asked, ttl) - monotonicNow() >= (claim.ttl ?? ttl) / 2;
 }
 
 /**
- * Computes the time up to which a lease is certain, from all requests and acknowledgements, in whatever order the
- * answers come.
+ * Computes how long a lease is certainly valid from the renewals that were sent and acknowledged. Replies may arrive in
+ * any order.
  *
- * An acknowledgement proves the lease from the time at which its request was sent. When several requests are on their
- * way together, nobody knows which one the server sees last. So each of them proves no more than the shortest of them
- * leaves. A `Renewal` makes the calls from `sending` on.
+ * An acknowledgement proves a lease that starts when its request was sent. If several requests overlap, the client
+ * cannot know which the server executes last, so none of them proves more than the shortest would leave. `Renewal`
+ * reports each request to this class, starting with `sending`.
  */
 export class LeaseValidity {
-  /** The newest request that was acknowledged. */
+  /** When the newest acknowledged request was sent. */
   #asked: Instant;
   #end: number;
-  /** Requests without an answer, each with the monotonic ms up to which its answer will prove the lease. */
+  /** Requests in flight, each mapped to the expiry that its reply will prove. */
   #openRequests: Map<LeaseRestart, number> | undefined;
   /**
-   * Requests that may still take effect, but can prove nothing any more: their ttl, and until when (monotonic ms) they
-   * count.
+   * Requests that can no longer prove anything but may still take effect. Maps each ttl to the time until which such a
+   * request may take effect.
    */
   #doubtfulRequests: Map<number, number> | undefined;
 
   /**
-   * For a lease that was started by the request at `asked`. Other attempts to start it may take effect until
-   * `doubtfulUntil` (monotonic ms).
+   * `sent` is when the request that started the lease was sent. Earlier attempts to start it may still take effect
+   * until `doubtfulUntil`.
    */
   constructor(asked: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
     this.#asked = asked;
@@ -73,26 +71,31 @@ export class LeaseValidity {
     if (doubtfulUntil > asked.at) this.#doubts.set(ttl, doubtfulUntil);
   }
 
-  // Most leases are over before they are renewed: the maps are made for the first renewal.
+  // The maps are created lazily, because most leases are released before their first renewal.
   get #open(): Map<LeaseRestart, number> {
-    return (this.#openRequests ??= new Map());
+    this.#openRequests ??= new Map();
+    return this.#openRequests;
   }
 
   get #doubts(): Map<number, number> {
-    return (this.#doubtfulRequests ??= new Map());
+    this.#doubtfulRequests ??= new Map();
+    return this.#doubtfulRequests;
   }
 
-  /** Monotonic ms up to which the lease is certain. */
+  /** The monotonic time until which the lease is certainly valid. */
   get end(): number {
     return this.#end;
   }
 
-  /** True if the machine was suspended since the newest acknowledged request: then `end` proves nothing. */
+  /** True if the machine has been suspended since the newest acknowledged request, which makes `end` meaningless. */
   get suspended(): boolean {
     return this.#asked.suspendedSince;
   }
 
-  /** The newest acknowledged request, unless a request without an answer may still change the lease. */
+  /**
+   * When the newest acknowledged request was sent, or `undefined` if a request with an unknown outcome may still change
+   * the lease.
+   */
   get settledBy(): Instant | undefined {
     return this.#isSettled ? this.#asked : undefined;
   }
@@ -102,8 +105,8 @@ export class LeaseValidity {
   }
 
   /**
-   * Notes a request that is about to be sent. Call it before the send: from then on a shorter lease may be in force,
-   * whatever was proven before.
+   * Records a renewal. Call this before you send it: once it is sent, a shorter ttl may take effect regardless of what
+   * earlier replies proved.
    */
   sending(ttl: number): LeaseRestart {
     const asked = new Instant();
@@ -118,7 +121,7 @@ export class LeaseValidity {
     return restart;
   }
 
-  /** Notes that the server confirmed the request. Returns true unless a newer request was confirmed before it. */
+  /** Records that the server confirmed the request. Returns false if a newer request was confirmed first. */
   confirmed(restart: LeaseRestart): boolean {
     this.#end = Math.max(this.#end, this.#open.get(restart) ?? this.#end);
     this.#open.delete(restart);
@@ -127,29 +130,40 @@ export class LeaseValidity {
     return true;
   }
 
-  /** Notes that there will be no answer: the request may take effect or not. */
+  /** Records that no reply will arrive, so the outcome of the request is unknown. */
   unanswered(restart: LeaseRestart): void {
-    if (!this.#open.delete(restart)) return;
+    if (!this.#open.has(restart)) return;
+    this.#open.delete(restart);
     const { asked, ttl } = restart;
     const until = asked.at + Math.max(ttl, longestDoubt);
     this.#doubts.set(ttl, Math.max(this.#doubts.get(ttl) ?? until, until));
   }
 
-  /** Notes that the request certainly had no effect, and will have none. */
+  /** Records that the request had no effect and never will. */
   hadNoEffect(restart: LeaseRestart): void {
     this.#open.delete(restart);
   }
 
-  /** None of the other requests proves more than `latest` (monotonic ms) any more. Returns the shortest ttl of all of them. */
+  /**
+   * Caps the expiry that the other in-flight requests can prove at `maxEnd`. Returns the shortest ttl among the new
+   * request and all requests that may still take effect.
+   */
   #limitOthers(now: number, ttl: number, latest: number): number {
     this.#review(now);
     for (const [other, end] of this.#open) this.#open.set(other, Math.min(end, latest));
     return Math.min(ttl, ...this.#doubts.keys(), ...[...this.#open.keys()].map((other) => other.ttl));
   }
 
-  /** Keeps the maps small: a request whose answer could prove nothing more becomes a doubt, and a doubt ends. */
+  /**
+   * Keeps the maps small. A request whose reply could no longer prove anything becomes uncertain, and an uncertain
+   * request is dropped once it can no longer take effect.
+   */
   #review(now: number): void {
-    for (const [restart, end] of this.#open) if (end <= now) this.unanswered(restart);
-    for (const [ttl, until] of this.#doubts) if (until <= now) this.#doubts.delete(ttl);
+    for (const [restart, end] of this.#open) {
+      if (end <= now) this.unanswered(restart);
+    }
+    for (const [ttl, until] of this.#doubts) {
+      if (until <= now) this.#doubts.delete(ttl);
+    }
   }
 }

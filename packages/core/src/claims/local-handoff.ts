@@ -4,12 +4,12 @@ import { monotonicNow } from "../time/clock.js";
 import { silenceError, withDeadline } from "../time/with-deadline.js";
 import type { ClaimTerms, Grant } from "./tracked-claim.js";
 
-/** A grant that may be one of several on the same claim. */
+/** A grant that may be part of a series of hand-offs on the same claim. */
 export type LocalGrant = Grant & { readonly handoff?: LocalHandoff | undefined };
 
 /**
- * The fencing tokens for the holds of this process that may follow one another on the same claim, without a request to
- * the backend. Their number is limited, so that other processes get their turn: the idea is that of lock cohorting (Dice,
+ * Issues fencing tokens to waiters in this process that take over a claim one after another, without a request to the
+ * backend. The number of hand-offs is limited so that other processes do not starve. This is lock cohorting (Dice,
  * Marathe and Shavit, 2012).
  */
 export class LocalHandoff {
@@ -17,10 +17,10 @@ export class LocalHandoff {
   readonly #terms: ClaimTerms;
   #token: FencingToken;
   #left: number;
-  /** Resolves with true when the backend gives the tokens to nobody else. */
+  /** Resolves with true once the backend has promised not to issue the reserved tokens to any other client. */
   #reserved: Promise<boolean> | undefined;
 
-  /** `token`: that of the first hold. `count`: the number of holds that may follow. */
+  /** `token` belongs to the first hold, and up to `maxHandoffs` holds may follow it. */
   constructor(claim: Claim, terms: ClaimTerms, token: FencingToken, count: number) {
     this.#claim = claim;
     this.#terms = terms;
@@ -28,17 +28,17 @@ export class LocalHandoff {
     this.#left = count;
   }
 
-  /** True if another hold may follow, as soon as the backend has confirmed its token. */
+  /** True if tokens remain and their reservation has been requested. The reservation may still fail. */
   get promising(): boolean {
     return this.#left > 0 && this.#reserved !== undefined;
   }
 
-  /** Asks the backend for the tokens, once: somebody waits for the lock while it is held. */
+  /** Reserves the tokens at the backend. Called when a local waiter appears; only the first call sends a request. */
   reserve(): void {
     this.#reserved ??= this.#raise(this.#token + BigInt(this.#left));
   }
 
-  /** Resolves with the token of the hold that follows, or with `undefined` when the backend has not confirmed it. */
+  /** Resolves with the token for the next hold, or with `undefined` if the backend did not confirm the reservation. */
   async next(): Promise<FencingToken | undefined> {
     if (!(await this.#reserved)) return undefined;
     this.#left -= 1;
@@ -51,7 +51,7 @@ export class LocalHandoff {
     const { key, ttl, backendTimeout } = this.#terms;
     const raise = async () => (await this.#claim.raise?.(floor)) ?? false;
     const deadline = since + Math.min(backendTimeout, ttl / 2);
-    // A token that is reserved without an answer is never used.
+    // Ignoring a failure is safe: tokens from an unconfirmed reservation are never used.
     return withDeadline(raise, deadline, () => silenceError(key, since), { background: true }).catch(() => false);
   }
 }

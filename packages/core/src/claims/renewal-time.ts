@@ -1,9 +1,9 @@
-/** The part of a lease by which its renewal may come sooner, to go together with others: backends send them in one request. */
+/** A renewal may be moved earlier by this fraction of the lease, so that backends can batch it with others. */
 const together = 1 / 300;
 
 /**
- * Returns the monotonic ms at which a lease is renewed that lasts `span` ms from `from` on: when a third of it is over. Many holds get the same
- * time.
+ * Returns when to renew a lease that lasts `durationMs` starting at `from`: after a third of it has elapsed. The time
+ * is rounded down to a grid, so that many holds renew at the same moment.
  */
 export function renewalTime(from: number, span: number): number {
   const step = span * together;

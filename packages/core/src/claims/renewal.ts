@@ -3,24 +3,24 @@ import { hadNoEffect } from "../errors/errors.js";
 import type { LeaseRestart, LeaseValidity } from "./lease-validity.js";
 
 /**
- * One request to restart a lease. It tells the validity of the lease what becomes of it:
+ * One renewal request. It keeps `LeaseValidity` informed as it moves through these states:
  *
- * - sent: it may take effect at any time, so a shorter ttl is in force already.
- * - overdue: its caller waits no longer. Its answer still counts.
- * - confirmed: it proves the lease from the time at which it was sent.
- * - unanswered: it failed. It proves nothing, but may still take effect.
- * - without effect: it failed, and the error says that it will never take effect.
+ * - Sent: it may take effect at any time, so a shorter ttl must be assumed to apply already.
+ * - Overdue: the caller has stopped waiting, but a late reply still counts.
+ * - Confirmed: it proves a lease that starts when the request was sent.
+ * - Unanswered: it failed and proves nothing, but it may still take effect.
+ * - No effect: it failed with an error that guarantees that it will never take effect.
  */
 export class Renewal {
-  /** ms that the caller asks for. */
+  /** The ttl that the caller requested, in milliseconds. */
   readonly ttl: number;
-  /** True if it leaves less of the lease than was proven before it. */
+  /** True if this renewal makes the lease expire earlier than it would have. */
   readonly shortens: boolean;
   overdue = false;
   readonly #lease: LeaseValidity;
   readonly #restart: LeaseRestart;
 
-  /** Make it just before `send`. `keptTtl`: the ms that the backend keeps, where that is not `ttl`. */
+  /** Create it just before calling `send`. Pass `backendTtl` if the backend applies a different ttl than requested. */
   constructor(lease: LeaseValidity, ttl: number, keptTtl: number = ttl) {
     const before = lease.end;
     this.ttl = ttl;
@@ -29,17 +29,17 @@ export class Renewal {
     this.shortens = lease.end < before;
   }
 
-  /** Monotonic ms before the request was sent. */
+  /** The monotonic time just before the request was sent. */
   get askedAt(): number {
     return this.#restart.asked.at;
   }
 
-  /** ms that the lease certainly lasts if this request takes effect: another one on its way may have a shorter ttl. */
+  /** The lease duration that a successful reply proves. An overlapping request with a shorter ttl reduces it. */
   get provenTtl(): number {
     return this.#restart.provenTtl;
   }
 
-  /** Resolves with false when the hold is certainly gone. Rejects when nobody knows. */
+  /** Resolves with false if the lock is certainly lost. Rejects if the request fails. */
   async send(claim: Claim): Promise<boolean> {
     try {
       return (await claim.renew?.(this.ttl)) ?? true;
@@ -50,7 +50,7 @@ export class Renewal {
     }
   }
 
-  /** Counts the answer as a proof. Returns true unless a newer renewal was confirmed before it. */
+  /** Applies the successful reply to the lease. Returns false if a newer renewal was confirmed first. */
   confirm(): boolean {
     return this.#lease.confirmed(this.#restart);
   }

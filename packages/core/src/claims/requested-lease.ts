@@ -1,29 +1,29 @@
 import { leaseEnd } from "./lease-validity.js";
 
-/** The parts of a request that say how long a hold may last. */
+/** The options that determine how long a hold may last. */
 export interface LeaseTerms {
   readonly key: string;
-  /** ms */
+  /** The lease duration, in milliseconds. */
   readonly ttl: number;
-  /** false: nothing renews the hold, and it ends at its ttl. Default true. */
+  /** If false, the hold is not renewed automatically and expires after its ttl. Default: true. */
   readonly autoRenew?: boolean | undefined;
-  /** ms after which renewal stops; default: never. */
+  /** Renewal stops after this many milliseconds. Default: no limit. */
   readonly maxHold?: number | undefined;
 }
 
 /**
- * The lease as the caller asked for it, and the time at which core ends the hold, even if the backend would keep it
- * longer.
+ * Enforces the caller's `ttl`, `autoRenew` and `maxHold`. Core ends the hold at `end` even if the backend would keep it
+ * longer. All times are on the monotonic clock.
  */
 export class RequestedLease {
   readonly autoRenew: boolean;
-  /** Monotonic ms after which nothing renews the hold any more. */
+  /** Automatic renewal stops at this time. */
   readonly renewUntil: number;
-  /** ms that were asked for last; the backend may keep another ttl. */
+  /** The most recently requested ttl, in milliseconds. The backend may apply a different one. */
   ttl: number;
-  /** Monotonic ms at which `ttl` was asked for. */
+  /** When `ttl` was requested. */
   ttlSince: number;
-  /** Monotonic ms at which core ends the hold. */
+  /** When core ends the hold. */
   end: number;
 
   constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseTerms, askedAt: number) {
@@ -34,13 +34,13 @@ export class RequestedLease {
     this.end = this.#endFrom(askedAt);
   }
 
-  /** Sets the ttl that a call of `extend` asked for at `askedAt` (monotonic ms). */
+  /** Records the ttl of an `extend` request that was sent at `sentAt`. */
   setTtl(ttl: number, askedAt: number): void {
     this.ttl = ttl;
     this.ttlSince = askedAt;
   }
 
-  /** Moves the end, after a success of the renewal that was sent at `askedAt` (monotonic ms). */
+  /** Moves `end` after the renewal that was sent at `sentAt` has succeeded. */
   restart(askedAt: number): void {
     this.end = this.#endFrom(askedAt);
   }

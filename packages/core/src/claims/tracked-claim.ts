@@ -13,36 +13,35 @@ import { silenceError, withDeadline } from "../time/with-deadline.js";
 import { certainUntil, isFresh } from "./lease-validity.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
 
-/** The part of a request that calls to the backend depend on. */
+/** The lock options that affect requests to the backend. Durations are in milliseconds. */
 export interface ClaimTerms {
   readonly key: string;
-  /** ms */
   readonly ttl: number;
-  /** ms that one call to the backend may take. */
+  /** The timeout for one request. */
   readonly backendTimeout: number;
-  /** 0 for a single try, which never joins a queue. */
+  /** 0 for a non-blocking attempt, which never joins a queue. */
   readonly waitTimeout?: number | undefined;
 }
 
-/** A successful attempt to acquire. */
+/** The result of a successful attempt. Times are on the monotonic clock. */
 export interface Grant {
   readonly token: FencingToken;
-  /** The time before the request was sent: the lease counts from here. */
+  /** The moment just before the request was sent. The lease counts from here. */
   readonly asked: Instant;
-  /** Monotonic ms until which another attempt of the claim, of unknown outcome, may still take effect. */
+  /** Another attempt by this claim, whose outcome is unknown, may still take effect until this time. */
   readonly doubtfulUntil: number;
-  /** Monotonic ms at which the hold begins; default: `asked`. Another hold of this process had the claim before. */
+  /** When the hold begins, if that is later than `asked`, as it is after a hand-off within this process. */
   readonly since?: number | undefined;
 }
 
-/** An attempt that was sent before its claim was tracked. */
+/** An attempt that was sent before its claim was wrapped in a `TrackedClaim`. */
 export interface SentAttempt {
   readonly claim: Claim;
   readonly answer: Promise<FencingToken | undefined>;
   readonly asked: Instant;
-  /** Monotonic ms. */
+  /** The monotonic time after which the attempt must not take effect. */
   readonly deadline: number;
-  /** Set when the answer has granted the lock. */
+  /** Set once the reply has granted the lock. */
   token: FencingToken | undefined;
 }
 
@@ -50,12 +49,14 @@ const inForeground = { background: false };
 const inBackground = { background: true };
 
 /**
- * A claim whose calls have deadlines. It knows its attempts whose outcome is still unknown, and ends the claim at the
- * backend for certain: also when calls fail, and when such an attempt takes effect later.
+ * Wraps a claim to put a deadline on every request and to make its release reliable. It retries a release that fails.
+ * It also remembers attempts whose outcome is unknown, and releases again in case one of them takes effect late.
+ *
+ * All deadlines and other times are on the monotonic clock.
  */
 export class TrackedClaim {
   readonly claim: Claim;
-  /** Why the backend has not confirmed yet that the claim is gone; `undefined`: nobody knows. */
+  /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
   releaseFailure: unknown;
   readonly #terms: ClaimTerms;
   readonly #latency: LatencyEstimate;
@@ -63,7 +64,7 @@ export class TrackedClaim {
   #wasGranted = false;
   #givenUp = false;
 
-  /** `latency` learns from the answers. */
+  /** The round-trip time of each reply is recorded in `latency`. */
   constructor(claim: Claim, terms: ClaimTerms, latency: LatencyEstimate = new LatencyEstimate()) {
     this.claim = claim;
     this.#terms = terms;
@@ -71,27 +72,27 @@ export class TrackedClaim {
   }
 
   /**
-   * After `expire`: true if the claim has to be released when its lease is over. The adapter may keep state for a claim that
-   * waited, and a lease whose end was not confirmed may last too long.
+   * True if, after `expire`, the claim still needs a release once its lease has run out. The adapter may keep state for
+   * a claim that joined a queue, and a lease whose new expiry was not confirmed may last too long.
    */
   get needsLateRelease(): boolean {
     return this.#terms.waitTimeout !== 0 || this.releaseFailure !== undefined;
   }
 
   /**
-   * Resolves with a grant, or with `undefined` when the lock is not free. Rejects with the provider's error, or with
-   * `LockBackendError` when the provider is silent until `deadline` (monotonic ms).
+   * Resolves with a grant, or with `undefined` if the lock is not free. Rejects with the provider's error, or with
+   * `LockBackendError` if there is no reply by `deadline`.
    */
   tryAcquire(deadline: number): Promise<Grant | undefined> {
     return this.#attempt(() => this.claim.tryAcquire(deadline), deadline);
   }
 
-  /** Settles as `tryAcquire` would have, and undoes the attempt in the same way. */
+  /** Takes over an attempt that was already sent, and treats it as if `tryAcquire` had sent it. */
   follow({ answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
     return this.#attempt(() => answer, deadline, asked);
   }
 
-  /** `call` takes the lock for this claim, if it is free. */
+  /** Tracks one attempt. `call` sends the request that acquires the lock for this claim. */
   #attempt(
     call: () => Promise<FencingToken | undefined>,
     deadline: number,
@@ -113,16 +114,17 @@ export class TrackedClaim {
   }
 
   /**
-   * Acquires as `tryAcquire` does, and once more when the answer comes so late that less than half of the ttl is left,
-   * for example because a connection had to be made first: the second attempt starts the lease anew. The caller still
-   * has to call `checkCertain`.
+   * Like `tryAcquire`, but sends a second attempt to restart the lease if the reply was so slow that less than half of
+   * the ttl remains. That can happen when a connection had to be opened first. The caller must still call
+   * `checkCertain`.
    */
   tryAcquireAfresh(deadline: number): Promise<Grant | undefined> {
     const { ttl } = this.#terms;
     return this.tryAcquire(deadline).then((first) => {
       if (first === undefined || this.#givenUp) return first;
       if (!isFresh(this.claim, first.asked, ttl)) return this.#startAnew(first, deadline);
-      // A session may be certain however late its answer is, but core ends a hold without renewal a ttl after its beginning.
+      // A session can stay valid however slow the reply was. But without `autoRenew`, core ends a hold one ttl after it
+      // begins, so let it begin now.
       const isLate = !isLease(this.claim) && monotonicNow() - first.asked.at > ttl / 2;
       return isLate ? { ...first, since: monotonicNow() } : first;
     });
@@ -131,7 +133,7 @@ export class TrackedClaim {
   async #startAnew(first: Grant, deadline: number): Promise<Grant | undefined> {
     const now = monotonicNow();
     try {
-      // With a little time to spare, in which the first grant can still be handed over.
+      // Time out slightly early, so that there is still time to fall back to the first grant.
       return await this.tryAcquire(now + (deadline - now) * 0.9);
     } catch (error) {
       if (certainUntil(this.claim, first.asked, this.#terms.ttl) <= monotonicNow()) throw error;
@@ -139,26 +141,27 @@ export class TrackedClaim {
     }
   }
 
-  /** Throws `LockBackendError` for a grant whose hold may have ended by now: it proves nothing any more. */
+  /** Throws `LockBackendError` if the grant arrived so late that the lock may already have expired. */
   checkCertain({ asked }: Grant): void {
     const { key, ttl } = this.#terms;
     if (certainUntil(this.claim, asked, ttl) > monotonicNow()) return;
-    const message = `the answer about "${key}" came too late: its lease of ${ttl} ms or its session was over`;
+    const message = `the reply that granted "${key}" came too late: its lease of ${ttl} ms or its session had expired. Use a longer ttl if the backend is often this slow.`;
     throw new LockBackendError(message, { key, retryable: true });
   }
 
   /**
-   * Gives the claim up. Tries until `until` (monotonic ms), and then in the background until no attempt can take effect
-   * any more; then calls `done`. Resolves with `undefined` when the backend confirmed it, else with the error that
-   * prevented it. Never rejects.
+   * Releases the claim, retrying until `until`. Resolves with `undefined` if the backend confirmed the release, and
+   * otherwise with the error. Never rejects.
+   *
+   * Cleanup continues in the background until no attempt can take effect any more, and then `onDone` is called.
    */
   release(until: number, options: TimerOptions, done: () => void): Promise<unknown> {
     return this.#complete(this.#repeat(until, options), done);
   }
 
   /**
-   * Gives the claim up as `release` does, and takes the lock for `next` in the same request if it is the next in the
-   * queue. `answer` is that to an attempt of `next`.
+   * Like `release`, but the same request also acquires the lock for `next` if that claim is first in the queue.
+   * `confirmed` is the result of the release, and `reply` is the result of the attempt for `next`.
    */
   passOn(
     next: TrackedClaim,
@@ -175,8 +178,8 @@ export class TrackedClaim {
   }
 
   /**
-   * Gives the claim up as `release` does, but leaves the lease of its hold at the backend until `end` (monotonic ms).
-   * One of the `unanswered` calls may still move that end: then it is set again.
+   * Like `release`, but leaves the lease on the backend until `end`. If one of the `pendingRenewals` may still change
+   * that expiry, it is set again afterwards.
    */
   expire(end: number, until: number, unanswered: readonly Promise<unknown>[], done: () => void): Promise<unknown> {
     const now = monotonicNow();
@@ -188,7 +191,10 @@ export class TrackedClaim {
     return this.#complete(this.#repeat(until, inForeground, end), done, end);
   }
 
-  /** Resolves with the outcome of the first tries. Goes on until no attempt can take effect any more, and calls `done` then. */
+  /**
+   * Resolves with the result of the first round of retries. Continues the cleanup in the background if necessary, and
+   * then calls `onDone`.
+   */
   #complete(firstTries: Promise<unknown>, done: () => void, end?: number): Promise<unknown> {
     this.#givenUp = true;
     return firstTries.then((failure) => {
@@ -199,8 +205,8 @@ export class TrackedClaim {
   }
 
   /**
-   * Releases the claim, or leaves its lease until `end`. Repeats that until the backend confirms it, up to `until` (both
-   * monotonic ms). Resolves with `undefined` then, else with the last error. `failures`: the number of tries before.
+   * Releases the claim or, if `end` is given, makes its lease expire then. Retries with backoff until `until`. Resolves
+   * with `undefined` once the backend confirms, and otherwise with the last error.
    */
   #repeat(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
     const askedAt = monotonicNow();
@@ -209,13 +215,13 @@ export class TrackedClaim {
     return withDeadline(step, this.#answerDeadline(askedAt, until), late, options).then(
       () => {
         this.releaseFailure = undefined;
-        // A claim that never held may have nothing to say to the backend.
+        // A claim that never held the lock may release without a request, which would distort the latency estimate.
         if (this.#wasGranted) this.#latency.answered(monotonicNow() - askedAt);
       },
       async (error: unknown) => {
         this.releaseFailure = error;
         const wait = backoff(failures);
-        // Some values that are thrown throw again when a promise resolves with them.
+        // Resolve with a masked copy, because some thrown values throw again when a promise is resolved with them.
         if (isHopeless(error) || monotonicNow() + wait >= until) return masked(error) ?? late();
         await delay(wait, options);
         return this.#repeat(until, options, end, failures + 1);
@@ -223,7 +229,7 @@ export class TrackedClaim {
     );
   }
 
-  /** Returns the monotonic ms until which the answer to a call of `now` is waited for. `until`: the end of all tries. */
+  /** Returns the deadline for a single request sent at `now`, when all retries must finish by `until`. */
   #answerDeadline(now: number, until: number): number {
     return Math.min(now + this.#terms.backendTimeout, Math.max(until, now + 1));
   }
@@ -233,19 +239,23 @@ export class TrackedClaim {
     if (isHopeless(failure)) return;
     if (failure !== undefined) await repeat();
     if (this.#attempts.size === 0) return;
-    // An attempt without an answer may have taken effect after the last step. One that is answered after a release is undone by the claim itself.
-    if (!(await this.#attempts.over()) || end !== undefined) await repeat();
+    // An unanswered attempt may have taken effect after the release, so release again. That is unnecessary if all
+    // attempts were answered, because a released claim undoes late grants itself. After `expire`, the claim is not
+    // released, so the expiry is always set again.
+    const wereAllAnswered = await this.#attempts.over();
+    if (!wereAllAnswered || end !== undefined) await repeat();
   }
 
   async #leaveUntil(end: number): Promise<void> {
     const left = Math.ceil(end - monotonicNow());
     if (left <= 0) return this.claim.release();
-    if (await this.claim.renew?.(Math.max(left, shortestTtl))) return;
+    const isHeld = await this.claim.renew?.(Math.max(left, shortestTtl));
+    if (isHeld) return;
     throw new LockLostError(this.#terms.key, "was ended by the backend");
   }
 }
 
-/** True if the provider says that another try is useless. An error of a driver does not say that. */
+/** True if the provider reports that a retry is pointless. A raw driver error carries no such information. */
 function isHopeless(error: unknown): boolean {
   return isLockError(error) && !isRetryable(error);
 }

@@ -8,16 +8,19 @@ import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 
 const mostKeys = 100_000;
-/** ms between two looks at the locks that a call has, for each of them. A look at all after each key would cost more than the keys. */
+/**
+ * The interval between checks for lost locks grows by this much per held lock. Checking all of them after every key
+ * would cost more than acquiring them.
+ */
 const pausePerLock = 0.01;
 
-/** `held`: the locks that cannot end before this call does. */
+/** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
 type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
 
 /**
- * Takes the locks of all keys or none. Takes them one after the other in the order of the keys, so that two calls never
- * wait for each other. Renews those that it has meanwhile. Starts again when it loses one, unless `maxHold` was too short for
- * all. `check` throws for keys that cannot be held together.
+ * Acquires the locks for all keys, or none. It takes them one by one in sorted order, so that two calls cannot
+ * deadlock, and renews the locks that it already holds. If it loses one, it starts over, unless `maxHold` was too short
+ * to acquire them all. `checkKeys` throws if the keys cannot be held at the same time.
  */
 export async function acquireAll(
   keys: readonly string[],
@@ -33,13 +36,14 @@ export async function acquireAll(
   let nextLook = 0;
   try {
     while (held.length < sorted.length) {
-      const key = sorted[held.length] as string; // there is one: see the condition
+      const key = sorted[held.length] as string; // The loop condition guarantees that it exists.
       const left = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
       const newest = await taken(key, { ...options, waitTimeout: left });
       held.push(newest);
       if (held.length < sorted.length && monotonicNow() < nextLook) continue;
       nextLook = monotonicNow() + Math.min(held.length * pausePerLock, newest.ttl / 10);
-      // Otherwise many keys could take longer than the first of them last, each time anew.
+      // Without this, acquiring many keys could take longer than the first leases last, and every restart would fail
+      // the same way.
       if (!autoRenew) await Promise.all(held.filter((lock) => isLost(lock, lock.ttl / 2)).map(extended));
       const lost = held.find((lock) => isLost(lock));
       if (lost && lost.hold.heldFor >= maxHold) lost.throwIfLost();
@@ -55,24 +59,27 @@ export async function acquireAll(
     try {
       return await acquire(key, keyOptions, held);
     } catch (error) {
-      // The error has the time of the whole call, not the rest that was left for this key.
-      throw error instanceof LockTimeoutError
-        ? new LockTimeoutError(error.key ?? key, waitTimeout, error.cause, error.holder)
-        : error;
+      // Report the timeout of the whole call, not the time that remained for this key.
+      if (error instanceof LockTimeoutError) {
+        throw new LockTimeoutError(error.key ?? key, waitTimeout, error.cause, error.holder);
+      }
+      throw error;
     }
   }
 }
 
-/** Returns each key once. Sorts by code units: that order is the same in every process, whatever its language. */
+/**
+ * Removes duplicates and sorts by UTF-16 code unit, which gives the same order in every process regardless of locale.
+ */
 function inOrder(keys: unknown): readonly string[] {
   if (Array.isArray(keys)) checkCount("keys", keys.length, mostKeys);
   if (Array.isArray(keys) && keys.every((key) => typeof key === "string")) {
-    return [...new Set(keys as string[])].toSorted((one, other) => (one < other ? -1 : 1));
+    return [...new Set(keys as string[])].toSorted((a, b) => (a < b ? -1 : 1));
   }
   throw new LockConfigError("keys", keys, "an array of keys");
 }
 
-/** Returns true unless the lock is certain for `marginMs` more. */
+/** Returns true unless the lock is known to be held for another `marginMs`. */
 function isLost(lock: LockHandle, marginMs = 0): boolean {
   try {
     lock.throwIfLost(marginMs);
@@ -82,7 +89,7 @@ function isLost(lock: LockHandle, marginMs = 0): boolean {
   }
 }
 
-/** Resolves also when it fails: then the lock ends, which is seen later. */
+/** Ignores a failure: the lock then expires, and a later check for lost locks detects that. */
 async function extended(lock: LockHandle): Promise<void> {
   await lock.extend().catch(() => {});
 }

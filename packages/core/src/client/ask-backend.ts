@@ -3,8 +3,8 @@ import { monotonicNow } from "../time/clock.js";
 import { withDeadline } from "../time/with-deadline.js";
 
 /**
- * Settles as the call does, after `timeout` ms at the latest. Rejects with errors of dlock only. For questions that
- * take no lock.
+ * Sends a request with a timeout, and wraps any failure in a `LockError`. Use it only for requests that do not acquire
+ * a lock, because nothing undoes a request that takes effect late.
  */
 export async function askBackend<Answer>(call: () => Promise<Answer>, timeout: number, key?: string): Promise<Answer> {
   const silent = () =>

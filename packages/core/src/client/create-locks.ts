@@ -16,12 +16,26 @@ import { countOpen } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
 
 /**
- * Opens the locks of a backend. `where` is a URL, an entry, a configuration or the path of its file, or a provider,
- * which the caller closes. Without `where`, the backend is that of `DLOCK_URL`, of `DLOCK_CONFIG`, or of the nearest
- * `dlock.config.{json,js,mjs,ts}`, up to the folder of `package.json`.
+ * Creates the `Locks` for a backend. Create one per process and share it, because each has its own connections.
  *
- * Rejects with `LockConfigError`. Rejects with `LockBackendError` only with `connect: true`: otherwise the first call
- * that needs a server finds out that it is down.
+ * `where` can be a URL, a backend entry, a configuration object, the path of a configuration file, or a provider. If
+ * you pass a provider, you must close it yourself.
+ *
+ * Without `where`, dlock uses `DLOCK_URL`, then `DLOCK_CONFIG`, and then the nearest
+ * `dlock.config.{json,jsonc,js,mjs,ts}` in or above the working directory. It uses a file above the nearest
+ * `package.json` only if no other user could have written it.
+ *
+ * Rejects with `LockConfigError` if the configuration is invalid. With `connect: true`, it rejects with
+ * `LockBackendError` if the backend is unreachable. Otherwise it connects on first use.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ *
+ * const locks = await createLocks("redis://localhost:6379", { prefix: "shop:" });
+ * await locks.withLock("order:42", () => console.log("Only one process runs this at a time."));
+ * await locks.close();
+ * ```
  */
 export async function createLocks(where?: BackendSource, options: LocksOptions = {}): Promise<Locks> {
   checkFields("options", options, locksFields);
@@ -35,7 +49,7 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
     checkRequirements(provider.guarantees, options.require ?? {});
     if (connect) await askBackend(async () => provider.connect?.(), defaults.backendTimeout);
   } catch (error) {
-    await close().catch(() => {}); // the first error says more
+    await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
   answerThreads();

@@ -10,20 +10,19 @@ import { delay } from "../time/delay.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { askBackend } from "./ask-backend.js";
 
-/** ms. As long as the default ttl, within which every such hold ends by itself. */
+/** Matches the default ttl, within which a revoked hold with that ttl expires anyway. */
 const defaultGrace = 30_000;
-/** ms between two looks at the holders, at most. */
 const longestPause = 250;
-/** ms. A holder signs before it releases, but some claims learn of a revocation in the background. */
+/** A holder signs its receipt before it releases, but some claims only learn of a revocation in the background. */
 const receiptWait = 2_000;
 
 interface ForcedHold extends HolderStatus {
   readonly receipt: Receipt;
-  /** Monotonic ms by which its lease has run out. */
+  /** The monotonic time by which its lease has expired. */
   endsBy?: number;
 }
 
-/** Does what `Locks.forceRelease` says: revokes the holds, waits for their end, and evicts those that are left. */
+/** Implements `Locks.forceRelease`: revokes the matching holds, waits for them to end, and evicts any that remain. */
 export async function forceRelease(
   coordinator: LockCoordinator,
   key: string,
@@ -34,7 +33,9 @@ export async function forceRelease(
   const { fencingToken, any, grace } = checkOptions(options, key);
   const canEnd = provider.revoke ?? provider.evict ?? (any && provider.forceRelease);
   if (!provider.inspect || !canEnd) {
-    throw new LockConfigError("forceRelease", key, "a backend whose provider can end such a hold", key);
+    const message = `Cannot force-release "${key}": this backend does not support ending that hold. Stop the holder's process instead.`;
+    const accepted = "a backend that supports forced release";
+    throw new LockConfigError("forceRelease", key, accepted, key, undefined, message);
   }
   const ask = <Answer>(call: () => Promise<Answer>): Promise<Answer> => {
     coordinator.checkOpen(key);
@@ -46,7 +47,8 @@ export async function forceRelease(
   const present = await holders();
   const found = present.filter((holder) => any ?? holder.fencingToken === fencingToken);
   if (found.length === 0 && fencingToken !== undefined) {
-    return { ended: [], certain: !present.some((one) => one.tokenMayDiffer && one.fencingToken > fencingToken) };
+    const mayStillBeHeld = present.some((holder) => holder.tokenMayDiffer && holder.fencingToken > fencingToken);
+    return { ended: [], certain: !mayStillBeHeld };
   }
   const ended = found.map(withJson);
   const holds = found.map((holder): ForcedHold => ({ ...holder, receipt: new Receipt(backendTimeout) }));
@@ -57,7 +59,7 @@ export async function forceRelease(
     }
     const end = monotonicNow() + grace;
     for (let looks = 0; provider.revoke && left.some(canHear); looks++) {
-      // Again each time: a grant that is confirmed and a downgrade write the hold anew.
+      // Revoke again on every poll, because confirming a grant or downgrading rewrites the hold at the backend.
       await ask(() => Promise.all(left.map(async (hold) => provider.revoke?.(key, hold.fencingToken))));
       for (const hold of left) coordinator.revokeOwn(key, hold.fencingToken);
       if (monotonicNow() >= end) break;
@@ -68,23 +70,32 @@ export async function forceRelease(
 
     const [kept] = left;
     if (kept === undefined) return { ended, certain: await allKnow(holds) };
-    if (provider.evict) await ask(() => Promise.all(left.map(async (one) => provider.evict?.(key, one.fencingToken))));
-    else if (any && provider.forceRelease) await ask(async () => provider.forceRelease?.(key));
-    else throw keptError(key, kept, grace);
+    if (provider.evict) {
+      await ask(() => Promise.all(left.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
+    } else if (any && provider.forceRelease) {
+      await ask(async () => provider.forceRelease?.(key));
+    } else {
+      throw keptError(key, kept, grace);
+    }
     return { ended, certain: false };
   } finally {
     await Promise.all(holds.map(({ receipt }) => receipt.close()));
   }
 }
 
-/** Returns true if the hold is still there, and notes when it runs out: it is revoked, so no renewal moves that time. */
+/**
+ * Returns true if the hold still exists, and records when it expires. It is revoked, so no renewal can postpone that.
+ */
 function isAmong(hold: ForcedHold, holders: readonly HolderStatus[]): boolean {
   const seen = holders.find(({ fencingToken }) => fencingToken === hold.fencingToken);
   if (seen?.expiresIn !== undefined) hold.endsBy = monotonicNow() + seen.expiresIn;
   return seen !== undefined;
 }
 
-/** Resolves with true if the holders of holds that are gone know that: each has signed its receipt, or its own clock tells it. */
+/**
+ * Waits briefly, and resolves with true if every former holder knows that it has lost the lock. A holder knows if it
+ * has signed its receipt, or if its lease has expired, which it sees on its own clock.
+ */
 async function allKnow(holds: readonly ForcedHold[]): Promise<boolean> {
   const knows = ({ receipt, endsBy = Number.POSITIVE_INFINITY }: ForcedHold): boolean =>
     receipt.isSigned || endsBy <= monotonicNow();
@@ -100,7 +111,7 @@ async function checkReceipts(holds: readonly ForcedHold[]): Promise<void> {
   await Promise.all(holds.map(({ receipt }) => receipt.check()));
 }
 
-/** A hold that never expires belongs to no process. */
+/** A hold that never expires does not belong to a process, so there is no holder to notify. */
 function canHear({ expiresIn }: HolderStatus): boolean {
   return expiresIn !== Number.POSITIVE_INFINITY;
 }
@@ -116,6 +127,6 @@ function checkOptions(options: ForceReleaseOptions, key: string): ForceReleaseOp
 }
 
 function keptError(key: string, { owner }: HolderStatus, grace: number): LockBackendError {
-  const what = `"${owner}" has not given "${key}" up within ${grace} ms, and this backend cannot take a lock away`;
-  return new LockBackendError(`${what}: wait longer, or end that process or its connection`, { key, retryable: true });
+  const message = `"${owner}" did not release "${key}" within ${grace} ms, and this backend cannot evict a holder. Use a longer grace, or end the holder's process or connection.`;
+  return new LockBackendError(message, { key, retryable: true });
 }

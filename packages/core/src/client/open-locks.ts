@@ -1,24 +1,32 @@
 import type { Emitter } from "../api/emitter.js";
 import type { BackendSource } from "../backends/backend.js";
 
-/** More than a program opens on purpose at one address. */
+/** A program is unlikely to open this many `Locks` for one address on purpose. */
 const many = 10;
 
-/** A dev server that bundles this package loads it again for each change, and what it opened before stays open. */
+/**
+ * The counts live on `globalThis`, because a dev server that bundles this package reloads it on every change while the
+ * earlier `Locks` stay open.
+ */
 const ofProcess = Symbol.for("dlock.open");
 const shared = globalThis as { [ofProcess]?: Map<string, number> };
-const open = (shared[ofProcess] ??= new Map<string, number>());
+shared[ofProcess] ??= new Map<string, number>();
+const open = shared[ofProcess];
 
-/** Counts the `Locks` that are open at one address, and warns when there are many. Returns a function that ends the count for this one. */
+/**
+ * Counts the open `Locks` per backend address, and warns if there are suspiciously many. Call the returned function
+ * when the `Locks` is closed.
+ */
 export function countOpen(where: BackendSource | undefined, emitter: Emitter): () => void {
   const address = addressOf(where);
   if (address === undefined) return () => {};
   const count = (open.get(address) ?? 0) + 1;
   open.set(address, count);
   if (count === many) {
-    const message = `${count} createLocks for the same backend are open in this process: one is enough for all keys, and each has connections of its own`;
-    const remedy = "make it once for the process, on globalThis where a dev server loads the module again";
-    emitter.warn({ code: "MANY_LOCKS", message: `${message}; ${remedy}` });
+    const problem = `${count} createLocks for the same backend are open in this process, each with its own connections.`;
+    const remedy =
+      "Call createLocks once and use the result for all keys. If a dev server reloads your module, keep it on globalThis.";
+    emitter.warn({ code: "MANY_LOCKS", message: `${problem} ${remedy}` });
   }
   return () => {
     const left = (open.get(address) ?? 1) - 1;
@@ -27,12 +35,15 @@ export function countOpen(where: BackendSource | undefined, emitter: Emitter): (
   };
 }
 
-/** Returns what the caller named; `undefined` for a provider and for memory, which have no connections of these locks. */
+/**
+ * Returns the address to count under. Returns `undefined` for a provider object and for the in-memory backend, because
+ * `createLocks` opens no connections for them.
+ */
 function addressOf(where: BackendSource | undefined): string | undefined {
   if (where === undefined) return "";
   if (typeof where === "string") return where.startsWith("memory:") ? undefined : where;
   if ("claim" in where) return undefined;
   const { url, href = url } = where as { readonly url?: unknown; readonly href?: unknown };
-  // Configurations with several backends may be of several tenants.
+  // Configurations with several backends are not counted, because each may belong to a different tenant.
   return typeof href === "string" ? addressOf(href) : undefined;
 }

@@ -29,21 +29,26 @@ import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
 import { holdersOfWholeKey, prefixTwice } from "./whole-key.js";
 
-/** The longest time, in ms, that `close` waits for releases, even if `backendTimeout` is longer. */
+/** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const closeTimeout = 10_000;
 
-/** The `Locks` that a user gets: all keys start with one prefix. */
+/**
+ * The implementation of `Locks`. It validates arguments, applies the prefix and the defaults, and delegates to the
+ * `LockCoordinator`.
+ */
 export class ScopedLocks implements Locks {
   static {
     showAs(this.prototype, () => "Locks {}");
   }
 
-  /** Tells those who listen to these locks. Does nothing for locks of another copy of the package, or of a test. */
+  /**
+   * Emits a warning on `locks`. Does nothing if `locks` is a test double or comes from another copy of this package.
+   */
   static warn(locks: Locks, notice: ProviderNotice): void {
     if (#coordinator in locks) locks.#coordinator.emitter.warn(notice);
   }
 
-  /** Emits `tickEnded`, for the same locks as `warn`. */
+  /** Emits `tickEnded` on `locks`, with the same exceptions as `warn`. */
   static endTick(
     locks: Locks,
     key: string,
@@ -58,7 +63,7 @@ export class ScopedLocks implements Locks {
   readonly #coordinator: LockCoordinator;
   readonly #defaults: Defaults;
   readonly #prefix: string;
-  /** Closes what was opened for these locks. Left out for locks that `prefixed` made. */
+  /** Closes the backend that `createLocks` opened. `undefined` in the views that `prefixed` returns. */
   readonly #closeProvider: (() => Promise<void>) | undefined;
   #closing: Promise<void> | undefined;
 
@@ -84,7 +89,8 @@ export class ScopedLocks implements Locks {
   ): Promise<{ result: Result } | undefined> {
     const { options, task } = parseSectionArguments("tryWithLock", key, rest);
     const lock = await this.#coordinator.acquire(this.#request(key, options, true));
-    return lock && { result: await runAndRelease(lock, task) };
+    if (lock === undefined) return undefined;
+    return { result: await runAndRelease(lock, task) };
   }
 
   acquire(key: string, options?: AcquireOptions): Promise<Lock> {
@@ -99,14 +105,17 @@ export class ScopedLocks implements Locks {
     checkFields("options", options, acquireFields);
     const { waitTimeout = this.#defaults.waitTimeout } = options;
     if (Array.isArray(keys) && keys.length === 0) {
-      // Without a key, no request would notice bad options, closed locks or an aborted signal.
+      // With no keys, nothing else would detect invalid options, a closed `Locks` or an aborted signal.
       const { signal } = checkLockRequest("", options, this.#defaults, false);
       this.#coordinator.checkOpen();
       if (signal?.aborted) throw signal.reason;
     }
-    // Checks all keys before it asks for the first lock: whoever waits for that may be waiting for one that this section has.
+    // Check every key for re-entry before acquiring any. Otherwise this call could deadlock on an early key whose
+    // holder is waiting for a later key that the enclosing section holds.
     if (Array.isArray(keys)) {
-      for (const key of keys) if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
+      for (const key of keys) {
+        if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
+      }
     }
     const withTimeout = { ...options, waitTimeout };
     const check = (all: readonly string[]) =>
@@ -126,12 +135,15 @@ export class ScopedLocks implements Locks {
     const wholeKey = this.#wholeKey(key);
     this.#coordinator.checkOpen(wholeKey);
     const call = provider.inspect?.bind(provider);
-    if (!call) throw new LockConfigError("inspect", key, "a backend whose provider can inspect", wholeKey);
-    // The caller may go on to `forceRelease` with a token of the answer.
+    if (!call) {
+      const message = `Cannot inspect "${wholeKey}": this backend's provider does not implement inspect.`;
+      throw new LockConfigError("inspect", key, "a backend that supports inspect", wholeKey, undefined, message);
+    }
+    // Request stable tokens, because the caller may pass one of them to `forceRelease`.
     const look = async () => statusWithJson(await call(wholeKey, { keepTokens: true }));
     const status = await askBackend(look, this.#defaults.backendTimeout, wholeKey);
     if (status.holders.length > 0) return status;
-    // This serves a warning only, so its failure must not cost the result.
+    // This request only serves a warning, so its failure must not fail the call.
     const listed = await this.#holdersOfWholeKey(key).catch(() => []);
     if (listed.length > 0) this.#coordinator.emitter.warn(prefixTwice("inspect", this.#prefix, key));
     return status;
@@ -141,11 +153,14 @@ export class ScopedLocks implements Locks {
     const { provider } = this.#coordinator;
     checkText("pattern", pattern);
     this.#coordinator.checkOpen();
-    if (!provider.list) throw new LockConfigError("list", pattern, "a backend whose provider can list its locks");
+    if (!provider.list) {
+      const message = "Cannot list locks: this backend's provider does not implement list.";
+      throw new LockConfigError("list", pattern, "a backend that supports list", undefined, undefined, message);
+    }
     try {
       for await (const found of provider.list(this.#prefix + pattern)) {
         const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
-        // A star in the prefix is no wildcard.
+        // Filter again, because the provider treats a `*` in the prefix as a wildcard.
         const isOurs =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
         if (isOurs && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
@@ -161,7 +176,8 @@ export class ScopedLocks implements Locks {
     if (result.ended.length > 0) return result;
     const holders = await this.#holdersOfWholeKey(key);
     if (holders.length === 0) return result;
-    // A token identifies its hold. With `any`, the caller may mean a key that begins with the prefix once more.
+    // The key may come from `list` and already include the prefix. A token identifies its hold, so it is safe to retry
+    // with the key as given. With `any` that would be a guess, because the caller may really mean the doubled prefix.
     if (options.any === undefined) {
       const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
       return { ended: listed.ended, certain: listed.certain && result.certain };
@@ -183,7 +199,7 @@ export class ScopedLocks implements Locks {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // It cuts no grace short that somebody else has given.
+    // If `close` is already running, do not shorten its grace period.
     await (this.#closing ?? this.close());
   }
 
@@ -193,7 +209,7 @@ export class ScopedLocks implements Locks {
   }
 
   #acquire(key: string, options?: AcquireOptions, held?: readonly LockHandle[]): Promise<LockHandle> {
-    // Only a single try is refused.
+    // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
     return this.#coordinator.acquire(this.#request(key, options), held) as Promise<LockHandle>;
   }
 
@@ -216,7 +232,7 @@ function statusWithJson(status: LockStatus): LockStatus {
 
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
-    // Others of this process may have kept it from running since the lock was granted.
+    // Other code in this process may have blocked the event loop since the lock was granted.
     const over = lock.hold.keepAlive.loss();
     if (over) throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
     const result = await runInSection(lock, () => task(lock));

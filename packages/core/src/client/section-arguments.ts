@@ -1,14 +1,14 @@
 import { LockConfigError } from "../errors/errors.js";
 
-/** The arguments of a call that runs a task: the task, or the options and the task. */
+/** The arguments after the key: either `(task)` or `(options, task)`. */
 export type SectionArguments<Options, Task> = readonly [Task] | readonly [Options | undefined, Task];
 
-/** The method that was called, for messages. */
+/** The name of the calling method, for error messages. */
 export type SectionMethod = "withLock" | "tryWithLock" | "withAnyStripe";
 
-const accepted = "a function, behind the key and the options";
+const accepted = "a function, after the key and the options";
 
-/** Separates the options from the task. Throws a `LockConfigError` that names the mistake. */
+/** Separates the options from the task. Throws a `LockConfigError` that explains common mistakes. */
 export function parseSectionArguments<Options, Task>(
   method: SectionMethod,
   key: unknown,
@@ -28,7 +28,8 @@ function mistakeIn(method: SectionMethod, given: readonly unknown[]): string | u
   if (typeof given[0] === "function") {
     return `${method} takes the options before the task. Write ${start}options, task).`;
   }
-  // A synchronous function that returns nothing looks like a missing task, but it counts as an argument.
+  // `withLock(key, work())` passes `undefined` if `work` is synchronous. Unlike a missing task, that counts as an
+  // argument.
   const last = given.at(-1);
   if (given.length > 0 && last === undefined) {
     return `${method} needs a function but got undefined. If you wrote ${start}work()), the work has run without the lock. Write ${start}() => work()).`;

@@ -4,8 +4,9 @@ import { hasCode } from "../errors/errors.js";
 import { askBackend } from "./ask-backend.js";
 
 /**
- * `list` yields keys with their prefix, while other calls add the prefix. For a key that may come from `list`, this
- * resolves with the holders of the lock that has it as its whole key. For any other key it sends no request.
+ * `list` yields keys that include the prefix, while other methods add the prefix themselves, so users can end up with
+ * it twice. If `key` already starts with the prefix, this resolves with the holders of that exact key. Otherwise it
+ * sends no request.
  */
 export async function holdersOfWholeKey(
   provider: LockProvider,
@@ -18,13 +19,13 @@ export async function holdersOfWholeKey(
   try {
     return (await askBackend(inspect, backendTimeout, key))?.holders ?? [];
   } catch (error) {
-    // The key may fit no route.
+    // The key may not match any route.
     if (hasCode(error, "LOCK_CONFIG")) return [];
     throw error;
   }
 }
 
 export function prefixTwice(method: string, prefix: string, key: string): ProviderNotice {
-  const found = `${method} has added the prefix "${prefix}" to "${key}", and "${prefix}${key}" is free, but "${key}" is held`;
-  return { code: "PREFIX_TWICE", key, message: `${found}. For a lock from list(), pass its relativeKey.` };
+  const problem = `${method} added the prefix "${prefix}" to "${key}". "${prefix}${key}" is free, but "${key}" is held.`;
+  return { code: "PREFIX_TWICE", key, message: `${problem} For a lock from list(), pass its relativeKey.` };
 }

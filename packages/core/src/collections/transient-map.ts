@@ -1,10 +1,13 @@
-/** Entries without a value after which the others move to a new table, at least. */
+/** The map is rebuilt when tombstones outnumber live entries by this much. */
 const mostEmpty = 1_000;
 
 /**
- * A map whose entries come and go at a high rate. A `Map` of V8 that lives long keeps what was removed from it in memory until a full
- * garbage collection: its old tables refer to the new ones. It also makes a new table when its last entry leaves. For locks that are held for
- * microseconds, that costs more than all the rest. So this map only empties an entry that is removed, and begins anew now and then.
+ * A map for entries that are added and removed at a high rate.
+ *
+ * In V8, a long-lived `Map` keeps removed values in memory until a full garbage collection, because its old hash tables
+ * point to the new ones. It also allocates a new table whenever its last entry is removed. For locks that are held for
+ * microseconds, this costs more than everything else combined. So `delete` only leaves a tombstone (`undefined`), and
+ * the map is rebuilt occasionally.
  */
 export class TransientMap<Key, Value extends object> {
   #entries = new Map<Key, Value | undefined>();
@@ -31,10 +34,14 @@ export class TransientMap<Key, Value extends object> {
     this.#entries = new Map(this.entries());
   }
 
-  /** Returns a copy, which stays the same when entries come and go. Keys that never come twice are in their order. */
+  /**
+   * Returns a snapshot that later changes do not affect. It is in insertion order, provided that no key is ever reused.
+   */
   entries(): readonly (readonly [Key, Value])[] {
     const found: [Key, Value][] = [];
-    this.#entries.forEach((value, key) => value && found.push([key, value]));
+    this.#entries.forEach((value, key) => {
+      if (value !== undefined) found.push([key, value]);
+    });
     return found;
   }
 }

@@ -3,37 +3,47 @@ import { maskedName } from "../errors/masked-text.js";
 import { acceptedInstead } from "./misplaced-option.js";
 import type { Signal } from "./signal.js";
 
-/** ms */
+/** The maximum delay that `setTimeout` accepts, about 24 days. */
 export const longestTimer: number = 2 ** 31 - 1;
-/** ms of the shortest lease. */
 export const shortestTtl = 10;
 
-/** Checks a ttl: whole ms, which every backend can keep, and long enough to be renewed. Throws `LockConfigError`. */
+/**
+ * Validates a ttl. It must be a whole number of milliseconds, so that every backend can store it, and long enough to be
+ * renewed. Throws `LockConfigError`.
+ */
 export function checkTtl(ttl: unknown, key?: string): number {
   if (Number.isInteger(ttl) && (ttl as number) >= shortestTtl && (ttl as number) <= longestTimer) return ttl as number;
   throw new LockConfigError("ttl", ttl, `a whole number of milliseconds from ${shortestTtl} to ${longestTimer}`, key);
 }
 
-/** Checks a time: ms from `least` up to 24 days, or `Infinity`. Throws `LockConfigError`. */
+/**
+ * Returns the value if it is `Infinity` or a number of milliseconds from `minMs` up to about 24 days. Otherwise throws
+ * `LockConfigError`.
+ */
 export function checkDuration(field: string, value: unknown, least: number, key?: string): number {
   if (value === Number.POSITIVE_INFINITY) return value;
   if (typeof value === "number" && value >= least && value <= longestTimer) return value;
   throw new LockConfigError(field, value, `milliseconds from ${least} to ${longestTimer}, or Infinity`, key);
 }
 
-/** Checks the ms after which a lease ends by itself: no lease is for ever. Throws `LockConfigError`. */
+/**
+ * Validates the time until a lease expires. Unlike `checkDuration`, it rejects `Infinity`, because every lease must
+ * expire.
+ */
 export function checkEnd(field: string, value: unknown, key?: string): number {
   if (typeof value === "number" && value >= 0 && value <= longestTimer) return value;
   throw new LockConfigError(field, value, `milliseconds from 0 to ${longestTimer}`, key);
 }
 
-/** Returns the value if it is one of those that are accepted. Throws `LockConfigError` otherwise. */
+/** Returns the value if it is one of `accepted`. Otherwise throws `LockConfigError`. */
 export function checkOneOf<Value>(field: string, value: unknown, accepted: readonly Value[], key?: string): Value {
-  for (const one of accepted) if (one === value) return one;
-  throw new LockConfigError(field, value, accepted.map((one) => JSON.stringify(one)).join(" or "), key);
+  for (const candidate of accepted) {
+    if (candidate === value) return candidate;
+  }
+  throw new LockConfigError(field, value, accepted.map((candidate) => JSON.stringify(candidate)).join(" or "), key);
 }
 
-/** Returns the signal if it is one, or `undefined`. Throws `LockConfigError` otherwise. */
+/** Returns the value if it is `undefined` or has the shape of an `AbortSignal`. Otherwise throws `LockConfigError`. */
 export function checkSignal(signal: Signal | undefined, key?: string): Signal | undefined {
   if (signal === undefined) return signal;
   const { aborted, addEventListener, removeEventListener } = (signal ?? {}) as Partial<Signal>;
@@ -43,14 +53,16 @@ export function checkSignal(signal: Signal | undefined, key?: string): Signal | 
   throw new LockConfigError("signal", signal, "an AbortSignal", key);
 }
 
-/** Throws `LockConfigError` for more of something than anybody needs: a mistake must not keep the process busy for minutes. */
+/**
+ * Throws `LockConfigError` if a count is implausibly large, so that a mistake cannot keep the process busy for minutes.
+ */
 export function checkCount(field: string, count: number, most: number): void {
   if (count > most) throw new LockConfigError(field, count, `${most} at most`);
 }
 
 /**
- * Throws `LockConfigError` for a value without fields of its own: it would have no effect, although the caller meant
- * something by it.
+ * Throws `LockConfigError` unless the value can be an options object. An iterable, a promise or a signal has no option
+ * fields, so it would be silently ignored even though the caller meant something by it.
  */
 export function checkObject(what: string, value: unknown, accepted = "an object"): asserts value is object {
   if (typeof value !== "object" || value === null || Symbol.iterator in value) {
@@ -61,11 +73,12 @@ export function checkObject(what: string, value: unknown, accepted = "an object"
 }
 
 /**
- * Throws `LockConfigError` for an object whose class has getters for any of these fields, by default for whatever: they are no fields of its
- * own, and would be left out where options are copied.
+ * Throws `LockConfigError` if the object's class defines a getter for one of `fields`, or any getter if `fields` is
+ * omitted. Such getters are not own properties, so they would be lost when the options are copied.
  */
 export function checkPlain(what: string, value: object, fields?: readonly string[]): void {
-  // The last prototype is that of all objects, which may be of another realm.
+  // Skip the last prototype. It is `Object.prototype`, possibly from another realm, so it cannot be compared by
+  // identity.
   for (let prototype = parentOf(value); prototype && parentOf(prototype); prototype = parentOf(prototype)) {
     const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
     const [getter] = members.find(([name, member]) => member.get && (fields?.includes(name) ?? true)) ?? [];
@@ -80,15 +93,15 @@ function parentOf(value: object): object | null {
 }
 
 /**
- * Throws `LockConfigError` unless the options are an object with these fields only: a misspelt option must not silently
- * have its default.
+ * Throws `LockConfigError` unless `options` is an object with no fields other than `fields`. This prevents a misspelled
+ * option from silently falling back to its default.
  */
 export function checkFields(what: string, options: unknown, fields: readonly string[]): void {
   checkObject(what, options);
   checkPlain(what, options, fields);
   for (const [field, value] of Object.entries(options)) {
     if (fields.includes(field)) continue;
-    // A name without a value may be the rest of a password with & in it, in a URL.
+    // Hide a name that has no value: in a URL, it may be the tail of a password that contains `&`.
     const shown = value === "" ? "…" : maskedName(field);
     throw new LockConfigError(what, shown, acceptedInstead(field, fields));
   }

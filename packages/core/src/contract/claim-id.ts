@@ -1,7 +1,7 @@
-/** Loaded with the first claim: the module takes as long to load as core itself. */
+/** Loaded on first use, because `node:crypto` takes as long to load as all of core. */
 let randomId: (() => string) | undefined;
 
-/** Returns an id for a claim that nobody can guess. */
+/** Returns a unique, unguessable id for a claim. */
 export function newClaimId(): string {
   randomId ??= process.getBuiltinModule("node:crypto").randomUUID;
   return randomId();

@@ -3,33 +3,34 @@ import type { Guarantees } from "./guarantees.js";
 import { checkKey, checkText } from "./text.js";
 
 /**
- * `exclusive`: one holder, or up to `limit` of a semaphore. `shared`: any number of readers, and no exclusive holder
- * beside them.
+ * An `"exclusive"` lock has one holder, or up to `limit` holders if it is a semaphore. A `"shared"` lock admits any
+ * number of readers, but no exclusive holder at the same time.
  */
 export type LockMode = "exclusive" | "shared";
 
-/** The lock that a claim is for. */
+/** Describes the lock that a claim is for. Core passes it to `LockProvider.claim`. */
 export interface ClaimRequest {
+  /** The full key, including the prefix. */
   readonly key: string;
-  /** Unique to this claim, and nobody can guess it. */
+  /** A unique, unguessable id for this claim. */
   readonly id: string;
-  /** A label for people who inspect the lock. */
+  /** A label that identifies the holder to operators. */
   readonly owner: string;
-  /** ms that a dead holder keeps the lock. */
+  /** How long a crashed holder blocks others, in milliseconds. */
   readonly ttl: number;
   readonly mode: LockMode;
-  /** The number of holders that a semaphore admits; 1 for every other lock. */
+  /** The number of concurrent holders of a semaphore, or 1 for any other lock. */
   readonly limit: number;
   /**
-   * true: a claim that is refused keeps a place in the backend's queue. false: it takes the lock only if it is free and
-   * nobody waits, and leaves no place.
+   * If true, a claim that finds the lock held joins the backend's queue. If false, the claim acquires the lock only if
+   * it is free and has no waiters, and leaves no queue entry behind.
    */
   readonly join: boolean;
 }
 
 /**
- * Checks a request for a provider. Throws `LockConfigError` when the key or the owner breaks the rule for text, or when
- * the request asks for a mode or a limit that the guarantees do not list.
+ * Validates a request on behalf of a provider. Throws `LockConfigError` if the key or owner fails `checkText`, or if
+ * the guarantees do not include the requested mode or semaphores.
  */
 export function checkRequest(
   guarantees: Guarantees,
@@ -50,18 +51,24 @@ export function checkRequest(
   }
 }
 
-/** Makes the error for a claim whose limit is not the one that others use for the key at present. */
+/** Creates the error for a claim whose limit differs from the limit that other clients are using for the key. */
 export function limitConflict(
   { key, limit }: Pick<ClaimRequest, "key" | "limit">,
   used: number | string,
   cause?: unknown,
 ): LockConfigError {
-  return new LockConfigError("limit", limit, `${used}, which others use for this key at present`, key, cause);
+  return new LockConfigError(
+    "limit",
+    limit,
+    `${used}, the limit that other clients are using for this key`,
+    key,
+    cause,
+  );
 }
 
-/** Makes the error for a caller who needs a hold that outlives its process, where the backend ends it with the process. */
+/** Creates the error for a caller that needs a lock to outlive its process, on a backend without leases. */
 export function notLeased({ alive }: Guarantees, key: string): LockConfigError {
-  const accepted =
-    '"lease": a key whose backend keeps a hold for its time, also when its process ends (Redis, SQL with strategy "version", memory)';
-  return new LockConfigError("alive", alive, accepted, key);
+  const backends = 'Redis, SQL with strategy "version", or memory';
+  const message = `The lock "${key}" must be able to outlive its process, but this backend ties locks to a session or connection. Use a backend with leases: ${backends}.`;
+  return new LockConfigError("alive", alive, `"lease" (${backends})`, key, undefined, message);
 }

@@ -2,104 +2,117 @@ import type { FencingToken } from "./fencing-token.js";
 import type { Signal } from "./signal.js";
 
 /**
- * One attempt to get one lock, from the first request to the release: it waits, holds, or is over. A claim serves once.
- * These are the members that every claim has; `LeaseClaim` and `SessionClaim` add how it stays alive.
+ * One client's request for one lock, from the first attempt to the release. A claim is waiting, holding or finished,
+ * and is never reused. This interface has the common members; `LeaseClaim` and `SessionClaim` add the way the hold
+ * stays alive.
  *
- * Core chooses deadlines, repeats a release that fails, and releases once more after an attempt without an answer. The
- * claim settles by the deadline, leaves no hold after a late attempt, and lets no release overtake an attempt.
- * `ClaimSteps` does that for a claim that takes one step at a time.
+ * Core chooses the deadlines, retries a failed release, and releases again after an attempt that got no reply. The
+ * claim must settle each attempt by its deadline, leave no hold behind after a late attempt, and never let a release
+ * overtake an attempt. `ClaimSteps` implements these rules for a claim that runs one operation at a time.
+ *
+ * Deadlines and other points in time are values of `monotonicNow()`.
  */
 export interface BaseClaim {
   /**
-   * ms that a dead holder keeps the lock, where the backend does not keep the requested ttl. Final once a token was
-   * returned.
+   * The effective ttl in milliseconds, if the backend does not apply the requested one. It must not change after a
+   * token has been returned.
    */
   readonly ttl?: number | undefined;
   /**
-   * Tries to take the lock. Resolves with a token when the claim holds it. The token proves that the hold existed at
-   * the server during this call, and every lease in it starts again with the full ttl. A claim that held the lock
-   * already gets the same token. Resolves with `undefined` when the lock is not free now. Rejects when the outcome is
-   * unknown, unless the error says `noEffect`. Waiters go on after an error with `retryable: true`. Settles by
-   * `deadline` (monotonic ms). After that, this attempt must not take effect any more; a hold
-   * that the claim had before stays.
+   * Tries to acquire the lock. Resolves with a fencing token if the claim holds the lock, and with `undefined` if the
+   * lock is not free. A token proves that the hold existed on the server at some point during this call, and that its
+   * leases restarted with the full ttl. A claim that already holds the lock gets the same token again.
    *
-   * `proposed`: a token that a quorum hopes to get from all its members. The backend may give it, if it is larger than
-   * every token of the key before; later tokens are larger then. It may always give one of its own instead.
+   * A rejection means that the outcome is unknown, unless the error has `noEffect: true`. Waiters retry after an error
+   * with `retryable: true`.
+   *
+   * The call must settle by `deadline`, and the attempt must not take effect after that. A hold that the claim already
+   * had is unaffected.
+   *
+   * `proposed` is a token that a quorum would like to get from all its members. The backend may issue it if it is
+   * larger than every earlier token for the key, and later tokens must then be larger still. The backend is always free
+   * to issue its own token instead.
    */
   tryAcquire(deadline: number, proposed?: FencingToken): Promise<FencingToken | undefined>;
   /**
-   * For a backend that takes proposals, whose tokens follow its clock: a token that this clock has certainly reached by
-   * now. `undefined`: the clock is not known.
+   * For a backend that accepts proposed tokens and derives tokens from its clock: a token value that the clock has
+   * certainly reached. `undefined` if the clock is not known.
    */
   readonly tokenClock?: number | undefined;
-  /** The `owner` of a holder, where the last refusal told it. */
+  /** The `owner` of a current holder, if the last unsuccessful attempt reported one. */
   readonly holder?: string | undefined;
   /**
-   * True once the claim has learned that its hold was revoked. It then lets `renew` resolve with false or aborts `lost`, but the hold stays at the
-   * backend until `release`, or until it runs out.
+   * True once the claim has learned that its hold was revoked. The claim must then resolve `renew` with false or abort
+   * `lost`. The hold remains on the backend until it is released or expires.
    */
   readonly revoked?: boolean | undefined;
   /**
-   * Resolves when another `tryAcquire` may succeed, also when that became true before the call. Also resolves when the
-   * connection is lost: nobody would tell of a free lock any more, and waiters learn from `tryAcquire` what is wrong.
-   * May resolve early; must resolve on abort. Leaves nothing running when it resolves. Without this method core asks again and again, with jitter.
+   * Resolves when another `tryAcquire` may succeed, even if that became true before this call. It must also resolve
+   * when the connection is lost, because no notification would arrive and the next `tryAcquire` reports the problem. It
+   * must resolve when the signal aborts, may resolve early, and must leave nothing running afterwards.
+   *
+   * Without this method, core polls with jitter.
    */
   readonly waitTurn?: ((signal: Signal) => Promise<void>) | undefined;
   /**
-   * Monotonic ms since when a question of `waitTurn` has had no answer, although the backend answers such a question at
-   * once; `undefined`: there is none.
+   * If `waitTurn` has sent a request that the backend normally answers immediately and the reply is outstanding, the
+   * time at which it was sent. Otherwise `undefined`.
    */
   readonly silentSince?: number | undefined;
   /**
-   * Gives up the hold or the place in the queue. May be called at any time, also during another call: if that call
-   * succeeds later, the release undoes it. Idempotent. Never harms the current holder.
+   * Releases the hold or leaves the queue. It may be called at any time, even while another call is pending; if that
+   * call succeeds later, the release must undo it. It must be idempotent and must never affect another holder.
    */
   release(): Promise<void>;
   /**
-   * Gives up the hold as `release` does, and takes the lock for `next` in the same request if that claim is the next in
-   * the queue. `next` is a claim of the same provider and key that waits, or is about to. Resolves with the token of
-   * `next`, or with `undefined` when `next` does not hold the lock; the own hold has ended in both cases. Rejects when
-   * the outcome is unknown: the caller releases this claim again, and `next` asks for itself. Settles by `deadline`
-   * (monotonic ms).
+   * Like `release`, but the same request also acquires the lock for `next` if that claim is first in the queue. `next`
+   * belongs to the same provider and key, and is waiting or about to wait.
+   *
+   * Resolves with the token of `next`, or with `undefined` if `next` did not get the lock. Either way, this claim's
+   * hold has ended. Rejects if the outcome is unknown; core then releases this claim again, and `next` makes its own
+   * attempt. Must settle by `deadline`.
    */
   readonly handOver?: ((next: Claim, deadline: number) => Promise<FencingToken | undefined>) | undefined;
   /**
-   * Makes every later token of this key larger than `floor`. For a claim that holds the lock; resolves with false when
-   * it does not.
+   * Ensures that all later tokens for this key are larger than `floor`. Resolves with false if the claim does not hold
+   * the lock.
    */
   readonly raise?: ((floor: FencingToken) => Promise<boolean>) | undefined;
-  /** Turns an exclusive hold into a shared one in one step. Resolves with false when the hold is gone. */
+  /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */
   readonly downgrade?: (() => Promise<boolean>) | undefined;
 }
 
 /**
- * A claim whose hold lives as long as its lease is renewed. One with `join: false` may be left to expire without a `release`,
- * so its provider must not keep it in memory until that call.
+ * A claim whose hold lasts as long as its lease is renewed. Core may let a claim with `join: false` expire without
+ * calling `release`, so the provider must not rely on that call to free its memory.
  */
 export interface LeaseClaim extends BaseClaim {
-  /** Restarts the lease at `ttl` ms. Resolves with false when the hold is certainly gone; rejects when nobody knows. */
+  /**
+   * Restarts the lease with `ttl` milliseconds. Resolves with false if the hold is certainly lost, and rejects if the
+   * outcome is unknown.
+   */
   renew(ttl: number): Promise<boolean>;
-  /** Aborts when the hold is certainly gone, where the backend tells. */
+  /** Aborts when the hold is certainly lost, if the backend can report that. */
   readonly lost?: Signal | undefined;
 }
 
-/** A claim whose hold lives as long as its session or connection. */
+/** A claim whose hold lasts as long as its session or connection. */
 export interface SessionClaim extends BaseClaim {
-  /** Aborts when the hold is certainly gone. */
+  /** Aborts when the hold is certainly lost. */
   readonly lost: Signal;
   /**
-   * Returns the monotonic ms up to which the hold is certain. Counts from before the last acknowledged heartbeat was
-   * sent.
+   * Returns the time until which the lock is certainly held, counted from just before the last acknowledged heartbeat
+   * was sent.
    */
   certainUntil(): number;
-  /** Sends a heartbeat, which moves `certainUntil`. Core calls it every third of the ttl. */
+  /** Sends a heartbeat, which advances `certainUntil`. Core calls it after every third of the ttl. */
   readonly renew?: ((ttl: number) => Promise<boolean>) | undefined;
 }
 
-/** A claim of either kind. */
+/** One client's request for one lock. See `BaseClaim` for the rules that an adapter must follow. */
 export type Claim = LeaseClaim | SessionClaim;
 
-/** True if the hold ends by its time alone, and not with its process. */
+/** True if the hold expires at a set time, rather than when its session or connection ends. */
 export function isLease(claim: Claim): claim is LeaseClaim {
   return !("certainUntil" in claim);
 }

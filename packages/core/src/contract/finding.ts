@@ -1,9 +1,9 @@
-/** One thing that a provider has found out about its server. */
+/** The result of one check that `LockProvider.diagnose` ran against its server. */
 export interface Finding {
-  /** What was looked at: `version`, `eviction`, `persistence`, `replica`, `pooler`, `schema` … */
+  /** The name of the check, such as `version`, `eviction`, `persistence`, `replica`, `pooler` or `schema`. */
   readonly check: string;
-  /** `"warn"`: locks work, with a risk. `"fail"`: they do not work, or may exclude nobody. */
+  /** `"warn"` means that locks work, but with a risk. `"fail"` means that they do not work or may not be exclusive. */
   readonly level: "ok" | "warn" | "fail";
-  /** One line for people, which says what to do if anything is wrong. */
+  /** One human-readable line. If something is wrong, it explains what to do. */
   readonly message: string;
 }

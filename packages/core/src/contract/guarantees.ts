@@ -1,22 +1,22 @@
-/** The promises of a backend, as data. A law of the conformance suite backs each of them. */
+/** What a backend guarantees, in machine-readable form. A conformance test verifies each guarantee. */
 export interface Guarantees {
-  /** The scope within which a hold is exclusive, or the kind of agreement that makes it so. */
+  /** The scope within which a lock is exclusive, or the kind of agreement between servers that makes it exclusive. */
   readonly exclusion: "process" | "host" | "server" | "quorum" | "consensus";
-  /** The effect of a failover on an acknowledged hold; `none`: there is no failover. */
+  /** Whether an acknowledged hold survives a failover. `"none"` means that the backend has no failover. */
   readonly failover: "keeps" | "may-forget" | "none";
-  /** When a later fencing token is certainly larger than all before it. */
+  /** The conditions under which each fencing token is certainly larger than all earlier ones. */
   readonly fencing: "always" | "unless-data-and-clock-lost" | "best-effort";
-  /** The thing that keeps a hold alive: its lease, its session, or its connection. */
+  /** What keeps a hold alive. Only a lease can outlive the process that holds it. */
   readonly alive: "lease" | "session" | "connection";
-  /** The order in which waiting claims are served. */
+  /** The order in which waiters get the lock. */
   readonly order: "fifo" | "none";
-  /** How a waiting claim learns that the lock may be free: the backend tells it, or it asks again and again. */
+  /** Whether the backend notifies a waiter that the lock may be free, or the waiter has to poll. */
   readonly waiting: "push" | "poll";
-  /** The kinds of locks that the backend offers. */
+  /** The kinds of lock that the backend supports. */
   readonly modes: readonly ("exclusive" | "shared" | "semaphore")[];
 }
 
-/** Every value that a guarantee can have, the strongest first. */
+/** The possible values of each guarantee, strongest first. */
 export const guaranteeValues: {
   readonly [Guarantee in keyof Guarantees]: Guarantee extends "modes"
     ? Guarantees["modes"]

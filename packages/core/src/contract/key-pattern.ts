@@ -1,4 +1,4 @@
-/** Returns true if a key fits a pattern, in which each `*` stands for any number of characters, also none. */
+/** Returns true if the key matches a glob pattern in which `*` stands for zero or more characters. */
 export function fitsPattern(pattern: string, key: string): boolean {
   const [start = "", ...rest] = pattern.split("*");
   const end = rest.pop();

@@ -1,34 +1,49 @@
 import type { LockMode } from "./claim-request.js";
 import type { FencingToken } from "./fencing-token.js";
 
-/** One holder of a lock, as `inspect` shows it. In JSON, its fencing token is a decimal string. */
+/** One holder of a lock, as reported by `inspect`. `JSON.stringify` writes its fencing token as a decimal string. */
 export interface HolderStatus {
+  /** The label that the holder passed as `owner`. */
   readonly owner: string;
   readonly mode: LockMode;
   readonly fencingToken: FencingToken;
-  /** true: the holder's own token may be smaller, as on ZooKeeper and in a quorum. A provider has to tell that only if it is asked to `keepTokens`. */
+  /**
+   * True if the token that the holder itself received may be smaller than `fencingToken`, as on ZooKeeper and in a
+   * quorum. A provider only needs to set this when it is called with `keepTokens`.
+   */
   readonly tokenMayDiffer?: true | undefined;
-  /** When the hold began, in ms since 1970 by the clock of the backend; on ZooKeeper, when its claim began to wait. Left out where that is not known. */
+  /**
+   * When the hold began, in milliseconds since the Unix epoch on the backend's clock. On ZooKeeper, this is when the
+   * claim began to wait. Omitted if unknown.
+   */
   readonly since?: number | undefined;
-  /** ms until the hold ends unless it is renewed; left out where the backend has no such time. `Infinity`: it stays until `forceRelease`. */
+  /**
+   * Milliseconds until the hold expires unless it is renewed. Omitted if the backend has no expiry time. `Infinity`
+   * means that only `forceRelease` can end the hold.
+   */
   readonly expiresIn?: number | undefined;
 }
 
-/** One claim that waits for a lock, as `inspect` shows it. */
+/** One claim that is waiting for a lock, as reported by `inspect`. */
 export interface WaiterStatus {
   readonly owner: string;
   readonly mode: LockMode;
 }
 
-/** The holders and waiters of one lock at the time of the call. */
+/** A snapshot of the holders and waiters of one lock. */
 export interface LockStatus {
-  /** The whole key, prefix included. */
+  /** The full key, including the prefix. */
   readonly key: string;
-  /** Set by `list` of locks with a prefix: the key without it, as `inspect` and `forceRelease` take it. */
+  /**
+   * The key without the prefix, as `inspect` and `forceRelease` expect it. `list` sets it if the `Locks` has a prefix.
+   */
   readonly relativeKey?: string | undefined;
-  /** true in `list` where the backend has stored only the beginning of a long key, with a hash behind it. Other calls need the whole key. */
+  /**
+   * Set by `list` if the backend stores only the start of a long key, followed by a hash. Other methods need the
+   * complete key.
+   */
   readonly keyIsCut?: true | undefined;
   readonly holders: readonly HolderStatus[];
-  /** In the order in which they will be served, where the backend knows that. */
+  /** In the order in which they will get the lock, if the backend knows it. */
   readonly waiters: readonly WaiterStatus[];
 }

@@ -1,25 +1,32 @@
 import type { LockStatus } from "./lock-status.js";
 
-/** Ends the key of the lock that marks a job's run as finished, and begins its owner label. */
+/**
+ * A mark is a lock that records that a job's run has finished. Its key ends with this tag, and its owner starts with
+ * it.
+ */
 export const markTag = "#dlock:finished";
-/** A longer key of a job is cut, so that the key of its mark stays within the 1,024 bytes of a key. */
+/** Longer job keys are truncated, so that the key of the mark stays within the limit of 1,024 bytes. */
 const maxJobKeyBytes = 1_024 - markTag.length;
 const cutBytes = 900;
 
-/** Returns the key of a job's mark. It begins with the job's key, so that prefixes and permissions cover both. */
+/**
+ * Returns the key of a job's mark. It starts with the job's key, so that the same prefixes and permissions cover both.
+ */
 export function markKeyOf(key: string): string {
   if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;
   const hash = process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest("hex");
   return `${Buffer.from(key).toString("utf8", 0, cutBytes)}~${hash}${markTag}`;
 }
 
-/** Returns the key of the job for the key of a mark, and any other key unchanged. A mark belongs on the backend of its job. */
+/**
+ * Maps a mark's key to its job's key, so that both are routed to the same backend. Other keys are returned unchanged.
+ */
 export function withoutMarkTag(key: string): string {
-  // A key that is no string has to reach the provider, which refuses it with a typed error.
+  // Pass a non-string key through, so that the provider can reject it with a typed error.
   return typeof key === "string" && key.endsWith(markTag) ? key.slice(0, -markTag.length) : key;
 }
 
-/** Returns true for the lock of a mark, which is bookkeeping and excludes no caller. */
+/** Returns true if the lock is a mark, which is internal bookkeeping and blocks no caller. */
 export function isMark({ key, keyIsCut, holders }: LockStatus): boolean {
   return key.endsWith(markTag) || (keyIsCut === true && holders.some(({ owner }) => owner.startsWith(markTag)));
 }

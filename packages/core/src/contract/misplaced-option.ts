@@ -1,6 +1,6 @@
 import { LockConfigError } from "../errors/errors.js";
 
-/** The names of the options of `createLocks`. */
+/** The option names that `createLocks` accepts. */
 export const locksFields: readonly string[] = [
   "ttl",
   "waitTimeout",
@@ -12,38 +12,39 @@ export const locksFields: readonly string[] = [
   "connect",
 ];
 
-const usersPrefix = "what goes in front of every key, on every backend, is createLocks(…, { prefix })";
+const usersPrefix = "to prepend a string to every key on any backend, use createLocks(…, { prefix })";
 
-/** Options that are easily given in the wrong place, and what to write instead. */
+/** Advice for options that users often pass to the wrong function. */
 const rightPlaces: Readonly<Record<string, string>> = {
-  prefix: `no prefix here: ${usersPrefix}; a backend's own space is "namespace" in Redis, the chroot in a URL of ZooKeeper, "schema" and "table" in SQL`,
-  namespace: `no namespace here: it is Redis' own space, an option in the URL or entry for createLocks, { url, namespace }, and in redisProvider({ url }, { namespace }); ${usersPrefix}`,
+  prefix: `no prefix here: ${usersPrefix}; to choose where a backend stores its locks, use "namespace" in Redis, the chroot in a ZooKeeper URL, or "schema" and "table" in SQL`,
+  namespace: `no namespace here: it is a Redis option, so put it in the URL, in createLocks({ url, namespace }) or in redisProvider({ url }, { namespace }); ${usersPrefix}`,
 };
 
-/** Options of one backend, which stand beside its URL. */
+/** Backend options, which belong in the same object as the URL. */
 const entryOptions = ["password", "passwordFile", "tls", "strategy", "connections", "schema", "table", "adapter"];
 const urlParts = ["host", "port", "user", "username", "db", "database"];
 
-/** Returns the `accepted` text of the error for an option that is not known here. */
+/** Returns the `accepted` text for an error about an unknown option, with advice if the option belongs elsewhere. */
 export function acceptedInstead(field: string, fields: readonly string[]): string {
-  if (Object.hasOwn(rightPlaces, field)) return rightPlaces[field] as string; // just seen
+  if (Object.hasOwn(rightPlaces, field)) return rightPlaces[field] as string;
   if (fields === locksFields && entryOptions.includes(field)) {
-    return `it beside the URL of its backend: createLocks({ url, ${field} })`;
+    return `this option next to the backend's URL: createLocks({ url, ${field} })`;
   }
   if (urlParts.includes(field)) {
-    return `no ${field} here: the URL says it, as in scheme://[user:password@]host[:port]/database`;
+    return `no ${field} here: put it in the URL, as in scheme://[user:password@]host[:port]/database`;
   }
   return fields.length === 0 ? "no options here" : `only ${fields.join(", ")}`;
 }
 
 /**
- * Throws `LockConfigError` for options of `createLocks` that were given to a backend: dlock must not guess for which of
- * the two they are.
+ * Throws `LockConfigError` if an option of `createLocks` was passed to a backend. dlock must not guess which of the two
+ * the user meant it for.
  */
 export function refuseLocksOptions(path: (field: string) => string, options: Iterable<string>): void {
   for (const field of options) {
     if (!locksFields.includes(field)) continue;
-    const accepted = rightPlaces[field] ?? `it in the options of createLocks: createLocks(…, { ${field} })`;
+    const accepted =
+      rightPlaces[field] ?? `this option in the second argument of createLocks: createLocks(…, { ${field} })`;
     throw new LockConfigError(path(field), field, accepted);
   }
 }

@@ -6,86 +6,98 @@ import type { Guarantees } from "./guarantees.js";
 import type { LockStatus } from "./lock-status.js";
 
 /**
- * A backend, as core sees it. Backends differ in four things only: how a lock is taken if it is free, how a waiter
- * learns that it may be free, how a hold stays alive, and how it is given up.
+ * The interface between core and a backend. Backends differ in only four ways: how a free lock is acquired, how a
+ * waiter learns that the lock may be free, how a hold stays alive, and how it is released.
  */
 export interface LockProvider {
+  /** What this backend guarantees. Core checks the user's `require` option against it. */
   readonly guarantees: Guarantees;
   /**
-   * Returns the capacity that a key uses, where this process can hold only a limited number of locks at a time. Every hold
-   * and every wait takes one of them. Keys that share a capacity get the same object.
+   * For backends on which a process can hold only a limited number of locks at a time: returns the capacity that the
+   * key counts against. Each hold and each wait uses one slot. Keys that share a capacity must return the same object.
    */
   readonly capacityFor?: ((key: string) => HoldCapacity | undefined) | undefined;
   /**
-   * Makes a claim. Synchronous and without effect: only the methods of the claim reach the backend. Throws
-   * `LockConfigError` for a mode, limit or ttl that it cannot serve.
+   * Creates a claim. This must be synchronous and have no side effects; only the claim's methods contact the backend.
+   * Throws `LockConfigError` for an unsupported mode, limit or ttl.
    */
   claim(request: ClaimRequest): Claim;
   /** Resolves with the holders and waiters of a key. */
   readonly inspect?: ((key: string, options?: InspectOptions) => Promise<LockStatus>) | undefined;
   /**
-   * Finds the locks that somebody holds or waits for, and whose keys fit a pattern: each `*` stands for any number of characters, also none. Holds a
-   * part of them in memory at a time. A lock that changes hands meanwhile may be left out, or come twice.
+   * Yields the locks that have a holder or a waiter and whose keys match the pattern, in which `*` stands for zero or
+   * more characters. It must not load all locks into memory at the same time. A lock that changes hands during the
+   * iteration may be skipped or appear twice.
    */
   readonly list?: ((pattern: string) => AsyncIterable<LockStatus>) | undefined;
   /**
-   * Ends every hold of the key at once, before its holder knows. Resolves with false when there was none. Later tokens are larger
-   * all the same.
+   * Immediately ends every hold on the key, without notifying the holders first. Resolves with false if the key had no
+   * holder. Later tokens must still be larger than earlier ones.
    */
   readonly forceRelease?: ((key: string) => Promise<boolean>) | undefined;
   /**
-   * Asks the holder of the hold that `inspect` shows with this token to give it up. The hold stays until it is released or runs out. Its claim learns
-   * of it by its next renewal at the latest: see `revoked` there. Does nothing if there is no such hold.
+   * Requests that a holder release its lock. `fencingToken` identifies the hold, as reported by `inspect`. The hold
+   * remains until it is released or expires, and its claim must learn of the request by its next renewal (see
+   * `BaseClaim.revoked`). Does nothing if no such hold exists.
    */
   readonly revoke?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
-  /** Ends the hold that `inspect` shows with this token at once, and no other. Does nothing if there is no such hold. */
+  /** Immediately ends only the hold that `inspect` reports with this token. Does nothing if no such hold exists. */
   readonly evict?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
-  /** Asks the server about the settings that matter for locks, as `dlock doctor` shows them. Changes nothing. */
+  /** Checks the server settings that affect locking, for `dlock doctor`. It must not change anything. */
   readonly diagnose?: (() => Promise<readonly Finding[]>) | undefined;
-  /** Reaches the backend once. Rejects with `LockBackendError` when it cannot. */
+  /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
   readonly connect?: (() => Promise<void>) | undefined;
-  /** Closes what the provider opened, never a client that it was given. */
+  /** Closes the connections that the provider opened. It must never close a client that the application passed in. */
   readonly close?: (() => Promise<void>) | undefined;
 }
 
-/** What the caller of `LockProvider.inspect` needs. */
+/** The options of `LockProvider.inspect`. */
 export interface InspectOptions {
-  /** true: the waiters may be left out. All of them ask who holds, so a list of them would cost the more, the more wait. */
+  /**
+   * If true, the provider may omit the waiters. Every waiter looks up the holder, so listing the waiters each time
+   * would get more expensive as the queue grows.
+   */
   readonly holdersOnly?: boolean | undefined;
-  /** true: while these holds last, `inspect`, `revoke` and `evict` of this provider know them by the tokens of this answer. A stored token does that by itself. */
+  /**
+   * If true, the tokens in the result must keep identifying these holds in this provider's `inspect`, `revoke` and
+   * `evict` for as long as the holds last. A backend that stores its tokens meets this automatically.
+   */
   readonly keepTokens?: boolean | undefined;
 }
 
-/** A limited number of locks that this process can hold or wait for at a time. */
+/** A limit on the number of locks that this process can hold or wait for at the same time. */
 export interface HoldCapacity {
+  /** The maximum number of holds and waits combined. */
   readonly most: number;
 }
 
-/** A report of a provider about itself: a raised ttl, a reconnect, an eviction policy that can forget locks. */
+/**
+ * Something that a provider reports about itself, such as a raised ttl, a reconnect, or an eviction policy that can
+ * drop locks. The application receives it as a `warning` event.
+ */
 export interface ProviderNotice {
-  /** Stable, for programs: `TTL_RAISED`, `RECONNECTED` … */
+  /** A stable identifier for programs to match on, such as `TTL_RAISED` or `RECONNECTED`. */
   readonly code: string;
-  /** For people. */
+  /** A human-readable description. */
   readonly message: string;
+  /** The key that the notice is about, if any. */
   readonly key?: string | undefined;
+  /** The error that caused the notice, if any. */
   readonly error?: unknown;
-  /** The address of a text about the code. Default: the page of dlock, which has the codes of its own adapters. */
+  /** A link to the documentation of the code. Default: dlock's error reference, which covers the built-in adapters. */
   readonly helpUrl?: string | undefined;
 }
 
-/** The place where a provider reports. */
+/** What core passes to a provider so that it can report notices. */
 export interface ProviderContext {
-  /** Never throws. */
+  /** Emits the notice as a `warning` event. Never throws. */
   emit(notice: ProviderNotice): void;
 }
 
-/**
- * Makes a provider from the URL and the other fields of a configuration entry. An adapter package exports it as
- * `createProvider`.
- */
+/** Creates a provider from a configuration entry. An adapter package exports this function as `createProvider`. */
 export type ProviderFactory = (entry: ProviderEntry, context: ProviderContext) => LockProvider | Promise<LockProvider>;
 
-/** The URL of a backend, and the options that its adapter understands. */
+/** The URL of a backend, plus any options for its adapter. */
 export interface ProviderEntry {
   readonly url: string;
   readonly [option: string]: unknown;

@@ -3,8 +3,8 @@ import { checkFields, checkOneOf } from "./check.js";
 import { type Guarantees, guaranteeValues } from "./guarantees.js";
 
 /**
- * The guarantees that a user needs: one value for each entry, or several of which any will do. Of `modes`, all are
- * needed.
+ * The guarantees that an application needs. Give one value per guarantee, or an array of values of which any is
+ * acceptable. For `modes`, all listed values are required.
  */
 export type Requirements = {
   readonly [Guarantee in keyof Guarantees]?: Guarantee extends "modes"
@@ -12,26 +12,28 @@ export type Requirements = {
     : Guarantees[Guarantee] | readonly Guarantees[Guarantee][] | undefined;
 };
 
-/** One guarantee that is weaker than required. */
+/** A guarantee that is weaker than required. */
 export interface Shortfall {
   readonly guarantee: keyof Guarantees;
   /** @deprecated Use `guarantee`. */
   readonly entry: keyof Guarantees;
+  /** The value that the application requires. */
   readonly required: string;
+  /** The value that the backend provides. */
   readonly given: string;
 }
 
-const names = Object.keys(guaranteeValues) as (keyof Guarantees)[]; // typed as strings by the library
+const names = Object.keys(guaranteeValues) as (keyof Guarantees)[];
 
 /**
- * The values of these guarantees are not stronger or weaker: `alive` has to be one of those that are required, `modes` has
- * to have all of them.
+ * These guarantees have no order from weak to strong. `alive` must match one of the required values, and `modes` must
+ * include all of them.
  */
 const unordered: readonly (keyof Guarantees)[] = ["alive", "modes"];
 
 /**
- * Lists where the guarantees fall short; empty when they suffice. Throws `LockConfigError` for guarantees and values that
- * do not exist.
+ * Returns the guarantees that do not meet the requirements. Throws `LockConfigError` if a requirement names an unknown
+ * guarantee or value.
  */
 export function shortfalls(guarantees: Guarantees, required: Requirements): readonly Shortfall[] {
   checkFields("require", required, names);
@@ -41,14 +43,14 @@ export function shortfalls(guarantees: Guarantees, required: Requirements): read
     const strongestFirst: readonly unknown[] = guaranteeValues[guarantee];
     const accepted = [wanted].flat();
     if (accepted.length === 0 && guarantee !== "modes") checkOneOf(`require.${guarantee}`, wanted, strongestFirst);
-    for (const one of accepted) checkOneOf(`require.${guarantee}`, one, strongestFirst);
+    for (const value of accepted) checkOneOf(`require.${guarantee}`, value, strongestFirst);
     const given: readonly unknown[] = [guarantees[guarantee]].flat();
-    const least = Math.max(...accepted.map((one) => strongestFirst.indexOf(one)));
+    const least = Math.max(...accepted.map((value) => strongestFirst.indexOf(value)));
     const sufficing: readonly unknown[] = unordered.includes(guarantee) ? accepted : strongestFirst.slice(0, least + 1);
     const met =
       guarantee === "modes"
-        ? accepted.every((one) => given.includes(one))
-        : sufficing.some((one) => given.includes(one));
+        ? accepted.every((value) => given.includes(value))
+        : sufficing.some((value) => given.includes(value));
     if (met) return [];
     const named = unordered.includes(guarantee) ? accepted : [strongestFirst[least]];
     return [
@@ -62,7 +64,7 @@ export function shortfalls(guarantees: Guarantees, required: Requirements): read
   });
 }
 
-/** Throws `LockConfigError` that names both sides when the backend guarantees less than is required. */
+/** Throws a `LockConfigError` that names the required and the actual value if the backend guarantees too little. */
 export function checkRequirements(guarantees: Guarantees, required: Requirements): void {
   const [short] = shortfalls(guarantees, required);
   if (short !== undefined) throw new UnmetRequirement(short);
@@ -76,7 +78,7 @@ class UnmetRequirement extends LockConfigError {
     this.#short = short;
     const where = place.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
     this.message = `${where}requires ${short.guarantee} ${short.required}; this backend guarantees ${short.given}`;
-    // The stack begins with the message.
+    // Capture the stack again, because it starts with the message that was just replaced.
     Error.captureStackTrace(this, UnmetRequirement);
   }
 

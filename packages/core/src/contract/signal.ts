@@ -1,4 +1,4 @@
-/** The `AbortSignal` of the platform where its types are loaded (DOM or Node), otherwise `MinimalSignal`. */
+/** The platform's `AbortSignal` if DOM or Node types are loaded, and `MinimalSignal` otherwise. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Platform } }
   ? Platform
   : MinimalSignal;

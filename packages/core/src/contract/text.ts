@@ -1,13 +1,16 @@
 import { LockConfigError } from "../errors/errors.js";
 
-/** Bytes in UTF-8 that every backend can keep, for a key with all its prefixes. */
+/** The UTF-8 length that every backend can store. For a key, it includes all prefixes. */
 const longest = 1_024;
 
 /**
- * Checks text that backends keep or compare: keys, prefixes, owner labels, names. It must not be empty. It must be
- * well-formed, because drivers turn every lone surrogate into the same character. It must have no NUL, which some
- * stores refuse and others take for the end. It may have at most 1 024 bytes in UTF-8. `most`: another length,
- * `Infinity` for text that no backend keeps. Throws `LockConfigError`.
+ * Validates a string that backends store or compare, such as a key, prefix, owner or name. Throws `LockConfigError`
+ * unless the string:
+ *
+ * - is not empty;
+ * - is well-formed Unicode, because drivers map every lone surrogate to the same character;
+ * - contains no NUL, which some stores reject and others treat as the end of the string;
+ * - fits in `maxBytes` of UTF-8 (default: 1,024). Pass `Infinity` for a string that no backend stores.
  */
 export function checkText(field: string, value: unknown, key?: string, most: number = longest): string {
   if (typeof value === "string" && isWhole(value) && fits(value, most)) return value;
@@ -15,7 +18,7 @@ export function checkText(field: string, value: unknown, key?: string, most: num
   throw new LockConfigError(field, value, `a non-empty, well-formed string without NUL${size}`, key);
 }
 
-/** True if the text has at most `most` bytes in UTF-8, where a character has up to three for each unit of its length. */
+/** A UTF-16 code unit takes at most three bytes in UTF-8, so short strings do not need to be measured. */
 function fits(value: string, most: number): boolean {
   return value.length * 3 <= most || Buffer.byteLength(value) <= most;
 }
@@ -24,28 +27,25 @@ function isWhole(value: string): boolean {
   return value !== "" && !value.includes("\0") && value.isWellFormed();
 }
 
-/** Checks a key, as `checkText` does. */
+/** Validates a key by the rules of `checkText`. Throws `LockConfigError`. */
 export function checkKey(key: unknown, field = "key"): string {
   if (Array.isArray(key)) throw new LockConfigError(field, key, "one key; acquireAll takes several");
   return checkText(field, key, typeof key === "string" ? key : undefined);
 }
 
 /**
- * Returns the key with its prefix. Checks the key by itself first, because a prefix would hide that it is empty. Throws
- * `LockConfigError`.
+ * Returns the key with its prefix. Validates the key on its own first, because the prefix would hide an empty key.
+ * Throws `LockConfigError`.
  */
 export function prefixedKey(prefix: string, key: unknown, field = "key"): string {
   const whole = prefix + checkKey(key, field);
   if (fits(whole, longest)) return whole;
   const left = Math.max(0, longest - Buffer.byteLength(prefix));
-  const accepted = `a string of at most ${left} bytes in UTF-8, for it comes behind the prefix ${JSON.stringify(prefix)}: at most ${longest} bytes together`;
+  const accepted = `a string of at most ${left} bytes in UTF-8, because it follows the prefix ${JSON.stringify(prefix)} and the limit is at most ${longest} bytes together`;
   throw new LockConfigError(field, key, accepted, whole);
 }
 
-/**
- * Checks text that `end` will be added to, such as the number of a stripe: it leaves room for that. Throws
- * `LockConfigError`.
- */
+/** Like `checkText`, but leaves room for a `suffix` that will be appended, such as a stripe number. */
 export function checkTextBefore(end: string, field: string, value: unknown): string {
   return checkText(field, value, undefined, longest - Buffer.byteLength(end));
 }

@@ -1,32 +1,39 @@
 import { LockConfigError } from "../errors/errors.js";
 import type { Hold } from "./hold.js";
 
-/** Does what `Lock.downgrade` says. */
+/** Implements `Lock.downgrade`. */
 export async function downgrade(hold: Hold): Promise<void> {
   if (hold.certainMode === "shared") return;
   const { key, keepAlive } = hold;
   if (!canDowngrade(hold)) {
-    const accepted = "a lock without a limit, of a backend that turns an exclusive one into a shared one in one step";
-    throw new LockConfigError("downgrade", hold.mode, accepted, key);
+    const accepted = "a lock without a limit, on a backend that supports atomic downgrades";
+    const message = `Cannot downgrade "${key}": that requires ${accepted}. Release the lock and acquire it with mode "shared" instead.`;
+    throw new LockConfigError("downgrade", hold.mode, accepted, key, undefined, message);
   }
   await keepAlive.change(async () => {
     if (hold.shares > 1) {
+      const message = `Cannot downgrade "${key}": reentrant calls share this lock and rely on it being exclusive. Downgrade after they have released it.`;
       throw new LockConfigError(
         "downgrade",
         hold.mode,
-        "a hold that nobody else shares, who counts on being alone",
+        "a lock that no reentrant call shares",
         key,
+        undefined,
+        message,
       );
     }
     await sendDowngrade(hold);
   });
 }
 
-/** Downgrades a hold that only readers rely on, if the backend can. Never rejects: readers are safe in either mode. */
+/**
+ * Downgrades an exclusive hold once only readers use it, if the backend supports that. Never rejects, because readers
+ * are safe in either mode.
+ */
 export async function downgradeForReaders(hold: Hold): Promise<void> {
   if (!hold.hasOnlyReaders || !canDowngrade(hold)) return;
   const step = async (): Promise<void> => {
-    // A writer may have entered while this waited for a renewal.
+    // A writer may have entered while this step was queued behind a renewal.
     if (hold.hasOnlyReaders) await sendDowngrade(hold);
   };
   await hold.keepAlive.change(step).catch(() => {});
@@ -37,8 +44,9 @@ function canDowngrade({ tracked, request }: Hold): boolean {
 }
 
 async function sendDowngrade(hold: Hold): Promise<void> {
-  // It may take effect without an answer.
+  // Assume shared mode before sending, because the request may take effect even if no reply arrives.
   hold.mode = "shared";
-  if (!(await hold.tracked.claim.downgrade?.())) hold.keepAlive.lose("was ended by the backend");
+  const isHeld = await hold.tracked.claim.downgrade?.();
+  if (!isHeld) hold.keepAlive.lose("was ended by the backend");
   hold.certainMode = "shared";
 }

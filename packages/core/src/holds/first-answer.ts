@@ -4,10 +4,13 @@ import type { LatencyEstimate } from "../time/latency-estimate.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 
-/** ms; a server that is there needs less, also for its first connection. */
+/** A running server replies sooner than this, even on the first connection. */
 const patience = 1_000;
 
-/** Warns once if a call gets no answer and there has never been one: then the address is wrong, or the server does not run. */
+/**
+ * Warns once if a call is pending and the backend has never replied. That usually means that the address is wrong or
+ * the server is not running.
+ */
 export class FirstAnswer {
   readonly #emitter: Emitter;
   readonly #latency: LatencyEstimate;
@@ -21,17 +24,18 @@ export class FirstAnswer {
     this.#latency = latency;
   }
 
-  /** A call begins. */
   expect(): void {
-    if (this.#waiting++ === 0 && !this.#latency.isKnown && !this.#warned) this.#timer.set(monotonicNow() + patience);
+    const isFirstCall = this.#waiting === 0;
+    this.#waiting += 1;
+    if (isFirstCall && !this.#latency.isKnown && !this.#warned) this.#timer.set(monotonicNow() + patience);
   }
 
-  /** A call has ended. */
   settle(): void {
-    if (--this.#waiting === 0) this.#timer.clear();
+    this.#waiting -= 1;
+    if (this.#waiting === 0) this.#timer.clear();
   }
 
-  /** An attempt failed, and will be made again. */
+  /** Remembers the error of a failed attempt, to quote it in the warning. */
   failed(error: unknown): void {
     this.#failure = error;
   }
@@ -40,10 +44,11 @@ export class FirstAnswer {
     if (this.#latency.isKnown) return;
     this.#warned = true;
     const why = this.#failure === undefined ? "" : ` (${messageOf(this.#failure)})`;
-    const remedy = "is the server running, and is its address right? The call goes on asking until its backendTimeout";
+    const remedy =
+      "Check that the server is running and that its address is correct. The call keeps retrying until its backendTimeout.";
     this.#emitter.warn({
       code: "NO_ANSWER",
-      message: `the backend has given no answer for ${patience} ms${why}: ${remedy}`,
+      message: `The backend has given no answer for ${patience} ms${why}. ${remedy}`,
       error: this.#failure,
     });
   }

@@ -4,13 +4,13 @@ import type { LockProvider } from "../contract/provider.js";
 import type { Successor } from "./successor.js";
 
 /**
- * The part of the `HoldRegistry` that a hold needs: where it reports, and who gives up its claim. Holds of the same
- * `Locks` have the same one.
+ * The part of `HoldRegistry` that a hold needs in order to emit events and release its claim. All holds of one `Locks`
+ * share the same context.
  */
 export interface HoldContext {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly releases: BackgroundReleases;
-  /** Returns the claim of this process that waits for the lock of the key and can get it from a hold. */
+  /** Returns the claim in this process to which a holder of the key can pass the lock. */
   successorOf(key: string): Successor | undefined;
 }

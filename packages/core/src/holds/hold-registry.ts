@@ -17,15 +17,12 @@ import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import type { Successor } from "./successor.js";
 
-/**
- * Turns claims to one provider into holds, and knows all holds that live. Everything that waits gets its claims and its
- * locks here.
- */
+/** Opens claims on one provider, turns their grants into holds, and tracks the active holds. */
 export class HoldRegistry implements HoldContext {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly releases: BackgroundReleases = new BackgroundReleases();
-  /** How soon the provider answers, learned from all claims. */
+  /** The provider's latency, measured across all claims. */
   readonly latency: LatencyEstimate = new LatencyEstimate();
   readonly firstAnswer: FirstAnswer;
   readonly #holds = new TransientMap<string, Set<Hold>>();
@@ -38,26 +35,29 @@ export class HoldRegistry implements HoldContext {
     addHoldsOfProcess(this);
   }
 
-  /** Makes a new claim, which has no effect yet. Throws the error of the provider for a request that it cannot serve. */
+  /**
+   * Creates a claim without sending a request. Throws `LockConfigError` if the provider does not support the options.
+   */
   open(request: LockRequest, { join }: { readonly join: boolean }): TrackedClaim {
     const { key, owner, ttl, mode, limit, alive, localHandoffs } = request;
     const claim = this.provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
-    // A claim that was only made has had no effect.
+    // The claim has not sent anything yet, so it needs no release if a check below throws.
     if (alive !== undefined && !isLease(claim)) throw notLeased(this.provider.guarantees, key);
     if (localHandoffs > 0 && claim.raise === undefined) {
       const accepted = "none: this backend cannot reserve fencing tokens";
-      throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key);
+      const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
+      throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key, undefined, message);
     }
     return new TrackedClaim(claim, request, this.latency);
   }
 
-  /** Reports an attempt that failed and will be made again. */
+  /** Reports a failed attempt that will be retried. */
   reportFailure(request: LockRequest, error: unknown): void {
     this.firstAnswer.failed(error);
     this.emitter.emit("backendFailed", { ...callInfo(request), error });
   }
 
-  /** Turns a grant into a hold, and returns the first handle of it. */
+  /** Turns a grant into a hold, and returns its first handle. */
   grant(request: LockRequest, claim: TrackedClaim, grant: LocalGrant): LockHandle {
     const { key, localHandoffs } = request;
     if (localHandoffs > 0 && grant.handoff === undefined) {
@@ -65,18 +65,27 @@ export class HoldRegistry implements HoldContext {
     }
     const hold = new Hold(this, request, claim, grant);
     const ofKey = this.#holds.get(key) ?? new Set();
-    this.#holds.set(key, ofKey.add(hold));
-    hold.onEnd(() => ofKey.delete(hold) && ofKey.size === 0 && this.#holds.delete(key));
+    ofKey.add(hold);
+    this.#holds.set(key, ofKey);
+    hold.onEnd(() => {
+      ofKey.delete(hold);
+      if (ofKey.size === 0) this.#holds.delete(key);
+    });
     return new LockHandle(hold);
   }
 
-  /** A claim begins to wait. It can get the lock from a hold, which asks for the fencing tokens of those that may follow it. */
+  /**
+   * Registers a waiting claim that a holder can pass the lock to. With `handoff`, the holder now reserves the tokens
+   * that it will hand off.
+   */
   addSuccessor({ key, localHandoffs }: LockRequest, successor: Successor): void {
     this.#successors.set(key, successor);
-    if (localHandoffs > 0) for (const hold of this.of(key)) hold.handoff?.reserve();
+    if (localHandoffs > 0) {
+      for (const hold of this.of(key)) hold.handoff?.reserve();
+    }
   }
 
-  /** A claim does not wait any more. */
+  /** Unregisters a claim that has stopped waiting, unless another claim has replaced it. */
   removeSuccessor(key: string, tracked: TrackedClaim): void {
     if (this.#successors.get(key)?.tracked === tracked) this.#successors.delete(key);
   }
@@ -85,22 +94,25 @@ export class HoldRegistry implements HoldContext {
     return this.#successors.get(key);
   }
 
-  /** True if a hold of the key lives. */
+  /** True if the key has an active hold. */
   has(key: string): boolean {
     return this.#holds.get(key) !== undefined;
   }
 
-  /** Returns the holds of a key that live. */
+  /** Returns the active holds of a key. */
   of(key: string): readonly Hold[] {
     return [...(this.#holds.get(key) ?? [])];
   }
 
-  /** Returns all holds that live. */
+  /** Returns all active holds. */
   all(): readonly Hold[] {
     return this.#holds.entries().flatMap(([, ofKey]) => [...ofKey]);
   }
 
-  /** Makes the error of a wait that ended. Names the holder that the backend told, else one in this process. */
+  /**
+   * Creates the error for a wait that timed out. It names the holder that the backend reported, or else a holder in
+   * this process.
+   */
   notFree({ key, waitTimeout }: LockRequest, holder?: string): LockTimeoutError {
     const [here] = this.#holds.get(key) ?? [];
     return new LockTimeoutError(key, waitTimeout, undefined, holder ?? here?.owner);

@@ -16,8 +16,8 @@ import type { HoldContext } from "./hold-context.js";
 import { signReceipt } from "./receipt.js";
 
 /**
- * One hold, which several sections may share. Members that `Lock` has too do what is said there. It ends in one of three
- * ways: it is released, passed on to a waiter of this process, or abandoned because it is lost.
+ * The state of one acquired lock, shared by all its handles: the original caller's and those of reentrant calls. A hold
+ * ends in one of three ways: it is released, passed to a waiter in this process, or abandoned because it is lost.
  */
 export class Hold implements KeepAliveListener {
   readonly key: string;
@@ -25,30 +25,32 @@ export class Hold implements KeepAliveListener {
   readonly fencingToken: FencingToken;
   readonly context: HoldContext;
   readonly keepAlive: KeepAlive;
-  /** true: a caller has to release it. A section does that itself. */
+  /**
+   * True if the application must call `release` itself, and false inside `withLock`. Other copies of this package read
+   * this field (see process-holds.ts), so it keeps its name.
+   */
   isLent = true;
   readonly request: LockRequest;
   readonly tracked: TrackedClaim;
-  /** `"shared"` as soon as a downgrade may have taken effect. */
+  /** Becomes `"shared"` as soon as a downgrade is sent, because it may take effect from then on. */
   mode: LockMode;
-  /** `"shared"` when the backend has confirmed that. */
+  /** Becomes `"shared"` only when the backend has confirmed the downgrade. */
   certainMode: LockMode;
-  /** The number of handles that rely on it: the lock that was asked for, and those that re-entered. */
+  /** The number of handles that have not been released. */
   shares = 0;
-  /** The number of handles that were requested as exclusive, and of such calls that wait to re-enter. */
+  /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
   writers = 0;
-  /** Set for a lock that waiters of this process may pass on among themselves. */
+  /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
-  /** `undefined`: it has ended. */
+  /** `undefined` once the hold has ended. */
   #endListeners: (() => void)[] | undefined = [];
-  /** The latest monotonic ms up to which a handle asked to leave it at the backend; `undefined`: none did. */
+  /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
   #leftUntil: number | undefined;
-  /** Monotonic ms at which its release began. */
   #releaseSince: number | undefined;
-  /** Set while a hold that was revoked waits for its sections to end. */
+  /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
   #lastChance: DeadlineTimer | undefined;
-  /** Resolves when whoever revoked the hold was told that its signal has aborted, or cannot be told. */
+  /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
   #signing: Promise<void> | undefined;
 
   constructor(context: HoldContext, request: LockRequest, tracked: TrackedClaim, grant: LocalGrant) {
@@ -57,45 +59,48 @@ export class Hold implements KeepAliveListener {
     this.owner = request.owner;
     this.fencingToken = grant.token;
     this.request = request;
-    this.mode = this.certainMode = request.mode;
+    this.mode = request.mode;
+    this.certainMode = request.mode;
     this.handoff = grant.handoff;
     this.tracked = tracked;
     this.#since = grant.since ?? grant.asked.at;
     this.keepAlive = new KeepAlive(tracked.claim, grant, request, this);
   }
 
-  /** ms since the hold was asked for. */
+  /** The milliseconds since the hold began. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
   }
 
-  /** True if the hold is exclusive, and no longer has to be. A writer that left with `expireIn` still keeps all others out. */
+  /**
+   * True if the hold is exclusive but only readers still use it. A writer that called `expireIn` counts until its time
+   * has passed.
+   */
   get hasOnlyReaders(): boolean {
     const keepsOthersOut = this.#leftUntil !== undefined && this.#leftUntil > monotonicNow();
     return this.mode === "exclusive" && this.writers === 0 && this.shares > 0 && !keepsOthersOut;
   }
 
-  /** Throws `LockConfigError` if the caller needs a hold that outlives its process, and this one does not. */
+  /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
   checkAlive(alive: LockRequest["alive"]): void {
     if (alive === undefined || this.keepAlive.leased) return;
     throw notLeased(this.context.provider.guarantees, this.key);
   }
 
-  /** Calls back once when the hold has ended, given up or lost; at once if it has. */
+  /** Calls the listener once when the hold is released or abandoned, or immediately if that has already happened. */
   onEnd(listener: () => void): void {
     if (this.#endListeners === undefined) listener();
     else this.#endListeners.push(listener);
   }
 
-  /** Takes a listener of `onEnd` away. */
+  /** Removes a listener that `onEnd` added. */
   offEnd(listener: () => void): void {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
   /**
-   * Counts one handle less. The last one gives the hold up, or leaves it at the backend until the latest `end`
-   * (monotonic ms) that any handle asked for. Resolves with false when the hold was lost, or when the backend did not
-   * confirm the end.
+   * Releases one handle. The last handle releases the hold, or leaves it on the backend until the latest `end` that any
+   * handle requested. Resolves with false if the hold was lost or the backend did not confirm.
    */
   leave(end?: number): Promise<boolean> {
     if (end !== undefined) this.#leftUntil = Math.max(this.#leftUntil ?? end, end);
@@ -117,7 +122,10 @@ export class Hold implements KeepAliveListener {
     this.#emit("renewFailed", { error, remaining });
   }
 
-  /** A hold that was revoked keeps others out while its sections end, but one that hangs must not keep a session's lock for ever. */
+  /**
+   * A revoked hold keeps others out while its critical sections finish. That grace is limited to half a ttl, because a
+   * task that hangs would otherwise keep a session-based lock forever.
+   */
   lost(reason: LockLostError): void {
     if (reason.revoked) {
       this.#signing = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
@@ -125,28 +133,32 @@ export class Hold implements KeepAliveListener {
     if (reason.revoked && this.shares > 0) {
       this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
       this.#lastChance.set(monotonicNow() + this.keepAlive.ttl / 2);
-    } else this.#abandon();
+    } else {
+      this.#abandon();
+    }
     this.#emit("lost", { heldFor: this.heldFor, reason });
   }
 
-  /** Ends the hold as lost, because the locks were closed. One that nobody relies on any more is being given up. */
+  /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
   cutOff(): void {
     if (this.#lastChance !== undefined) this.#abandon();
     else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
   }
 
-  /** The hold may not have ended: its release leaves nothing behind, and does no harm to the next holder. */
+  /**
+   * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
+   */
   #abandon(): void {
     this.#lastChance?.clear();
     this.#lastChance = undefined;
     this.#end();
     const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
-    // The operator stops waiting for the receipt soon after the hold is gone.
+    // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
     if (this.#signing === undefined) abandon();
     else void this.#signing.then(abandon).finally(this.context.releases.begin());
   }
 
-  /** Leaves the claim to the next waiter of this process. Releases it if that is not possible. */
+  /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
   async #passClaimOn(handoff: LocalHandoff): Promise<boolean> {
     const token = await keepProcessAlive(handoff.next());
     if (this.keepAlive.loss() !== undefined) return false;
@@ -155,10 +167,14 @@ export class Hold implements KeepAliveListener {
     if (token === undefined || successor === undefined || start === undefined) return this.#release();
     this.#stopRenewing();
     const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
-    return successor.receiveClaim(this.request, this.tracked, grant) ? this.#released(undefined) : this.#release();
+    const isAccepted = successor.receiveClaim(this.request, this.tracked, grant);
+    return isAccepted ? this.#released(undefined) : this.#release();
   }
 
-  /** Passes the lock on in the same request, where the backend can do that and a claim of this process waits. */
+  /**
+   * Releases the claim. If a claim in this process is waiting and the backend supports it, the same request hands the
+   * lock over.
+   */
   #release(): Promise<boolean> {
     const done = this.context.releases.begin();
     const until = this.#stopRenewing();
@@ -171,19 +187,19 @@ export class Hold implements KeepAliveListener {
     return confirmed.then((error) => this.#released(error));
   }
 
-  /** Leaves the lease at the backend until `end` (monotonic ms). */
+  /** Leaves the lease on the backend until the monotonic time `end`. */
   async #releaseAt(end: number): Promise<boolean> {
     const until = this.#stopRenewing();
     const done = this.context.releases.begin();
-    // A renewal that takes effect after this would lengthen the lease again.
+    // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
     await settledWithin(until - monotonicNow(), this.keepAlive.unanswered);
     const ended = this.#released(await this.tracked.expire(end, until, this.keepAlive.unanswered, done), end);
-    // The release removes what this process keeps of the claim, and the lease, if anything made it longer after all.
+    // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.
     this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.tracked, this.request.backendTimeout);
     return ended;
   }
 
-  /** Returns the monotonic ms until which the backend has to confirm the end of the hold. */
+  /** Stops renewal, and returns the deadline by which the backend must confirm the release. */
   #stopRenewing(): number {
     const { deadline } = this.keepAlive;
     this.keepAlive.giveUp();
@@ -192,7 +208,10 @@ export class Hold implements KeepAliveListener {
     return Math.min(deadline, now + this.request.backendTimeout);
   }
 
-  /** `error`: why the backend did not confirm the release. `end`: monotonic ms at which it takes effect, if not at once. */
+  /**
+   * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
+   * to expire.
+   */
   #released(error: unknown, end?: number): boolean {
     this.#end();
     if (!this.context.emitter.hears(error === undefined ? "released" : "releaseFailed")) return error === undefined;

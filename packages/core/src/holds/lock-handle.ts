@@ -10,7 +10,10 @@ import { monotonicNow } from "../time/clock.js";
 import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
 
-/** The lock that a caller gets: a share in a hold, which as a rule nobody else shares. */
+/**
+ * The implementation of `Lock`: one caller's reference to a hold. A hold has several handles only after reentrant
+ * calls.
+ */
 export class LockHandle implements Lock {
   static {
     showAs(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
@@ -21,7 +24,10 @@ export class LockHandle implements Lock {
   readonly #isWriter: boolean;
   #released: Promise<boolean> | undefined;
 
-  /** `left` is called when the handle is given up, before the hold ends. `mode` is the one that the caller requested. */
+  /**
+   * `onRelease` is called when this handle is released, before the hold ends. `mode` is the mode that the caller
+   * requested.
+   */
   constructor(hold: Hold, left?: () => void, mode: LockMode = hold.request.mode) {
     this.hold = hold;
     this.#left = left;
@@ -50,7 +56,7 @@ export class LockHandle implements Lock {
     return this.hold.keepAlive.signal;
   }
 
-  /** True if the handle was given up, or the hold is known to be lost. */
+  /** True if this handle has been released or the hold is known to be lost. */
   get ended(): boolean {
     return this.#released !== undefined || this.hold.keepAlive.ended;
   }
@@ -77,11 +83,13 @@ export class LockHandle implements Lock {
   async expireIn(ms: number): Promise<boolean> {
     const end = monotonicNow() + checkEnd("ms", ms, this.key);
     this.hold.checkAlive("lease");
-    return (this.#released ??= this.#release(end));
+    this.#released ??= this.#release(end);
+    return this.#released;
   }
 
   release(): Promise<boolean> {
-    return (this.#released ??= this.#release());
+    this.#released ??= this.#release();
+    return this.#released;
   }
 
   toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number } {
@@ -93,14 +101,14 @@ export class LockHandle implements Lock {
   }
 
   #release(end?: number): Promise<boolean> {
-    // A call that waits to share the hold enters first, so that the hold does not end in between.
+    // Admit any waiting reentrant call first, so that the hold does not end between the two handles.
     this.#left?.();
     if (this.#isWriter) this.hold.writers -= 1;
     const leaving = this.hold.leave(end);
     return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => leaving) : leaving;
   }
 
-  /** Throws if this handle was given up: others may keep the hold that it shared. */
+  /** Throws if this handle has been released. The hold cannot tell, because other handles may still keep it alive. */
   #checkKept(): void {
     if (this.#released !== undefined && !this.hold.keepAlive.loss()) throw new LockLostError(this.key, "was given up");
   }

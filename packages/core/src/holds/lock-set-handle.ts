@@ -4,7 +4,7 @@ import { awaitConfirmation } from "../claims/await-confirmation.js";
 import type { Signal } from "../contract/signal.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** The lock set that a caller gets. */
+/** The implementation of `LockSet`. */
 export class LockSetHandle implements LockSet {
   readonly locks: readonly Lock[];
   readonly #lost = new AbortController();
@@ -25,7 +25,8 @@ export class LockSetHandle implements LockSet {
   }
 
   release(): Promise<boolean> {
-    return (this.#released ??= this.#release());
+    this.#released ??= this.#release();
+    return this.#released;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -39,8 +40,8 @@ export class LockSetHandle implements LockSet {
 }
 
 /**
- * Releases the last lock first: a caller who takes the locks in order must not be woken for one while the later ones
- * are still held.
+ * Releases the locks in reverse order. Otherwise a waiter that takes the same keys in order would be woken for the
+ * first lock while the later ones are still held.
  */
 export function releaseAll(locks: readonly Lock[]): Promise<readonly boolean[]> {
   return Promise.all(locks.toReversed().map((lock) => lock.release()));

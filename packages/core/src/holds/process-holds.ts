@@ -4,34 +4,39 @@ import type { Hold } from "./hold.js";
 const place = Symbol.for("@dlock/core/holds/1");
 const shared = globalThis as { [place]?: Set<WeakRef<HoldSource>> };
 
-/** Something that knows the holds of one `Locks`. */
+/**
+ * Provides the holds of one `Locks`. Other copies of this package call these methods, so their names must not change.
+ */
 interface HoldSource {
   of(key: string): readonly Hold[];
   all(): readonly Hold[];
 }
 
+shared[place] ??= new Set();
 /**
- * Those of all `Locks` of this process: a section may wait in vain for a lock that it holds by other `Locks`. They may belong to another copy of this
- * module, as a bundler makes them.
+ * The holds of every `Locks` in this process, used to detect a section that waits for a lock that it already holds
+ * through another `Locks`. The set lives on `globalThis`, because a bundler may create several copies of this module.
  */
-const sources = (shared[place] ??= new Set());
+const sources = shared[place];
 
-/** Adds the holds of one `Locks`, for as long as anybody uses these. */
+/** Registers the holds of one `Locks`. The reference is weak, so the `Locks` can still be garbage-collected. */
 export function addHoldsOfProcess(source: HoldSource): void {
-  for (const old of sources) if (old.deref() === undefined) sources.delete(old);
+  for (const reference of sources) {
+    if (reference.deref() === undefined) sources.delete(reference);
+  }
   sources.add(new WeakRef(source));
 }
 
 /**
- * True if this process has a hold of the key, or one with the token of the holder: other `Locks` may have another name for the same lock, and the members of
- * a quorum other tokens.
+ * True if this process has a hold with the same key or the same token as the holder. Either match is enough: another
+ * `Locks` may use a different key for the same lock, and the members of a quorum may report different tokens.
  */
 export function isOfProcess(key: string, { fencingToken }: HolderStatus): boolean {
   const isIt = (hold: Hold): boolean => hold.key === key || hold.fencingToken === fencingToken;
   return [...sources].some((source) => source.deref()?.all().some(isIt));
 }
 
-/** Returns those holders in the status that are holds of this process. */
+/** Returns the holds of this process that appear among the holders in the status. */
 export function holdsOfProcess({ key, holders }: LockStatus): readonly Hold[] {
   const isShown = (hold: Hold): boolean =>
     holders.some(({ owner, fencingToken }) => owner === hold.owner && fencingToken === hold.fencingToken);

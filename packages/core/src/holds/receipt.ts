@@ -6,17 +6,20 @@ import type { LockProvider } from "../contract/provider.js";
 import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 
-/** ms that a receipt outlives an operator that died. */
+/** How long a receipt lingers if the operator's process crashes. */
 const ttl = 30_000;
 const operatorLabel = "forceRelease";
 
 /**
- * The proof that a holder has heard of a forced release. That its hold is gone proves nothing: a failover, a killed connection and another forced
- * release look the same. So the operator holds a lock that is named after the hold, and the holder revokes that lock when its signal has aborted. No
- * method rejects: a receipt that fails is not signed.
+ * Lets the operator, which is the caller of `forceRelease`, confirm that a holder has noticed the revocation. The
+ * disappearance of the hold does not prove that, because a failover, a killed connection or another forced release has
+ * the same effect.
+ *
+ * The operator therefore acquires a helper lock named after the hold. Once the holder's signal has aborted, the holder
+ * "signs" the receipt by revoking that helper lock. No method rejects: on any failure, the receipt just stays unsigned.
  */
 export class Receipt {
-  isSigned = false;
+  #isSigned = false;
   readonly #backendTimeout: number;
   #claim: Claim | undefined;
 
@@ -24,7 +27,11 @@ export class Receipt {
     this.#backendTimeout = backendTimeout;
   }
 
-  /** Takes the lock. `token`: that of the hold, as `inspect` shows it. */
+  get isSigned(): boolean {
+    return this.#isSigned;
+  }
+
+  /** Acquires the helper lock for the hold that `inspect` reports with `token`. */
   open(provider: LockProvider, key: string, token: FencingToken): Promise<void> {
     return this.#attempt(async () => {
       const terms = { id: newClaimId(), owner: operatorLabel, ttl, mode: "exclusive", limit: 1, join: false } as const;
@@ -33,11 +40,11 @@ export class Receipt {
     });
   }
 
-  /** Renews the lock, and so learns whether it is signed. */
+  /** Updates `isSigned` by renewing the helper lock, which reveals whether it was revoked. */
   check(): Promise<void> {
     return this.#attempt(async () => {
-      if (!this.isSigned) await this.#claim?.renew?.(ttl);
-      this.isSigned ||= this.#claim?.revoked === true;
+      if (!this.#isSigned) await this.#claim?.renew?.(ttl);
+      this.#isSigned ||= this.#claim?.revoked === true;
     });
   }
 
@@ -50,7 +57,7 @@ export class Receipt {
   }
 }
 
-/** Signs the receipt for a hold of this process. The hold has to be at the backend still. */
+/** Signs the receipt for a hold of this process. Call it before the hold is released at the backend. */
 export async function signReceipt(
   provider: LockProvider,
   { key, owner, fencingToken }: { readonly key: string; readonly owner: string; readonly fencingToken: FencingToken },
@@ -64,17 +71,20 @@ export async function signReceipt(
     return operator !== undefined;
   };
   if (await sign(fencingToken)) return;
-  // The operator may know the hold by a larger token.
+  // The operator may know this hold under a larger token (see `tokenMayDiffer`).
   const [shown, ...others] = (await holdersOf(key)).filter((holder) => holder.owner === owner);
   if (shown?.tokenMayDiffer && others.length === 0) await sign(shown.fencingToken);
 }
 
-/** Returns true for the lock of a receipt. No list may show it: whoever released it by force would sign it. */
+/**
+ * Returns true for the helper lock of a receipt. `list` must hide it, because force-releasing it would sign the
+ * receipt.
+ */
 export function isReceipt({ key, keyIsCut, holders }: LockStatus): boolean {
   return holders.some(({ owner }) => owner === operatorLabel) && (keyIsCut === true || /#forced:\d+$/.test(key));
 }
 
-/** It begins with the key, so that prefixes, and patterns that end in a star, treat both alike. */
+/** Starts with the lock's key, so that prefixes and patterns ending in `*` cover both. */
 function receiptKey(key: string, token: FencingToken): string {
   return `${key}#forced:${token}`;
 }

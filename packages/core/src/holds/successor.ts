@@ -2,14 +2,17 @@ import type { LockRequest } from "../api/lock-request.js";
 import type { LocalGrant } from "../claims/local-handoff.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 
-/** A claim of this process that waits for a lock. The hold before it can pass the lock on, in two ways. */
+/** A claim in this process that is waiting for a lock. The current holder can pass the lock to it in two ways. */
 export interface Successor {
   readonly tracked: TrackedClaim;
-  /** The hold passes the lock on at the backend, in the request that releases it. `answer` tells whether this claim got it. */
+  /**
+   * Hand-over: the holder's release request also tries to acquire the lock for this claim. `reply` is the result of
+   * that attempt.
+   */
   receiveAnswer(answer: Promise<Grant | undefined>): void;
   /**
-   * The hold passes its own claim on, without a request: the first caller who waits with this one gets it. Returns false if
-   * nobody takes it: the caller asked for something else than `request`, or somebody in this process waits longer.
+   * Local hand-off: the holder gives its own claim to the successor's first waiter, without a request. Returns false if
+   * that waiter's options differ from `request`, or if another waiter in this process has waited longer.
    */
   receiveClaim(request: LockRequest, claim: TrackedClaim, grant: LocalGrant): boolean;
 }

@@ -1,21 +1,22 @@
-// Not the global one, which jsdom lacks.
+// Imported because jsdom has no global `setImmediate`.
 import { setImmediate } from "node:timers";
 
-// Taken at load: fake timers of a test must not hold back requests on a real connection.
+// Captured at load time, so that fake timers in a test cannot hold back requests on a real connection.
 const afterThisTurn = setImmediate;
 
-/** Collects what is asked in one turn of the event loop, so that an adapter can send it in one request. */
+/** Collects the items added during one turn of the event loop, so that an adapter can send them in one request. */
 export class Batch<Item> {
   readonly #send: (items: readonly Item[]) => void;
   readonly #most: number;
   #items: Item[] = [];
 
-  /** `send` gets the items of one turn, `most` at a time. It must not throw. */
+  /** `send` receives up to `maxSize` items at a time. It must not throw. */
   constructor(send: (items: readonly Item[]) => void, most: number) {
     this.#send = send;
     this.#most = most;
   }
 
+  /** Adds an item to the current batch, which is sent when it is full or at the end of this turn of the event loop. */
   add(item: Item): void {
     this.#items.push(item);
     if (this.#items.length === this.#most) this.#flush();

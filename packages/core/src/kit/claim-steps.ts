@@ -5,16 +5,17 @@ import { monotonicNow } from "../time/clock.js";
 import { PlainSignal } from "../time/plain-signal.js";
 import { invoke, withDeadline } from "../time/with-deadline.js";
 
-/** How the steps of a claim differ from the usual ones. */
+/** Options for backends that need more than sequential steps. */
 interface StepOptions {
   /**
-   * True if no step waits for the answer to another one. A release that may have overtaken an attempt is then sent again
-   * after it. For a backend that refuses a late request by itself. Default: false.
+   * If true, a step does not wait for the reply to the previous step. A release that may have overtaken an attempt is
+   * sent again after that attempt. Use this only if the backend itself rejects requests that arrive after their
+   * deadline. Default: false.
    */
   readonly pipelined?: boolean;
   /**
-   * The next step after an attempt that was rejected, also at its deadline. For a backend where such an attempt may leave
-   * something that becomes a hold by itself, as a place in a queue does.
+   * A cleanup step that runs after an attempt fails or times out. Use it if a failed attempt can leave something behind
+   * that later turns into a hold, such as a queue entry.
    */
   readonly withdraw?: () => Promise<void>;
 }
@@ -22,19 +23,19 @@ interface StepOptions {
 const inForeground = { background: false };
 
 /**
- * Runs the steps of one claim one after the other, and so keeps the rules of `Claim` about time: an attempt settles by its deadline, a
- * late one leaves no hold, and a release overtakes no attempt.
+ * Runs the operations of one claim in sequence, and so implements the timing rules of `Claim` for an adapter: an
+ * attempt settles by its deadline, a late attempt leaves no hold behind, and a release never overtakes an attempt.
  */
 export class ClaimSteps {
   readonly #late: () => Error;
   readonly #options: StepOptions;
   readonly #released = new PlainSignal();
-  /** Resolves when all steps so far have settled; `undefined`: they have. */
+  /** Resolves when all steps so far have settled. `undefined` if no step is pending. */
   #underWay: Promise<unknown> | undefined;
-  /** The token of the last hold that was taken in time. */
+  /** The token of the last hold that was acquired before its deadline. */
   #token: FencingToken | undefined;
 
-  /** `backend` names it in errors, such as "the database". A function returns the whole error for an attempt that is late. */
+  /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
     this.#late =
       typeof backend === "string"
@@ -48,14 +49,15 @@ export class ClaimSteps {
     return this.#released.signal;
   }
 
-  /** True while a step is under way. */
+  /** True while a step is pending. */
   get isBusy(): boolean {
     return this.#underWay !== undefined;
   }
 
   /**
-   * Resolves as `take` does, or with `undefined` if the claim was released. Rejects with `LockBackendError` at `deadline` (monotonic ms).
-   * If `take` resolves later with a new token, `undo` ends that hold before the next step begins.
+   * Runs `take` as the next step and resolves with its result, or with `undefined` if the claim has been released.
+   * Rejects with `LockBackendError` at `deadline`, a time on the monotonic clock. If `take` returns a new token after
+   * the deadline, `undo` ends that hold before the next step starts.
    */
   tryAcquire(
     deadline: number,
@@ -71,12 +73,15 @@ export class ClaimSteps {
       failed: () => {},
     });
     const { withdraw } = this.#options;
-    // What it fails to remove is left to the release.
+    // If the cleanup fails, the release removes whatever is left.
     if (withdraw !== undefined) this.run(() => answer.catch(withdraw)).catch(() => {});
     return answer;
   }
 
-  /** Runs `free` after the steps that are under way; if they are pipelined, at once too. No attempt begins from now on. */
+  /**
+   * Runs `free` after the pending steps, and prevents further attempts. In pipelined mode, `free` also runs
+   * immediately.
+   */
   release<Value>(free: () => Promise<Value>): Promise<Value> {
     this.#released.abort("the claim was released");
     if (!this.#options.pipelined) return this.run(free);
@@ -85,11 +90,11 @@ export class ClaimSteps {
     return overtaken === undefined ? first : Promise.allSettled([first, overtaken]).then(free);
   }
 
-  /** Runs a step when those before it have settled; if they are pipelined, at once. */
+  /** Runs a step after the previous steps have settled, or immediately in pipelined mode. */
   run<Value>(step: () => Promise<Value>): Promise<Value> {
     const before = this.#underWay;
     const done = this.#options.pipelined ? invoke(step) : Promise.resolve(before).then(step);
-    // Its caller hears of a failure; the next step only has to wait.
+    // The caller handles a failure through the returned promise. The next step only needs to wait.
     const settled = (): void => {
       if (this.#underWay === all) this.#underWay = undefined;
     };
@@ -104,9 +109,12 @@ export class ClaimSteps {
     undo: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
     const token = await take();
-    // A hold that the claim had before stays.
+    // Never undo a hold that the claim already had before this attempt.
     if (token === undefined || token === this.#token) return token;
-    if (monotonicNow() < deadline) return (this.#token = token);
+    if (monotonicNow() < deadline) {
+      this.#token = token;
+      return token;
+    }
     await undo(token);
     throw this.#late();
   }

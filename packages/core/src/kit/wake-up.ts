@@ -3,27 +3,28 @@ import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** ms. Longest pause between two requests that messages cause, however many messages come. */
+/** The maximum delay that throttling adds between two attempts triggered by notifications. */
 const longestGap = 100;
-/** ms without messages after which the next one is followed at once. */
+/** Throttling resets after this long without a notification. */
 const quietPeriod = 1_000;
 
-/** The timer of one waiting claim. It says when the claim has to ask for the lock again. */
+/**
+ * Schedules the next attempt of one waiting claim, from timers and from the backend's notifications. Adapters use it to
+ * implement `waitTurn`.
+ */
 export class WakeUp {
-  /** Monotonic ms at which the claim has to ask again. */
+  /** When the next attempt is due. */
   #at = 0;
-  /** True if the claim was told to ask again at once, since it asked last. */
   #called = false;
-  /** True if a message came since the claim asked last. */
+  /** True if a notification has arrived since the last attempt. */
   #notified = false;
-  /** ms for which messages have no effect after a request that one of them caused. */
+  /** After an attempt that a notification triggered, further notifications are postponed for this long. */
   #gap = 0;
-  /** Monotonic ms from which messages have an effect again. */
   #gapEndsAt = 0;
-  /** Set while somebody waits: looks at the time again. */
+  /** Set while `wait` is pending. Call it whenever `#dueAt` changes. */
   #reschedule: (() => void) | undefined;
 
-  /** The claim is about to ask: what it was told before does not count any more. */
+  /** Call this before each attempt. It discards the wake-ups that were scheduled so far. */
   asking(): void {
     if (this.#notified) this.#widenGap();
     this.#notified = false;
@@ -31,18 +32,18 @@ export class WakeUp {
     this.#at = Number.POSITIVE_INFINITY;
   }
 
-  /** True if the claim was told to ask again at once, since it asked last. */
+  /** True if an immediate retry has been requested since the last attempt. */
   get called(): boolean {
     return this.#called;
   }
 
-  /** The claim has to ask again in `delay` ms, unless it has to ask sooner. */
+  /** Schedules the next attempt in `delayMs`, unless one is due sooner. */
   in(delay: number): void {
     this.#at = Math.min(this.#at, monotonicNow() + delay);
     this.#reschedule?.();
   }
 
-  /** The claim has to ask again at once. */
+  /** Makes the next attempt due immediately. */
   now(): void {
     this.#called = true;
     this.#at = 0;
@@ -50,8 +51,8 @@ export class WakeUp {
   }
 
   /**
-   * A message says that the claim has to ask again in `delay` ms. Anybody may have sent it: the more messages led to nothing, the later the next
-   * one has an effect.
+   * Schedules an attempt in `delayMs` because of a notification. Any client of the backend can send notifications, so
+   * they are throttled with exponential backoff while they keep failing to yield the lock.
    */
   notify(delay: number): void {
     this.#notified = true;
@@ -59,7 +60,7 @@ export class WakeUp {
     this.in(Math.max(delay, this.#gapEndsAt - monotonicNow()));
   }
 
-  /** Resolves when the claim has to ask again, or when the signal aborts. */
+  /** Resolves when the next attempt is due or the signal aborts. */
   wait(signal: Signal): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
@@ -70,7 +71,10 @@ export class WakeUp {
       };
       const timer = new DeadlineTimer(end, { background: false });
       let stop = () => {};
-      const reschedule = () => (this.#at <= monotonicNow() ? end() : timer.set(this.#at));
+      const reschedule = () => {
+        if (this.#at <= monotonicNow()) end();
+        else timer.set(this.#at);
+      };
       this.#reschedule = reschedule;
       stop = onAbort(signal, end);
       this.#reschedule?.();

@@ -1,4 +1,4 @@
-// What `@dlock/core` exported in earlier releases, under names and in places that it has given up. Programs that import it keep working.
+// Deprecated aliases for exports of `@dlock/core` that have been renamed or moved. They keep existing programs working.
 import type { KeepAliveListener, KeepAliveTerms } from "../claims/keep-alive.js";
 import type { Claim } from "../contract/claim.js";
 import { checkRequest, type ClaimRequest } from "../contract/claim-request.js";

@@ -5,7 +5,7 @@ import type { Claim } from "../contract/claim.js";
 
 type Restart = LeaseRestart & { readonly span: number };
 
-/** The names that a class derived from `KeepAlive` saw in its `lease` in earlier releases. */
+/** The former method names of `lease`, which subclasses of `KeepAlive` written for earlier releases may call. */
 interface ReleasedNames {
   ask(ttl: number): Restart;
   prove(restart: Restart): boolean;
@@ -13,7 +13,7 @@ interface ReleasedNames {
   forget(restart: Restart): void;
 }
 
-/** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
+/** Renews a hold until it is given up or lost, and reports at any moment whether the lock is certainly still held. */
 export class KeepAlive extends RenamedKeepAlive {
   declare protected readonly lease: LeaseValidity & ReleasedNames;
 

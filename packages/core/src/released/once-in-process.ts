@@ -4,17 +4,18 @@ import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { hasCode } from "../errors/errors.js";
 
-/** The locks whose listeners were told. */
+/** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
 const told = new WeakSet<Locks>();
 
-/** True for the refusal of a backend that ends every hold with its process. */
+/** True if the error means that the backend cannot keep a lock after its process exits. */
 export function endsWithProcess(error: unknown): boolean {
   return hasCode(error, "LOCK_CONFIG") && error.field === "alive";
 }
 
 /**
- * Does what `tryWithLock` does for `once`, on a backend that ends every hold with its process: settles as `run` does, and this process keeps the
- * lock until the promise resolves that `run` gave to `keep`.
+ * The fallback that `once` uses instead of `tryWithLock` on a backend without leases. It settles as soon as `run` does.
+ * `run` can pass a promise to `keepUntil`, and this process then holds the lock in the background until that promise
+ * resolves.
  */
 export function tryInProcess<Result>(
   locks: Locks,
@@ -23,7 +24,7 @@ export function tryInProcess<Result>(
   run: (lock: Lock, keep: (over: Promise<void>) => void) => Promise<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   if (!told.has(locks)) {
-    const message = `once() keeps "${key}" only as long as this process runs; a backend with leases keeps it without: Redis, or SQL with the strategy "version"`;
+    const message = `once() can only keep "${key}" locked while this process is running. To keep it locked after the process exits, use a backend with leases: Redis, or SQL with the strategy "version".`;
     ScopedLocks.warn(locks, { code: "ONCE_IN_PROCESS", message, key });
     told.add(locks);
   }
@@ -34,7 +35,7 @@ export function tryInProcess<Result>(
         const result = await run(lock, (over) => {
           kept = over;
         });
-        // If the lock was lost, the section rejects with that.
+        // If the lock was lost, let `tryWithLock` reject with the `LockLostError` instead.
         if (!lock.signal.aborted) resolve({ result });
         return result;
       } catch (error) {
@@ -43,6 +44,8 @@ export function tryInProcess<Result>(
         await kept;
       }
     });
-    section.then((ran) => ran ?? resolve(undefined), reject);
+    section.then((outcome) => {
+      if (!outcome) resolve(undefined);
+    }, reject);
   });
 }

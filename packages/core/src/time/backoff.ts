@@ -1,6 +1,7 @@
 /**
- * Returns the ms to wait before the next try after `failures` failures. The time doubles from 10 up to `longest`; its
- * upper half is random, so that many clients do not try at the same time.
+ * Exponential backoff with jitter. Returns the delay in milliseconds before the next retry. The upper bound doubles
+ * with each failure, from 10 ms up to `maxDelayMs`. The delay is a random value between half of that bound and all of
+ * it, so that clients do not retry in lockstep.
  */
 export function backoff(failures: number, longest = 1_000): number {
   const ceiling = Math.min(longest, 10 * 2 ** Math.min(failures, 20));

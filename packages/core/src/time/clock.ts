@@ -1,6 +1,6 @@
 /**
- * Returns ms on a clock that never jumps. Every deadline in dlock is a time on this clock. Reads it at each call, so
- * that fake timers work.
+ * Returns the time in milliseconds on a monotonic clock. Every deadline in dlock refers to this clock. It looks up
+ * `performance.now` on each call, so that fake timers work.
  */
 export function monotonicNow(): number {
   return performance.now();

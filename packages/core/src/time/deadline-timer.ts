@@ -1,21 +1,24 @@
 import { monotonicNow } from "./clock.js";
 import { beginCall, endCall } from "./keep-process-alive.js";
 
-/** The longest time that Node's timers take. */
+/** The maximum delay that `setTimeout` accepts. */
 const longest = 2 ** 31 - 1;
 
-/** How a timer affects the process. */
+/** Controls whether a timer keeps the process alive. */
 export interface TimerOptions {
-  /** true: the timer does not keep the process alive. */
+  /** If true, the process may exit while the timer is pending. */
   readonly background: boolean;
 }
 
-/** A timer that fires at a monotonic time, however far away, and never before it. It can be set again. */
+/**
+ * A reusable timer that fires at a time on the monotonic clock. Unlike `setTimeout`, it never fires early and has no
+ * maximum delay.
+ */
 export class DeadlineTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Monotonic ms at which the callback is due. */
+  /** When the callback is due. */
   #at = 0;
-  /** Monotonic ms at which Node's timer looks at the time again. */
+  /** The deadline for which the underlying timer was started. It may be earlier than `#dueAt`. */
   #armedFor = 0;
   readonly #callback: () => void;
   readonly #background: boolean;
@@ -25,18 +28,19 @@ export class DeadlineTimer {
     this.#background = options.background;
   }
 
-  /** Sets the time (monotonic ms) in place of an earlier one; `Infinity`: never. */
+  /** Schedules the callback for the monotonic time `at`, replacing any previous schedule. `Infinity` cancels it. */
   set(at: number): void {
     this.#at = at;
-    // A timer that fires too early is cheaper than another one.
+    // Keep a timer that fires too early: `#fire` reschedules it, which is cheaper than replacing it now.
     if (this.#timer !== undefined && this.#armedFor <= at && at !== Number.POSITIVE_INFINITY) return;
     this.clear();
     if (at === Number.POSITIVE_INFINITY) return;
     this.#armedFor = at;
     const wait = Math.min(longest, Math.max(0, Math.ceil(at - monotonicNow())));
-    // An argument instead of a closure: every call sets timers.
+    // Pass `this` as an argument to avoid allocating a closure, because every lock call sets timers.
     this.#timer = setTimeout(DeadlineTimer.#fire, wait, this);
-    // One that keeps the process alive by itself costs four times as much: Node makes and drops a list of timers for it.
+    // A referenced timer costs four times as much, because Node creates and discards a timer list for it. `beginCall`
+    // keeps the process alive instead.
     this.#timer.unref?.();
     if (!this.#background) beginCall();
   }
@@ -53,10 +57,10 @@ export class DeadlineTimer {
   }
 
   static #fire(this: void, timer: DeadlineTimer): void {
-    // Some fake timers do not stop a real one that is cleared while they are installed.
+    // Some fake timer libraries fail to cancel a real timer that is cleared while they are installed.
     if (timer.#timer === undefined) return;
-    // Node's timers may fire a fraction of a millisecond early, and longer waits are made in steps.
     timer.#disarmed();
+    // Node may fire a fraction of a millisecond early, and very long delays take several timers.
     if (monotonicNow() < timer.#at) timer.set(timer.#at);
     else timer.#callback();
   }

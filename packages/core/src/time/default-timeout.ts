@@ -1,2 +1,2 @@
-/** ms that a call to a backend may take where nobody chose another time. */
+/** The default timeout for a request to a backend, in milliseconds. */
 export const defaultBackendTimeout = 10_000;

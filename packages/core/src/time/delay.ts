@@ -3,7 +3,7 @@ import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 import { onAbort } from "./on-abort.js";
 
-/** Resolves after `ms`, or at once when the signal aborts. Never rejects. */
+/** Resolves after `ms` milliseconds, or as soon as the signal aborts. Never rejects. */
 export function delay(ms: number, options: TimerOptions & { readonly signal?: Signal | undefined }): Promise<void> {
   const { signal } = options;
   return new Promise((resolve) => {
@@ -19,7 +19,7 @@ export function delay(ms: number, options: TimerOptions & { readonly signal?: Si
   });
 }
 
-/** Resolves when all promises have settled, after `ms` at the latest. Never rejects. */
+/** Resolves when all promises have settled or `ms` milliseconds have passed, whichever comes first. Never rejects. */
 export function settledWithin(ms: number, all: readonly Promise<unknown>[]): Promise<void> {
   if (all.length === 0 || ms === 0) return Promise.resolve();
   return new Promise((resolve) => {

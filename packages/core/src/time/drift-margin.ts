@@ -1,6 +1,5 @@
 /**
- * Returns the ms by which two clocks may drift apart in `span` ms: 1 % and 2 ms. The margin is that of the Redlock
- * algorithm.
+ * Returns the allowance for clock drift over a duration, in milliseconds: 1% plus 2 ms, as in the Redlock algorithm.
  */
 export function driftMargin(span: number): number {
   return span / 100 + 2;

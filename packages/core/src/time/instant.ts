@@ -1,41 +1,47 @@
 import { uptime } from "node:os";
 import { monotonicNow } from "./clock.js";
 
-// Under fake timers, `performance` stands still while the machine does not, and may do so before this module is loaded.
+// Not `performance.now`: fake timers freeze it while the machine keeps running, and they may be installed before this
+// module loads.
 const machineNow = () => process.uptime() * 1_000;
 const wallNow = Date.now.bind(Date);
-// /proc/uptime counts in 10 ms; elsewhere the uptime may count in seconds.
+// On Linux, /proc/uptime has a resolution of 10 ms. Other platforms may report whole seconds.
 const resolution = process.platform === "linux" ? 100 : 2_000;
 
 /**
- * The instant at which it was made, on the monotonic clock. Make one before a request is sent: the promises in the
- * answer count from there.
+ * A timestamp on the monotonic clock that can also detect a system suspend. Create one just before you send a request,
+ * because a lease in the reply counts from that moment.
  */
 export class Instant {
-  /** Monotonic ms. */
+  /** The value of `monotonicNow()` when this object was created. */
   readonly at: number = monotonicNow();
   readonly #ahead = uptimeAhead();
 
-  /** True if the machine was suspended since: its monotonic clock stood still meanwhile, and the server's clock did not. */
-  // Asked for when something depends on it. A timer that looks for it would wake every idle process.
+  /**
+   * True if the machine has been suspended since this instant. The monotonic clock stops during a suspend, but the
+   * server's clock does not. This is computed on demand, because a polling timer would wake every idle process.
+   */
   get suspendedSince(): boolean {
     return uptimeAhead() - this.#ahead > resolution;
   }
 }
 
 let known = { wall: Number.NaN, uptime: 0 };
-/** The wall clock at the last look at `known`. */
+/** The wall-clock time at which `cachedOffsets` was last validated. */
 let lookedAt = Number.NaN;
 
 /**
- * Returns the ms by which the uptime is ahead of the monotonic clock: only the uptime counts on while the machine is
- * suspended. Reads it only when the wall clock, which is cheap to read, has moved against the monotonic clock.
+ * Returns how far the system uptime is ahead of the monotonic clock, in milliseconds. The gap grows during a suspend,
+ * because only the uptime keeps counting. The wall clock is cheaper to read, so the uptime is only read again when the
+ * wall clock has shifted relative to the monotonic clock.
  */
 function uptimeAhead(): number {
   const now = wallNow();
   if (now === lookedAt) return known.uptime;
   lookedAt = now;
   const wall = now - machineNow();
-  if (!(Math.abs(wall - known.wall) < resolution / 2)) known = { wall, uptime: uptime() * 1_000 - machineNow() };
+  // On the first call the cached offset is NaN, so this comparison is false.
+  const isCacheValid = Math.abs(wall - known.wall) < resolution / 2;
+  if (!isCacheValid) known = { wall, uptime: uptime() * 1_000 - machineNow() };
   return known.uptime;
 }

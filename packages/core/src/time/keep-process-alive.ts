@@ -1,23 +1,28 @@
 import { setInterval } from "node:timers";
 
-// Bound at load, and not the global one: under fake timers, and after them, the process has to live on as well.
+// Capture the real function at load time. The process must stay alive while fake timers are installed and after they
+// are removed.
 const startInterval = setInterval;
 const longest = 2 ** 31 - 1;
 let calls = 0;
 let anchor: { ref(): unknown; unref(): unknown } | undefined;
 
-/** Keeps the process alive until `endCall`. Open connections and held locks alone do not keep it alive. */
+/**
+ * Keeps the process alive until the matching `endCall`. Open connections and held locks do not do that on their own.
+ */
 export function beginCall(): void {
   anchor ??= startInterval(() => {}, longest);
-  if (calls++ === 0) anchor.ref();
+  if (calls === 0) anchor.ref();
+  calls += 1;
 }
 
-/** Ends what one `beginCall` began. */
+/** Lets the process exit once every `beginCall` has been matched. */
 export function endCall(): void {
-  if (--calls === 0) anchor?.unref();
+  calls -= 1;
+  if (calls === 0) anchor?.unref();
 }
 
-/** Settles as the promise does, and keeps the process alive until then. */
+/** Keeps the process alive until the promise settles, and passes its result through. */
 export async function keepProcessAlive<Value>(call: Promise<Value>): Promise<Value> {
   beginCall();
   try {

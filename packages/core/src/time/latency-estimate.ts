@@ -1,23 +1,23 @@
-/** ms without an answer that a busy event loop explains, in this process or at the server. */
+/** A busy event loop, here or on the server, can delay a reply by this much. */
 const hiccup = 50;
 
-/** Estimates how soon the backend answers at present, to tell a call that is on its way from one that gets no answer. */
+/** Tracks the backend's current latency, to distinguish a request that is merely in flight from one that is overdue. */
 export class LatencyEstimate {
-  /** ms; `undefined`: the backend never answered. */
+  /** `undefined` until the first reply. */
   #usual: number | undefined;
 
-  /** True if the backend has ever answered. */
+  /** True once the backend has replied at least once. */
   get isKnown(): boolean {
     return this.#usual !== undefined;
   }
 
-  /** Learns from an answer that took so many ms. */
   answered(took: number): void {
-    // Follows a faster answer at once, because a slow call may have had to connect first.
+    // The estimate at most doubles per reply but drops immediately, because a slow request may have included
+    // connecting.
     this.#usual = Math.min(took, 2 * Math.max(this.#usual ?? took, 1));
   }
 
-  /** True if a call that was sent `unanswered` ms ago should have been answered by now. */
+  /** True if a request that was sent `elapsedMs` ago should have had its reply by now. */
   isOverdue(unanswered: number): boolean {
     return this.#usual === undefined || unanswered > Math.max(hiccup, 4 * this.#usual);
   }

@@ -8,9 +8,11 @@ interface Subscribers {
 const subscribersOf = new WeakMap<Signal, Subscribers>();
 
 /**
- * Calls back once when the signal aborts, at once if it has aborted. Returns a function that stops listening. A signal
- * gets one listener for all callbacks, which is removed with the last of them: Node 20 warns at eleven listeners, and
- * `AbortSignal.any` leaks.
+ * Calls `callback` once when the signal aborts, or immediately if it has already aborted. Returns a function that
+ * unsubscribes.
+ *
+ * All callbacks for a signal share one event listener, which is removed along with the last callback. This avoids the
+ * warning that Node 20 prints at eleven listeners, and the memory leak in `AbortSignal.any`.
  */
 export function onAbort(signal: Signal, callback: () => void): () => void {
   if (signal.aborted) {
@@ -21,14 +23,12 @@ export function onAbort(signal: Signal, callback: () => void): () => void {
   const entry = () => callback();
   subscribers.callbacks.add(entry);
   return () => {
-    if (subscribers.callbacks.delete(entry) && subscribers.callbacks.size === 0) unlisten(signal, subscribers);
+    const wasSubscribed = subscribers.callbacks.delete(entry);
+    if (wasSubscribed && subscribers.callbacks.size === 0) unlisten(signal, subscribers);
   };
 }
 
-/**
- * Calls `work` with a signal that aborts as soon as one of the given ones does. Listens to them until `work` has
- * settled.
- */
+/** Calls `work` with a signal that aborts as soon as any of `signals` aborts. Unsubscribes when `work` settles. */
 export async function withAnySignal<Value>(
   signals: readonly Signal[],
   work: (signal: Signal) => Promise<Value>,

@@ -1,8 +1,10 @@
 import type { MinimalSignal, Signal } from "../contract/signal.js";
 
 /**
- * A signal for what happens once in the life of a claim: its release, or its loss. To make a signal of the platform, to listen to it and to
- * abort it takes as long as a tenth of a request. Only for code of dlock's, since others may expect one of those.
+ * A lightweight `AbortController` and signal in one, for one-time events such as the release or loss of a claim.
+ * Creating, subscribing to and aborting a native signal costs about a tenth as much as a whole request.
+ *
+ * Only pass it to dlock's own functions, because other code may require a native `AbortSignal`.
  */
 export class PlainSignal implements MinimalSignal {
   #aborted = false;
@@ -17,13 +19,14 @@ export class PlainSignal implements MinimalSignal {
     return this.#reason;
   }
 
-  /** The same, as functions take it that only look at it and listen. */
+  /** This object, typed as a `Signal`, for functions that only read its state and add listeners. */
   get signal(): Signal {
     return this as MinimalSignal as Signal;
   }
 
   addEventListener(_: "abort", listener: () => void): void {
-    (this.#listeners ??= new Set()).add(listener);
+    this.#listeners ??= new Set();
+    this.#listeners.add(listener);
   }
 
   removeEventListener(_: "abort", listener: () => void): void {

@@ -1,20 +1,22 @@
 import { monotonicNow } from "./clock.js";
 
-/** Average ms between two polls of this process, all claims together. */
+/** The average interval between polls, across all claims in this process. */
 const gap = 4;
-/** The longest time, in ms, by which the polls of other claims put off one poll. Redis keeps a grant hardly longer for a claim that polls. */
+/**
+ * Other claims can postpone a poll by at most this much. Redis keeps a grant for a polling claim only slightly longer.
+ */
 const longest = 5_000;
 
-/** Monotonic ms of the last poll that was planned. */
+/** The time of the most recently reserved polling slot. */
 let last = 0;
 
 /**
- * Returns the ms to wait before a claim polls again, where the backend does not tell it that a lock is free: `wanted`,
- * or longer when many claims of this process poll.
+ * A process-wide rate limiter for claims that poll because the backend cannot notify them. Returns the delay before the
+ * next poll, in milliseconds: `minDelayMs`, or more if many claims are polling.
  */
 export function pollDelay(wanted: number): number {
   const now = monotonicNow();
-  // Planned under fake timers, which are gone.
+  // A slot this far ahead was reserved under fake timers that have since been removed.
   if (last > now + longest) last = now;
   last = Math.min(Math.max(last, now) + gap, now + longest);
   return Math.max(wanted, last - now);

@@ -1,34 +1,35 @@
-// Not the global one, which jsdom lacks.
+// Imported because jsdom has no global `setImmediate`.
 import { setImmediate } from "node:timers";
 import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 
-/** ms by which a timer may be late although the event loop was not blocked. */
+/** A timer that fires later than this indicates that the event loop was blocked. */
 const punctual = 20;
 
 /**
- * Calls back now that `deadline` (monotonic ms) has passed. After a blocked event loop, the answers that have arrived meanwhile are read before
- * that.
+ * Runs the handler of an expired `deadline`. If the event loop was blocked, it first lets Node read the replies that
+ * arrived in the meantime, so that they are not mistaken for timeouts.
  */
 export function afterAnswers(deadline: number, callback: () => void): void {
   if (monotonicNow() > deadline + punctual) setImmediate(callback);
   else callback();
 }
 
-/** Calls back after the answers that are there already. */
+/** A callback on this promise runs after the callbacks of promises that have already settled. */
 const soon = Promise.resolve();
 
-/** Hears how a call ended, also when that is after its deadline. Must not throw. */
+/** Observes how a call settles, even if that happens after its deadline. The methods must not throw. */
 interface AnswerListener<Answer, Value> {
-  /** Returns the value for the caller. */
+  /** Maps the reply to the value that `withDeadline` resolves with. */
   answered(answer: Answer): Value;
   failed(error: unknown): void;
 }
 
 /**
- * Settles as the call does, but rejects with `late()` when the call has not settled at `deadline` (monotonic ms).
- * Rejects also when the call throws. `listener` may change the answer.
+ * Runs `call` and settles with its result, or rejects with `createTimeoutError()` if it is still pending at `deadline`
+ * (a time on the monotonic clock). A synchronous throw becomes a rejection. `listener` can observe the result and
+ * transform the reply.
  */
 export function withDeadline<Answer, Value = Answer>(
   call: () => Promise<Answer>,
@@ -47,7 +48,7 @@ export function withDeadline<Answer, Value = Answer>(
     invoke(call).then(
       (answer) => {
         end();
-        // Without a listener, both types are the same.
+        // Without a listener, `Value` is the same type as `Reply`.
         resolve(listener === undefined ? (answer as unknown as Value) : listener.answered(answer));
       },
       (error: unknown) => {
@@ -56,26 +57,29 @@ export function withDeadline<Answer, Value = Answer>(
         reject(error);
       },
     );
-    // A lock in memory has answered by then, and needs no timer.
+    // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
     void soon.then(() => {
       if (over) return;
-      const fail = () => void (over || reject(late()));
+      const fail = () => {
+        if (!over) reject(late());
+      };
       timer = new DeadlineTimer(() => afterAnswers(deadline, fail), options);
       timer.set(deadline);
     });
   });
 }
 
-/** Makes the error for a backend that has not answered since `since` (monotonic ms). */
+/** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
 export function silenceError(key: string, since: number): LockBackendError {
   const waited = Math.round(monotonicNow() - since);
-  return new LockBackendError(`the backend did not answer for ${waited} ms about "${key}"`, { key, retryable: true });
+  const message = `the backend did not answer a request for "${key}" within ${waited} ms`;
+  return new LockBackendError(message, { key, retryable: true });
 }
 
-/** Calls the function, and turns what it throws into a rejection. */
+/** Calls the function and converts a synchronous throw into a rejection. */
 export function invoke<Value>(call: () => Promise<Value>): Promise<Value> {
   try {
-    // A provider of a third party may return something else than a promise.
+    // A third-party provider may return a value that is not a promise.
     return Promise.resolve(call());
   } catch (error) {
     return Promise.reject(error as Error);

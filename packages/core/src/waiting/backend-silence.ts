@@ -9,21 +9,28 @@ import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
 const never = Number.POSITIVE_INFINITY;
-/** The number of groups with claims, and of claims in each, that tell whether the backend is silent. Thousands of calls may time out, and each of them asks. */
+/**
+ * Limits how many groups, and how many claims per group, are sampled for outstanding replies. Thousands of calls may
+ * time out together, and each of them runs this scan.
+ */
 const mostWitnesses = 100;
 
-/** Knows since when the backend owes an answer about a key, and ends the waits whose `backendTimeout` passes without one. */
+/**
+ * Detects a backend outage for one key. It tracks how long the backend has gone without a successful reply, and fails
+ * each waiter whose `backendTimeout` passes during that time. All times are on the monotonic clock.
+ */
 export class BackendSilence {
   readonly #key: string;
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
-  /** The claims without an answer, and the groups whose claim was lost without one. Who waits longest comes first. */
+  /** The claims that are waiting for a reply, oldest first. A group stands in for a claim whose session ended first. */
   readonly #open: (QueuedClaim | WaiterGroup)[] = [];
+  /** The most recent error since the backend was last up to date with its replies. */
   #failure: unknown;
   #timer: DeadlineTimer | undefined;
-  /** Monotonic ms for which the timer is set: no wait is overdue before it. */
+  /** When the timer fires. No waiter can be overdue before then. */
   #due = never;
-  /** The shortest `backendTimeout` of all that ever waited. */
+  /** The shortest `backendTimeout` of any waiter so far. */
   #shortestTimeout = never;
 
   constructor(key: string, latency: LatencyEstimate, groups: ReadonlyMap<string, WaiterGroup>) {
@@ -32,16 +39,16 @@ export class BackendSilence {
     this.#groups = groups;
   }
 
-  /** Monotonic ms; `undefined`: every question has an answer. */
+  /** The start of the oldest request without a reply, or `undefined` if no reply is outstanding. */
   get #since(): number | undefined {
     return this.#open[0]?.unansweredSince;
   }
 
-  /** The claim asks a question at `now` (monotonic ms). */
+  /** Records that the claim sends a request at `now`. */
   asked(claim: QueuedClaim, now: number): void {
     const isFirst = this.#open.length === 0;
     this.#add(claim, now);
-    // The first question has a deadline of its own, after which it fails.
+    // A single outstanding request needs no timer here, because it fails at its own deadline.
     if (!isFirst && this.#due === never) this.failOverdue();
   }
 
@@ -50,7 +57,9 @@ export class BackendSilence {
     this.#failure = error;
   }
 
-  /** The group goes on asking in the place of a claim that has no answer yet. */
+  /**
+   * Moves a claim's outstanding request to its group, so that the outage keeps counting while the claim is replaced.
+   */
   takeOver(claim: QueuedClaim, group: WaiterGroup): void {
     if (claim.unansweredSince === undefined || group.unansweredSince !== undefined) return;
     group.unansweredSince = claim.unansweredSince;
@@ -58,7 +67,7 @@ export class BackendSilence {
     this.#open[this.#open.indexOf(claim)] = group;
   }
 
-  /** The asker has an answer, or will not ask again. */
+  /** Clears the record of a claim or group, because it got a reply or will not retry. */
   answered(asker: QueuedClaim | WaiterGroup): void {
     if (asker.unansweredSince === undefined) return;
     asker.unansweredSince = undefined;
@@ -69,26 +78,26 @@ export class BackendSilence {
     this.#due = never;
   }
 
-  /** Sees to it that the oldest waiter of the group fails when it has waited for `backendTimeout` without an answer. */
+  /** Ensures that the group's oldest waiter fails once it has gone `backendTimeout` without a reply. */
   watch(group: WaiterGroup): void {
     const since = this.#since;
     this.#shortestTimeout = Math.min(this.#shortestTimeout, group.request.backendTimeout);
-    // Without a timer the other groups are not watched yet, and one of them may be due before this one.
+    // If no timer is running, the other groups are not being watched either, and one of them may be due sooner.
     if (since !== undefined && this.#due === never) this.#lookAt(since + this.#shortestTimeout);
     else this.#lookAtOldest(group);
   }
 
-  /** Ends every wait whose `backendTimeout` has passed without an answer. */
+  /** Fails every waiter whose `backendTimeout` has passed without a reply. */
   failOverdue(): void {
     const since = this.#since;
     if (since === undefined) return;
-    // There may be thousands of groups, and as many questions: the groups are looked at only when a wait can be overdue.
+    // There may be thousands of groups and as many requests, so only scan the groups when a waiter can be overdue.
     const earliest = this.#due === never ? since + this.#shortestTimeout : this.#due;
     if (monotonicNow() < earliest) return this.#lookAt(earliest);
     this.#due = never;
     for (const group of this.#groups.values()) {
       const { waiters, request } = group;
-      // The oldest comes first; whoever fails has left.
+      // Waiters are ordered oldest first, and failing a waiter removes it from the array.
       for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
         if (monotonicNow() < Math.max(since, first.since) + request.backendTimeout) break;
         first.fail(this.#error(request.backendTimeout));
@@ -98,12 +107,12 @@ export class BackendSilence {
   }
 
   /**
-   * Returns the error for a call that has waited in vain, if the backend is to blame. A question that has not waited
-   * longer than usual for its answer is no failure.
+   * Returns the error for a waiter that timed out, if the backend was at fault. Returns `undefined` if it was not; a
+   * request that has been pending for no longer than usual does not count as a failure.
    */
   explain(waiter: Waiter): LockBackendError | undefined {
     const length = waiter.deadline - Math.max(this.#since ?? this.#turnsSilentSince(), waiter.since);
-    // Nothing is open, or it was asked after the end, because this process was slow to ask.
+    // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
     if (!(length > 0)) return undefined;
     return this.#failure !== undefined || this.#latency.isOverdue(length) ? this.#error(length) : undefined;
   }
@@ -126,7 +135,9 @@ export class BackendSilence {
     this.#timer.set(due);
   }
 
-  /** Since when (monotonic ms) a claim that waits for its turn has had no answer to a question; `Infinity`: none. */
+  /**
+   * Returns the start of the oldest request that a claim's `waitTurn` has outstanding, or `Infinity` if none has one.
+   */
   #turnsSilentSince(): number {
     let since = never;
     let witnesses = 0;
@@ -134,15 +145,18 @@ export class BackendSilence {
       for (const { tracked } of claims.slice(0, mostWitnesses)) {
         since = Math.min(since, tracked.claim.silentSince ?? never);
       }
-      if (claims.length > 0 && ++witnesses === mostWitnesses) break;
+      if (claims.length > 0) witnesses += 1;
+      if (witnesses === mostWitnesses) break;
     }
     return since;
   }
 
-  /** Makes the error for a silence of `length` ms. */
   #error(length: number): LockBackendError {
-    const why = this.#failure === undefined ? "" : `: ${asLockError(this.#failure, this.#key).message}`;
-    const message = `the backend gave no answer about "${this.#key}" for ${Math.round(length)} ms${why}`;
+    const durationMs = Math.round(length);
+    const message =
+      this.#failure === undefined
+        ? `Cannot acquire "${this.#key}": the backend did not answer for ${durationMs} ms. Check the server and the network.`
+        : `Cannot acquire "${this.#key}" after trying for ${durationMs} ms: ${asLockError(this.#failure, this.#key).message}`;
     return new LockBackendError(message, { key: this.#key, cause: this.#failure, retryable: true });
   }
 }

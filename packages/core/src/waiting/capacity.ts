@@ -5,12 +5,12 @@ import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { Waiter } from "./waiter.js";
 
-/** ms that a deadlock has to last: until then, waits that end by themselves and releases on their way are over. */
+/** How long to wait before declaring a deadlock. This gives short waits and pending releases time to finish. */
 const deadlockDelay = 1_000;
 
-const remedy = 'an SQL backend takes more with a larger "connections", or with the strategy "version"';
+const remedy = 'on an SQL backend, raise "connections" or use the strategy "version"';
 
-/** Throws `LockConfigError` if the process cannot hold the locks of all these keys at the same time. */
+/** Throws `LockConfigError` if the process cannot hold the locks for all these keys at the same time. */
 export function checkCapacity(provider: LockProvider, keys: readonly string[]): void {
   const counts = new Map<HoldCapacity, number>();
   for (const key of keys) {
@@ -23,8 +23,8 @@ export function checkCapacity(provider: LockProvider, keys: readonly string[]): 
 }
 
 /**
- * Ends a wait that closes a circle: each lock that the process can hold belongs to a section that waits for a further
- * one.
+ * Detects a deadlock on capacity: every lock that the process can hold belongs to a section that is waiting for another
+ * lock. In that case it fails this waiter to break the cycle.
  */
 export function watchCapacity(
   capacity: HoldCapacity,
@@ -36,12 +36,12 @@ export function watchCapacity(
   const check = (): void => {
     if (!waiter.waiting) return;
     const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && uses(key));
-    // Waits with a deadline come to their end by themselves.
+    // A wait with a deadline ends on its own, so it cannot cause a permanent deadlock.
     const endless = all().filter(({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && uses(request.key));
     const waiting = new Set(endless.flatMap(({ outerHolds }) => outerHolds));
     if (held.length < capacity.most || !held.every((hold) => waiting.has(hold))) return;
     const { key } = waiter.request;
-    const message = `"${key}" cannot be had: this process can hold ${capacity.most} locks at a time, and each of them belongs to a section that waits for a further one; ${remedy}`;
+    const message = `Cannot acquire "${key}": this process can hold ${capacity.most} locks at a time, and all of them belong to critical sections that are waiting for another lock. Nest fewer locks or, ${remedy}.`;
     waiter.fail(new LockBackendError(message, { key, noEffect: true }));
   };
   new DeadlineTimer(check, { background: true }).set(monotonicNow() + deadlockDelay);

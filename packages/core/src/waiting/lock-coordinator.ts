@@ -22,18 +22,23 @@ import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
 
 /**
- * Brings calls, waiters and holds of one provider together. It calls the other parts of this folder; none of them calls
- * it.
+ * The entry point for all acquisitions on one provider. It creates a `Waiter` for each call, picks the path that serves
+ * it (see `#start`), and shuts everything down on `close`. It calls the other classes in this folder, and none of them
+ * calls it.
  */
 export class LockCoordinator {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
+  /** For each key with waiters: its queue, or the single attempt on the fast path. */
   readonly #queues = new TransientMap<string, WaitQueue | FirstAttempt>();
-  /** By their order. */
+  /** All pending calls, keyed by `Waiter.order`. */
   readonly #waiters = new TransientMap<number, Waiter>();
-  /** The async context of all requests for waiters: a queue outlives the call that opened it, and serves others. */
+  /**
+   * The async context in which queues send requests. It cannot be the caller's, because a queue outlives the call that
+   * created it and serves other calls.
+   */
   readonly #outside = new AsyncResource("LOCK_QUEUE");
   #closed = false;
   #hasShortTtl = false;
@@ -46,12 +51,13 @@ export class LockCoordinator {
   }
 
   /**
-   * Waits for the lock, or for a share in the hold of the section around the call. With `waitTimeout` 0 it makes one
-   * attempt, which leaves no place in a queue. Resolves with `undefined` for a request with `once` only. `held`: the
-   * locks that cannot end before this call does, beside those of the sections around it.
+   * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it makes a single
+   * attempt and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
+   *
+   * `held` lists the locks, apart from those of enclosing sections, that will not be released until this call finishes.
    */
   async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
-    // For a single try, the hold of its own section is one like any other.
+    // A non-reentrant try cannot deadlock, so it treats the hold of its own section like any other holder's.
     const section = request.once && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
@@ -68,7 +74,7 @@ export class LockCoordinator {
       try {
         if (waiter.waiting) this.#start(waiter, section, held);
       } catch (error) {
-        // The timers of the waiter end with it.
+        // Fail the waiter instead of throwing, so that its timers are cleared.
         waiter.fail(asLockError(error, request.key));
       }
       const lock = await waiter.outcome;
@@ -78,7 +84,7 @@ export class LockCoordinator {
       }
       return lock;
     } catch (reason) {
-      // The error was made in a timer: here the stack names the caller.
+      // The error was created in a timer. Capture the stack here so that it shows the caller.
       if (waiter.overdue !== undefined && reason === waiter.overdue) Error.captureStackTrace(waiter.overdue);
       if (this.emitter.hears("abandoned")) {
         this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
@@ -91,7 +97,7 @@ export class LockCoordinator {
     }
   }
 
-  /** Throws as `acquire` would for a call that the section around it does not admit. */
+  /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */
   checkReentry(request: LockRequest): void {
     enclosingSection(this.#holds, request.key)?.admits(request);
   }
@@ -102,19 +108,21 @@ export class LockCoordinator {
   }
 
   /**
-   * Ends every wait, and the holds as `endHolds` does. Then waits up to `timeout` ms for releases on their way. A hold whose end a silent backend does not confirm ends by its ttl.
+   * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
+   * the backend does not confirm a release, that lock expires after its ttl.
    */
   async close(grace: number, timeout: number): Promise<void> {
     this.#closed = true;
     this.#lookup.close();
     this.#holds.releases.close();
-    // A single try may have the lock already, and others were refused for that: if it failed now, nobody would do the work.
+    // Let non-blocking attempts finish during the grace period. One may already have the lock, and other processes may
+    // have skipped the work because of that. Failing it now would leave the work undone.
     this.#refuse((waiter) => grace === 0 || waiter.request.waitTimeout > 0);
     await this.endHolds(grace);
     await this.#holds.releases.finished(timeout);
   }
 
-  /** Tells a holder of this process that its hold was revoked: it need not wait for its next renewal. */
+  /** Notifies a holder in this process of a revocation, so that it does not have to wait for its next renewal. */
   revokeOwn(key: string, fencingToken: FencingToken): void {
     this.#holds
       .of(key)
@@ -122,7 +130,10 @@ export class LockCoordinator {
       ?.keepAlive.loseByForce();
   }
 
-  /** Gives single tries and holds `grace` ms. Then it refuses the tries that remain, and ends the holds as lost. */
+  /**
+   * Gives non-blocking attempts and holders `graceMs` to finish. Then rejects the remaining attempts and ends the
+   * remaining holds as lost.
+   */
   async endHolds(grace: number): Promise<void> {
     const end = monotonicNow() + grace;
     const tries = this.#waiting().map(({ outcome }) => outcome);
@@ -135,25 +146,32 @@ export class LockCoordinator {
     for (const hold of this.#holds.all()) hold.cutOff();
   }
 
-  /** Who came first comes first. */
+  /** Returns the waiters in arrival order. */
   #waiting(): readonly Waiter[] {
     return this.#waiters.entries().flatMap(([, waiter]) => (waiter.waiting ? waiter : []));
   }
 
   #refuse(isRefused: (waiter: Waiter) => boolean): void {
-    for (const waiter of this.#waiting()) if (isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+    for (const waiter of this.#waiting()) {
+      if (isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+    }
   }
 
+  /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
     const { key, waitTimeout, plan } = waiter.request;
     if (section !== undefined) return section.join(waiter);
     if (plan !== undefined) return new PlannedTry(this.#holds, waiter, plan).start();
-    if (waitTimeout === 0) return void tryOnce(this.#holds, waiter);
+    if (waitTimeout === 0) {
+      void tryOnce(this.#holds, waiter);
+      return;
+    }
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
       if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#waiting());
-      // Looking at the locks around it may have shown that one of them, whose signal the call has, is lost.
+      // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, it has
+      // just been aborted.
       if (!waiter.waiting) return;
     }
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {
@@ -165,18 +183,21 @@ export class LockCoordinator {
   }
 
   /**
-   * Asks for a lock that nobody else in this process holds or wants. A free lock needs no more. In any other case, and as
-   * soon as a second call comes, a queue goes on with the attempt.
+   * The fast path for a key that no other call in this process holds or wants. It sends the first attempt without
+   * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
+   * call arrives, a queue adopts the attempt.
    */
   #askAlone(waiter: Waiter): void {
     const { request } = waiter;
     const { key, backendTimeout } = request;
     const attempt: FirstAttempt = { waiter };
     const isAlone = (): boolean => this.#queues.get(key) === attempt;
-    const enqueue = (): void => void (isAlone() && this.#queueOf(key));
+    const enqueue = (): void => {
+      if (isAlone()) this.#queueOf(key);
+    };
     this.#queues.set(key, attempt);
     const explain = (): LockError => {
-      // The queue knows whether the backend is to blame, and gives the waiter its own function.
+      // Only the queue can tell contention from an outage. Adopting the waiter replaces this function with the queue's.
       enqueue();
       return waiter.explain();
     };
@@ -186,7 +207,8 @@ export class LockCoordinator {
       if (!took && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
     });
     const tracked = this.#holds.open(request, { join: true });
-    // A claim that was only made has had no effect.
+    // The provider may have called a listener that ended this wait or started another. The claim has not sent anything
+    // yet, so it needs no release.
     if (!isAlone()) return;
     attempt.tracked = tracked;
     const { lost } = tracked.claim;
@@ -205,6 +227,7 @@ export class LockCoordinator {
     }, enqueue);
   }
 
+  /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
   #queueOf(key: string): WaitQueue {
     const known = this.#queues.get(key);
     if (known instanceof WaitQueue) return known;

@@ -8,16 +8,19 @@ import { delay } from "../time/delay.js";
 import { silenceError, withDeadline } from "../time/with-deadline.js";
 import type { Waiter } from "./waiter.js";
 
-/** A connection that was idle since the last tick may be dead, and must not use up the whole retry window. */
+/** A connection that has been idle since the last tick may be dead, and must not use up the whole retry window. */
 const firstAttemptMs = 5_000;
-/** The time that a request at the very end of the retry window has for its reply. */
+/** A request sent at the very end of the retry window still gets this long for its reply. */
 const lastAttemptMs = 2_000;
-/** The time in which other processes clean up after their failed requests: their backoff is a second at most. */
+/**
+ * Long enough for other processes to clean up after their failed requests, because they back off for at most a second.
+ */
 const recheckMs = 2_000;
 
 /**
- * A single try that follows a `TryPlan`. It retries a request of unknown outcome with the same claim, so the backend recognises
- * a grant whose reply was lost. A new claim would be refused because of that grant, like those of all other processes.
+ * A non-blocking attempt that follows a `TryPlan`. It retries a request with an unknown outcome on the same claim, so
+ * that the backend recognizes a grant whose reply was lost. That grant would block a new claim, just as it blocks all
+ * other processes.
  */
 export class PlannedTry {
   readonly #holds: HoldRegistry;
@@ -34,7 +37,7 @@ export class PlannedTry {
     this.#claim = holds.open(waiter.request, { join: false });
   }
 
-  /** Sends the first request, and settles the waiter in the end. */
+  /** Sends the first request. The result is delivered through the waiter. */
   start(): void {
     void this.#run();
   }
@@ -55,7 +58,7 @@ export class PlannedTry {
         return;
       }
       waiter.reportContended(holds.emitter);
-      // A claim that was only refused has left nothing to release.
+      // If every request got a clear refusal, the claim has left nothing to release.
       if (this.#doubt === undefined) waiter.left = undefined;
       waiter.refuse();
     } catch (error) {
@@ -73,13 +76,15 @@ export class PlannedTry {
     };
     for (;;) {
       const grant = (await this.#attemptUntilReply()) ?? (await this.#recheck());
-      if (grant !== undefined || !(await this.#plan.onRefusal(refusal))) return grant;
+      if (grant !== undefined) return grant;
+      const shouldRetry = await this.#plan.onRefusal(refusal);
+      if (!shouldRetry) return undefined;
     }
   }
 
   /**
-   * In a quorum, and in the queue of ZooKeeper, the remains of failed requests can refuse every process although none holds
-   * the lock. A process that had such a failure therefore outwaits them.
+   * In a quorum and in ZooKeeper's queue, leftovers from failed requests can block every process even though none holds
+   * the lock. A process that had such a failure therefore keeps trying until the leftovers should be gone.
    */
   async #recheck(): Promise<Grant | undefined> {
     if (this.#doubt === undefined) return undefined;
@@ -105,12 +110,13 @@ export class PlannedTry {
         return await this.#attempt(deadline);
       } catch (error) {
         if (!hadNoEffect(error)) this.#doubt ??= error;
-        // The caller repeats a try that certainly had no effect.
+        // No request has had any effect, so the caller can safely retry from scratch.
         if (this.#doubt === undefined) throw error;
-        // However short the window is, a connection that broke gets one retry, as in every single try.
+        // However short the window is, a broken connection gets one retry, as it does in `tryOnce`.
         const until = failures === 0 ? Math.max(retryUntil, deadline) : retryUntil;
-        // A later error must not hide that the earlier request may have taken the lock.
-        if (!(await this.#backOff(error, failures, until))) throw hadNoEffect(error) ? this.#doubt : error;
+        const shouldRetry = await this.#backOff(error, failures, until);
+        // A later `noEffect` error must not hide that an earlier request may have acquired the lock.
+        if (!shouldRetry) throw hadNoEffect(error) ? this.#doubt : error;
       }
     }
   }
@@ -118,7 +124,7 @@ export class PlannedTry {
   async #attempt(deadline: number): Promise<Grant | undefined> {
     this.#checkWaiting();
     if (this.#claim.claim.lost?.aborted) {
-      // The claim has ended with its session, and so has any grant that it had.
+      // The claim's session has ended, and any grant ended with it, so a new claim is safe.
       const next = this.#holds.open(this.#waiter.request, { join: false });
       this.#abandon();
       this.#claim = next;
@@ -137,12 +143,13 @@ export class PlannedTry {
       try {
         return await withDeadline(call, sentAt + backendTimeout, silent, { background: true });
       } catch (error) {
-        if (!(await this.#backOff(error, failures, this.#plan.retryUntil))) throw asLockError(error, key);
+        const shouldRetry = await this.#backOff(error, failures, this.#plan.retryUntil);
+        if (!shouldRetry) throw asLockError(error, key);
       }
     }
   }
 
-  /** Resolves with true after a delay, or with false if the request must not be retried. */
+  /** Resolves with true after the backoff delay, or immediately with false if the request must not be retried. */
   async #backOff(error: unknown, failures: number, until: number): Promise<boolean> {
     const leftMs = until - monotonicNow();
     if (!this.#waiter.waiting || !isRetryable(error) || leftMs <= 0) return false;
@@ -151,7 +158,7 @@ export class PlannedTry {
     return true;
   }
 
-  /** Stops the loops after `close`: a request would open a connection again. */
+  /** Stops the retry loops after `close`, because another request would reopen a connection. */
   #checkWaiting(): void {
     if (!this.#waiter.waiting) throw new LockClosedError(this.#waiter.request.key);
   }

@@ -7,87 +7,103 @@ import { pollDelay } from "../time/poll-delay.js";
 import { WaitController } from "./wait-controller.js";
 import type { Waiter } from "./waiter.js";
 
-/** ms between two polls, at most. */
 const longestPoll = 200;
 
 /**
- * The attempt of a call that has its key to itself so far, and needs no queue. A second call can come at any step, by a
- * listener of the provider: then the later fields are not set yet.
+ * The state of a call on the fast path, which has no queue. A provider can trigger a listener that makes a second call
+ * at any step, so a queue may adopt the attempt before the optional fields are set.
  */
 export interface FirstAttempt {
   readonly waiter: Waiter;
   tracked?: TrackedClaim;
-  /** Monotonic ms. */
   askedAt?: number;
   stopListening?: () => void;
   answer?: Promise<Grant | undefined>;
 }
 
-/** A claim that waits at the backend. It knows how long to wait before its queue asks for the lock again. */
+/** A claim that is waiting at the backend. It decides how long its queue waits between attempts. */
 export class QueuedClaim {
   readonly tracked: TrackedClaim;
-  /** Monotonic ms since when it has had no answer; `undefined`: every question has one. */
+  /** When the oldest request without a reply was sent, or `undefined` if no reply is outstanding. */
   unansweredSince: number | undefined;
-  stopped = false;
-  /** Grows with each interruption. The answers to earlier questions do not count any more. */
-  round = 0;
-  /** Stops listening for the end of its session. */
+  /** Unsubscribes from the claim's `lost` signal. */
   stopListening: (() => void) | undefined;
-  /** Set while the claim waits: ends that. */
+  #isStopped = false;
+  #round = 0;
+  /** Cancels the current wait or delay, if any. */
   #wait: WaitController | PlainSignal | undefined;
-  /** Monotonic ms at which the last wait for the turn began. */
+  /** When the last `waitTurn` began. */
   #turnSince = 0;
-  /** The number of turns in a row that took no time. */
+  /** The number of consecutive polls. A `waitTurn` that returns immediately counts as a poll. */
   #polls = 0;
-  /** The number of failures in a row. */
+  /** The number of consecutive failed attempts. */
   #failures = 0;
 
   constructor(tracked: TrackedClaim) {
     this.tracked = tracked;
   }
 
-  /** The lock was not free. Resolves when the backend says that another attempt may succeed. `poll` has to follow. */
+  get stopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** A generation counter that `interrupt` increments. Replies from an earlier round must be ignored. */
+  get round(): number {
+    return this.#round;
+  }
+
+  /**
+   * Waits until the backend signals that another attempt may succeed. Call it after a refusal, and call `pollDelay`
+   * afterwards.
+   */
   waitTurn(): Promise<void> | undefined {
     this.#failures = 0;
     this.#turnSince = monotonicNow();
-    return this.tracked.claim.waitTurn?.((this.#wait = WaitController.take()).signal);
+    const { claim } = this.tracked;
+    if (!claim.waitTurn) return undefined;
+    this.#wait = WaitController.take();
+    return claim.waitTurn(this.#wait.signal);
   }
 
-  /** Returns the pause before the next attempt; `undefined`: the claim has waited for its turn, and needs none. */
+  /** Returns the delay before the next attempt, or `undefined` if `waitTurn` has already waited. */
   poll(): Promise<void> | undefined {
     this.#polls += 1;
     if (this.#wait instanceof WaitController) {
       this.#wait.giveBack();
       this.#wait = undefined;
       if (monotonicNow() - this.#turnSince >= 1) this.#polls = 0;
-      // The first turn that comes at once is a lost race. More of them in a row must not block the event loop.
+      // One immediate return from `waitTurn` is just a lost race. Several in a row need a delay, or they would block
+      // the event loop.
       if (this.#polls <= 1) return undefined;
     }
     return this.#pause(pollDelay(backoff(this.#polls, longestPoll)));
   }
 
-  /** An attempt failed. Resolves when it is time for the next one. */
+  /** Waits with exponential backoff after a failed attempt. */
   backOff(): Promise<void> {
-    return this.#pause(backoff(this.#failures++));
+    const delayMs = backoff(this.#failures);
+    this.#failures += 1;
+    return this.#pause(delayMs);
   }
 
-  /** Ends the present wait, and returns the number of the round that begins. */
+  /** Cancels the current wait, starts a new round, and returns its number. */
   interrupt(): number {
-    this.#wait?.abort("nobody waits");
-    return (this.round += 1);
+    this.#wait?.abort("the wait was canceled");
+    this.#round += 1;
+    return this.#round;
   }
 
-  /** Stops asking and waiting. The caller gives up the claim, or uses its hold. */
+  /** Stops all attempts and waits. The caller must then either release the claim or use its hold. */
   stop(): void {
-    this.stopped = true;
+    this.#isStopped = true;
     this.stopListening?.();
     this.interrupt();
   }
 
   #pause(ms: number): Promise<void> {
-    // A wait for the turn that failed may have left something running.
-    this.#wait?.abort("nobody waits");
-    const pause = (this.#wait = new PlainSignal());
-    return delay(ms, { background: false, signal: pause.signal });
+    // A `waitTurn` that failed may have left something running.
+    this.#wait?.abort("the wait was canceled");
+    this.#wait = new PlainSignal();
+    return delay(ms, { background: false, signal: this.#wait.signal });
   }
 }

@@ -11,22 +11,25 @@ import { selfDeadlock } from "../warnings/self-deadlock.js";
 import type { Waiter } from "./waiter.js";
 
 const sections = new AsyncLocalStorage<Section | undefined>();
-/** The section that let each call share its hold. It may be over when the call's own section begins. */
+/**
+ * Maps each reentrant handle to the section that admitted it, which may have ended before the handle's own section
+ * starts.
+ */
 const admitting = new WeakMap<LockHandle, Section>();
 
 /**
- * A task that runs while its lock is held, as `withLock` runs it. Calls inside it for the same key share its hold: one
- * after the other, first come first served, and readers side by side.
+ * A critical section, which is a task that `withLock` runs while it holds a lock. Reentrant calls inside it share its
+ * hold. They enter one at a time in FIFO order, or all together if the hold is shared.
  */
 export class Section {
   readonly lock: LockHandle;
   #outer: Section | undefined;
   #parent: Section | undefined;
-  /** Made for the first of them. */
+  /** The reentrant calls that are waiting to enter. Created on first use. */
   #waiters: Set<Waiter> | undefined;
-  /** Set while somebody waits. */
+  /** The `onEnd` listener, which is registered on the hold while any call is waiting. */
   #holdEnded: (() => void) | undefined;
-  /** The number of locks that calls in this section have, and calls in sections inside it. */
+  /** The number of unreleased reentrant handles in this section and in the sections nested inside it. */
   #shares = 0;
 
   constructor(lock: LockHandle, outer: Section | undefined) {
@@ -36,14 +39,14 @@ export class Section {
     lock.hold.isLent = false;
   }
 
-  /** The section that this one was started in, as long as it lasts, or the one around that. */
+  /** The nearest enclosing section, for any key, that has not ended. */
   get outer(): Section | undefined {
-    // Sections that start their successors must not keep all their predecessors in memory.
+    // Unlink ended sections. Otherwise a chain of sections that each start the next would never be garbage-collected.
     while (this.#outer?.lock.ended) this.#outer = this.#outer.#outer;
     return this.#outer;
   }
 
-  /** The section around this one that shares its hold, and in which somebody waits or may wait. */
+  /** The nearest enclosing section on the same hold that is still running or still has waiters. */
   get #sharing(): Section | undefined {
     while (this.#parent?.lock.ended && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
     return this.#parent;
@@ -53,32 +56,37 @@ export class Section {
     return this.lock.hold;
   }
 
-  /** Returns false for a single try that would wait for itself. Throws for any other call that may not share the hold. */
+  /**
+   * Returns true if the call may re-enter. Returns false for a try that would need an upgrade from shared to exclusive,
+   * and throws for any other call that may not re-enter.
+   */
   admits({ key, mode, limit, alive, reentrant, once }: LockRequest): boolean {
     const upgrade = this.hold.mode === "shared" && mode === "exclusive";
     if (!reentrant || (upgrade && !once)) throw new LockReentryError(key, { upgrade });
     const used = this.hold.request.limit;
-    if (used !== limit) throw new LockConfigError("limit", limit, `${used}, which the section around it uses`, key);
+    if (used !== limit) throw new LockConfigError("limit", limit, `${used}, the limit of the enclosing withLock`, key);
     this.hold.checkAlive(alive);
     return !upgrade;
   }
 
   /**
-   * Shares the hold with the waiter, after those that came before it. A waiter with `waitTimeout` 0 does not wait for
-   * them.
+   * Lets the waiter re-enter after the calls that arrived before it. With a `waitTimeout` of 0, it is refused instead
+   * of waiting.
    */
   join(waiter: Waiter): void {
     if (this.#open) return this.#admit(waiter);
     const { emitter } = this.hold.context;
     waiter.reportContended(emitter);
-    // A listener may have ended the wait, or released what it waits for.
+    // A `contended` listener may have ended the wait or released the handle that blocks it.
     if (!waiter.waiting) return;
     if (this.#open) return this.#admit(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
     const suspicious = 2 * this.hold.keepAlive.ttl;
     const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, suspicious)), { background: true });
     warning.set(monotonicNow() + suspicious);
-    const waiters = (this.#waiters ??= new Set()).add(waiter);
+    this.#waiters ??= new Set();
+    const waiters = this.#waiters;
+    waiters.add(waiter);
     const writers = waiter.request.mode === "exclusive" ? 1 : 0;
     this.hold.writers += writers;
     waiter.left = () => {
@@ -90,7 +98,7 @@ export class Section {
     };
     if (waiters.size > 1) return;
     this.#holdEnded = () => this.#failAll();
-    // After all that: the hold may have ended in this very moment.
+    // Register last, because the listener runs immediately if the hold has just ended.
     this.hold.onEnd(this.#holdEnded);
   }
 
@@ -100,7 +108,7 @@ export class Section {
 
   #admit(waiter: Waiter): void {
     const { key, mode } = waiter.request;
-    // Since the call came, the hold was downgraded.
+    // The hold was downgraded while the call was waiting.
     if (mode === "exclusive" && this.hold.mode === "shared") {
       return waiter.fail(new LockReentryError(key, { upgrade: true }));
     }
@@ -113,14 +121,14 @@ export class Section {
   }
 
   #enter(): void {
-    this.#shares++;
+    this.#shares += 1;
     const around = this.#sharing;
     if (around) around.#enter();
   }
 
-  /** Those who wait in this section come before those who wait around it. */
+  /** Admits the waiters of this section before those of the enclosing sections. */
   #leave(): void {
-    this.#shares--;
+    this.#shares -= 1;
     this.#admitNext();
     const around = this.#sharing;
     if (around) around.#leave();
@@ -134,24 +142,26 @@ export class Section {
     }
   }
 
-  /** The section keeps the hold for those who wait inside it: the hold ends before them only when it is lost. */
+  /** The hold is kept as long as calls wait inside the section, so it can only have ended because it was lost. */
   #failAll(): void {
     for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.keepAlive.loss());
   }
 }
 
-/** Runs the task as the section of `lock`: calls from inside can tell that they are inside. */
+/** Runs the task in an async context that lets nested calls find the section of `lock`. */
 export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
   const outer = sections.getStore();
   return sections.run(new Section(lock, outer?.lock.ended ? outer.outer : outer), task);
 }
 
-/** Runs the task as if it were called from outside of all sections. Before Node 24, a promise keeps the section in memory that it was made in. */
+/**
+ * Runs the task outside of all sections. Before Node 24, a promise keeps the section in which it was created in memory.
+ */
 export function runOutside<Result>(task: () => Result): Result {
   return sections.run(undefined, task);
 }
 
-/** Returns the holds of `context` whose sections the calling async context runs in. */
+/** Returns the holds of all enclosing sections that belong to `context`. */
 export function enclosingHolds(context: HoldContext): readonly Hold[] {
   const holds: Hold[] = [];
   for (let section = sections.getStore(); section !== undefined; section = section.outer) {
@@ -161,12 +171,13 @@ export function enclosingHolds(context: HoldContext): readonly Hold[] {
 }
 
 /**
- * Returns the section of `key` that the calling async context runs in. A task that outlives its section holds nothing:
- * it gets `undefined`.
+ * Returns the enclosing section that holds `key`. Async work that outlives its section no longer holds the lock, so it
+ * gets `undefined`.
  */
 export function enclosingSection(context: HoldContext, key: string): Section | undefined {
   for (let section = sections.getStore(); section !== undefined; section = section.outer) {
-    // Read for every section: it notices a loss at once, before the call goes on with the signal of a lock that is lost.
+    // Read `ended` for every section, even for other keys. The getter detects a loss and aborts that lock's signal,
+    // which this call may be about to use.
     const { ended } = section.lock;
     if (!ended && section.hold.context === context && section.hold.key === key) return section;
   }

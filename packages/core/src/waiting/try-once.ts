@@ -3,28 +3,34 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Waiter } from "./waiter.js";
 
-/** Asks once for a waiter, without a place in any queue, and again if the connection broke under the question. Never rejects. */
+/**
+ * Makes a single attempt for a waiter without joining a queue. It retries once if the outcome of the request is
+ * unknown. The result is delivered through the waiter, so this never rejects.
+ */
 export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
   let isDoubtful = false;
   try {
     const claim = holds.open(request, { join: false });
-    const left = (took: boolean) => took || holds.releases.abandon(claim, request.backendTimeout);
+    const left = (took: boolean): void => {
+      if (!took) holds.releases.abandon(claim, request.backendTimeout);
+    };
     waiter.servedBy(() => holds.notFree(request, claim.claim.holder), left);
     const grant = await claim.tryAcquireAfresh(deadline).catch((error: unknown) => {
-      // A connection that nobody used for long may be dead, which only a request finds out: the next one takes another connection.
-      if (!waiter.waiting || !isRetryable(error) || hadNoEffect(error) || monotonicNow() >= deadline) throw error;
+      // A long-idle connection may be dead, which only a request reveals. The retry uses another connection.
+      const shouldRetry = waiter.waiting && isRetryable(error) && !hadNoEffect(error) && monotonicNow() < deadline;
+      if (!shouldRetry) throw error;
       isDoubtful = true;
       holds.reportFailure(request, error);
       return claim.tryAcquireAfresh(deadline).catch(() => {
-        // Whatever the second answer is: the first attempt may have taken the lock.
+        // Report the first error, because that attempt may have acquired the lock whatever the second error is.
         throw error;
       });
     });
     if (grant === undefined) {
       waiter.reportContended(holds.emitter);
-      // Nothing was taken and no place kept: there is nothing to give up.
+      // After a clear refusal, the claim has no hold and no queue entry, so it needs no release.
       if (!isDoubtful) waiter.left = undefined;
       waiter.refuse();
     } else {

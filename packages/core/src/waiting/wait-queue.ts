@@ -11,15 +11,15 @@ import type { Waiter } from "./waiter.js";
 import { termsOf, WaiterGroup } from "./waiter-group.js";
 
 /**
- * The number of groups that have claims at a time. Thousands of callers with an `owner` each must not be as many claims:
- * on some backends each of them reads the whole queue, or asks again and again.
+ * Limits how many groups have claims at the same time. Thousands of callers with distinct `owner` values must not
+ * create as many claims, because on some backends every claim reads the whole queue or polls.
  */
 const mostAsking = 100;
 
 /**
- * The waiters of this process for one key, in groups with the same options. The queue opens claims for the groups, asks
- * with them, and decides what each answer means. A waiter gets a claim at the backend only when nobody who came before it is without
- * one: so no reader overtakes a writer of the same process.
+ * Acquires one key for the waiters in this process. It groups waiters with compatible options, opens claims for the
+ * groups, and runs each claim's retry loop. A waiter only gets a claim once all earlier waiters have one, so a reader
+ * cannot overtake a writer in the same process.
  */
 export class WaitQueue {
   readonly #key: string;
@@ -27,22 +27,22 @@ export class WaitQueue {
   readonly #lookup: StatusLookup;
   readonly #silence: BackendSilence;
   readonly #done: () => void;
-  /** By the terms of their calls. */
+  /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
   /**
-   * Those who had no claim when they were looked at last, in the order in which they came. Some have one by now, or have
-   * left. `undefined`: somebody has lost a claim, and all have to be looked at.
+   * The waiters that had no claim when last checked, in arrival order. Some may have got a claim or left since.
+   * `undefined` after a claim was lost, which forces a rebuild from all groups.
    */
   #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
-  /** The number of groups that have claims. */
+  /** The number of groups that have at least one claim. */
   #asking = 0;
   #warning: LongWaitWarning | undefined;
-  /** True while the claims wait for a holder. */
+  /** True while another holder blocks the claims. */
   #contended = false;
-  /** The owner of a holder, if the last refusal told it. */
+  /** The owner of a current holder, if the last refusal reported one. */
   #holder: string | undefined;
 
-  /** `done` is called once, when nobody waits any more. The queue is of no use then. */
+  /** `onEmpty` is called once, when the last waiter has left. The queue must not be used after that. */
   constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, done: () => void) {
     this.#key = key;
     this.#holds = holds;
@@ -51,7 +51,7 @@ export class WaitQueue {
     this.#done = done;
   }
 
-  /** Adds a waiter. It gets a claim by the next call of `openClaims`. */
+  /** Adds a waiter. Call `openClaims` afterwards to give it a claim. */
   join(waiter: Waiter): WaiterGroup {
     const { request } = waiter;
     const terms = termsOf(request);
@@ -65,7 +65,7 @@ export class WaitQueue {
     return group;
   }
 
-  /** Goes on with an attempt as if this queue had sent it. */
+  /** Takes over an attempt from the fast path, as if this queue had sent it. */
   adopt(attempt: FirstAttempt): void {
     const { waiter, tracked, askedAt, stopListening } = attempt;
     const group = this.join(waiter);
@@ -74,11 +74,12 @@ export class WaitQueue {
     const claim = new QueuedClaim(tracked);
     if (askedAt === undefined) return this.#start(group, claim);
     this.#silence.asked(claim, askedAt);
-    // A call from inside the attempt comes before its promise exists. The claim must not ask twice at a time.
+    // If the second call was made from inside the attempt, the attempt's promise does not exist yet. Wait a microtask
+    // for it, because a claim must not have two attempts in flight.
     this.#start(group, claim, attempt.answer ?? Promise.resolve().then(() => attempt.answer));
   }
 
-  /** Opens claims for the waiters without one, as far as their groups may have more. */
+  /** Opens claims for unserved waiters in arrival order, and stops at the first waiter whose group cannot open one. */
   openClaims(): void {
     for (let group = this.#nextGroup(); group?.mayOpen === true; group = this.#nextGroup()) {
       if (group.claims.length === 0 && this.#asking === mostAsking) return;
@@ -92,28 +93,39 @@ export class WaitQueue {
 
   #start(group: WaiterGroup, claim: QueuedClaim, answer?: Promise<Grant | undefined>): void {
     const { tracked } = claim;
-    if (group.claims.push(claim) === 1) this.#asking += 1;
+    if (group.claims.length === 0) this.#asking += 1;
+    group.claims.push(claim);
     if (group.width === 1) {
       this.#holds.addSuccessor(group.request, {
         tracked,
-        receiveAnswer: (passed) =>
-          void passed.then(
-            (grant) => grant && this.#serve(group, claim, passed),
-            // The claim may hold the lock, and nobody would tell it.
+        receiveAnswer: (passed) => {
+          passed.then(
+            (grant) => {
+              if (grant) void this.#serve(group, claim, passed);
+            },
+            // The outcome is unknown. The claim may now hold the lock without being notified, so it must try again.
             () => this.#serve(group, claim),
-          ),
-        receiveClaim: (request, other, grant) =>
-          termsOf(request) === group.terms && this.#isFirst(group) && this.#give(group, other, grant),
+          );
+        },
+        receiveClaim: (request, heldClaim, grant) => {
+          if (termsOf(request) !== group.terms || !this.#isFirst(group)) return false;
+          return this.#give(group, heldClaim, grant);
+        },
       });
     }
     const { lost } = tracked.claim;
-    if (lost) claim.stopListening = onAbort(lost, () => claim.stopped || this.#lost(group, claim, lost.reason));
+    if (lost) {
+      claim.stopListening = onAbort(lost, () => {
+        if (!claim.stopped) this.#lost(group, claim, lost.reason);
+      });
+    }
     void this.#serve(group, claim, answer);
   }
 
   /**
-   * Asks for the lock and waits for the turn, until the claim holds the lock or is stopped. A further call for the same
-   * claim takes the place of this one. `sent`: the answer to an attempt that is on its way. Never rejects.
+   * The retry loop of one claim: it attempts and waits until the claim gets the lock or is stopped. Calling this again
+   * for the same claim supersedes the running loop. `pendingReply` belongs to an attempt that is already in flight.
+   * Never rejects.
    */
   async #serve(group: WaiterGroup, claim: QueuedClaim, sent?: Promise<Grant | undefined>): Promise<void> {
     if (claim.stopped) return;
@@ -138,7 +150,7 @@ export class WaitQueue {
   #ask({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
     const now = monotonicNow();
     this.#silence.asked(claim, now);
-    // That may have ended the last wait.
+    // That call may have failed the last waiter, which stops the claim.
     if (claim.stopped) return undefined;
     return claim.tracked.tryAcquireAfresh(Math.min(lastDeadline, now + request.backendTimeout));
   }
@@ -154,22 +166,24 @@ export class WaitQueue {
     group.reportContended(this.#holds.emitter);
   }
 
-  /** Throws for a grant that came too late: another attempt starts the lease anew. */
+  /** Throws if the grant arrived too late. The loop then retries, which restarts the lease. */
   #granted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
     const { tracked } = claim;
     tracked.checkCertain(grant);
     this.#answered(group, claim);
     this.#remove(group, claim);
-    if (!this.#give(group, tracked, grant)) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
+    const isTaken = this.#give(group, tracked, grant);
+    if (!isTaken) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
   }
 
-  /** The session of the claim ended. That is a failure like any other, after which a new claim takes the place of this one. */
+  /** Treats the end of a claim's session as a retryable failure. A new claim replaces it after a backoff. */
   #lost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
     this.#silence.takeOver(claim, group);
     this.#unserved = undefined;
     this.#abandon(group, claim);
-    const error = new LockBackendError(`the session that waited for "${key}" ended`, { key, cause, retryable: true });
+    const message = `the session ended while waiting for "${key}"`;
+    const error = new LockBackendError(message, { key, cause, retryable: true });
     this.#reportFailure(group, undefined, error);
     group.pause(() => this.openClaims());
   }
@@ -180,23 +194,30 @@ export class WaitQueue {
     this.#silence.answered(group);
   }
 
-  /** `claim`: the one that asks again; `undefined`: the group opens another one. */
+  /**
+   * Records a retryable error. `claim` is `undefined` if its session ended: the group then retries with a new claim.
+   */
   #reportFailure(group: WaiterGroup, claim: QueuedClaim | undefined, error: unknown): void {
-    // A call that ends because nobody waits longer for its answer has not failed.
-    for (const waiter of group.waiters.slice()) if (waiter.deadline <= monotonicNow()) waiter.timeOut();
-    // Who left with the last of them asks no more, and would seem to wait for an answer for ever.
-    if (claim ? !claim.stopped : group.waiters.length > 0) this.#silence.failed(claim ?? group, error);
+    // The request may have failed only because it reached a waiter's deadline. Time those waiters out before the error
+    // is recorded, or they would blame the backend.
+    for (const waiter of group.waiters.slice()) {
+      if (waiter.deadline <= monotonicNow()) waiter.timeOut();
+    }
+    // That may have stopped the claim or emptied the group. Without a retry, no reply would ever clear the record.
+    const willRetry = claim ? !claim.stopped : group.waiters.length > 0;
+    if (willRetry) this.#silence.failed(claim ?? group, error);
     this.#holds.reportFailure(group.request, error);
     this.#silence.failOverdue();
   }
 
-  /** Gives the lock to the first waiter that still wants it. Returns false if nobody does. */
+  /** Gives the lock to the first waiter that still wants it. Returns false if no waiter does. */
   #give({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
     this.#contended = false;
-    // Whoever does not take it has left.
+    // A waiter that does not take the lock has settled, which removes it from the array.
     for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
       const { request } = first;
-      if (first.take(() => this.#holds.grant(request, claim, grant))) return true;
+      const isTaken = first.take(() => this.#holds.grant(request, claim, grant));
+      if (isTaken) return true;
     }
     return false;
   }
@@ -204,13 +225,14 @@ export class WaitQueue {
   #leave(group: WaiterGroup, waiter: Waiter): void {
     const { waiters, claims } = group;
     group.leave(waiter);
-    // The youngest claim goes: the earlier places are worth more.
-    while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim); // there is one: see the condition
+    // Drop the newest claims, because the older ones are further ahead in the backend's queue.
+    while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim);
     if (waiters.length === 0) {
       this.#silence.answered(group);
       this.#groups.delete(group.terms);
     }
-    // The next one gets a claim while this one has the lock: a process that uses it all the time would else go to the end of the queue each time.
+    // Open a claim for the next waiter now, while this one holds the lock. Otherwise a process that uses the lock
+    // continuously would go to the back of the backend's queue after every release.
     if (this.#groups.size > 0) return this.openClaims();
     this.#warning?.stop();
     this.#done();
@@ -229,10 +251,12 @@ export class WaitQueue {
     this.#holds.removeSuccessor(this.#key, claim.tracked);
   }
 
-  /** True if nobody in the other groups has waited longer than the first waiter of this one. */
+  /** True if no waiter in another group has waited longer than this group's first waiter. */
   #isFirst({ waiters: [first] }: WaiterGroup): boolean {
     if (first === undefined) return false;
-    for (const { waiters } of this.#groups.values()) if ((waiters[0]?.order ?? first.order) < first.order) return false;
+    for (const { waiters } of this.#groups.values()) {
+      if ((waiters[0]?.order ?? first.order) < first.order) return false;
+    }
     return true;
   }
 
@@ -240,7 +264,7 @@ export class WaitQueue {
   #nextGroup(): WaiterGroup | undefined {
     this.#unserved ??= [...this.#groups.values()]
       .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group })))
-      .toSorted((one, other) => one.waiter.order - other.waiter.order);
+      .toSorted((a, b) => a.waiter.order - b.waiter.order);
     for (let first = this.#unserved[0]; first !== undefined; first = this.#unserved[0]) {
       if (first.group.lacksClaimFor(first.waiter)) return first.group;
       this.#unserved.shift();

@@ -7,38 +7,38 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 
-/** Returns the same text for calls that may use the same claims. */
+/** Returns a string that is equal for calls that can use the same claims. */
 export function termsOf({ mode, limit, ttl, owner, backendTimeout, alive, localHandoffs }: LockRequest): string {
   return `${mode} ${limit} ${ttl} ${backendTimeout} ${alive} ${localHandoffs} ${owner}`;
 }
 
 /**
- * The waiters of this process for one key that differ in their deadlines and signals only, first come first served. At
- * most as many claims wait at the backend for them as can hold the lock together. When a waiter gives up, the next one
- * inherits the place of its claim.
+ * A FIFO queue of this process's waiters for one key whose options are compatible. The waiters share claims: the group
+ * has at most as many claims at the backend as can hold the lock at the same time. When a waiter gives up, the next
+ * waiter inherits its claim, and with it the position in the backend's queue.
  */
 export class WaiterGroup {
-  /** One of the calls. */
+  /** The request of the group's first call, from which its claims are created. */
   readonly request: LockRequest;
-  /** What `termsOf` says of every request here. */
+  /** The `groupKeyOf` value that all requests in the group share. */
   readonly terms: string;
-  /** Who waits longest comes first. */
+  /** Oldest first. */
   readonly waiters: Waiter[] = [];
-  /** In the order of their places. */
+  /** In the order in which they joined the backend's queue. */
   readonly claims: QueuedClaim[] = [];
-  /** The number of claims that can hold the lock together. */
+  /** The number of claims that can hold the lock at the same time. */
   readonly width: number;
-  /** The latest deadline (monotonic ms) of all that ever waited here. */
+  /** The latest deadline of any waiter that has ever joined the group. */
   lastDeadline = 0;
-  /** Monotonic ms since when sessions of claims ended without an answer in between. */
+  /** Set when a claim's session ends: the monotonic time since which the group has had no reply. */
   unansweredSince: number | undefined;
-  /** The number of sessions in a row that ended. */
+  /** The number of consecutive session losses, which determines the backoff. */
   losses = 0;
-  /** True if the last answer was "not free": a call that joins now has to wait. */
+  /** True if the last attempt found the lock held, so a call that joins now will have to wait. */
   #refused = false;
-  /** The order of the last waiter that was told that the lock is not free. */
+  /** The `order` of the last waiter for which `contended` was emitted. */
   #lastTold = -1;
-  /** Set after the loss of a session: no claim is opened before it fires. */
+  /** Set after a session loss. No claim is opened until it fires. */
   #pause: DeadlineTimer | undefined;
 
   constructor(request: LockRequest, terms: string) {
@@ -47,12 +47,12 @@ export class WaiterGroup {
     this.width = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
   }
 
-  /** True if another claim may wait for the group. */
+  /** True if the group may open another claim. */
   get mayOpen(): boolean {
     return this.claims.length < this.width && this.#pause === undefined;
   }
 
-  /** True if the waiter is here, and there are too few claims to serve it. */
+  /** True if the waiter is still waiting and all of the group's claims are needed for earlier waiters. */
   lacksClaimFor({ waiting, order }: Waiter): boolean {
     return waiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
   }
@@ -73,30 +73,30 @@ export class WaiterGroup {
     if (this.claims.length === 0) this.#refused = false;
   }
 
-  /** Reports for each waiter, once, that the lock is not free. */
+  /** Emits `contended` once for each waiter. */
   reportContended(emitter: Emitter): void {
     if (this.#refused) return;
     this.#refused = true;
-    // Most have been told before: a thousand waiters must not be looked at for each lock that one of them gets.
+    // Skip the waiters that were already reported. Otherwise every acquisition would iterate over thousands of them.
     const told = this.waiters.findLastIndex(({ order }) => order <= this.#lastTold);
     for (const waiter of this.waiters.slice(told + 1)) waiter.reportContended(emitter);
     this.#lastTold = this.waiters.at(-1)?.order ?? this.#lastTold;
   }
 
-  /** Ends all waits with an error. */
   failAll(error: unknown): void {
     for (const waiter of this.waiters.slice()) waiter.fail(error);
   }
 
-  /** Lets no claim be opened for a while, because a session has ended. Then calls `resume`. */
+  /** After a session loss, opens no claims for a backoff delay, and then calls `resume`. */
   pause(resume: () => void): void {
-    // Several claims may have had the same session.
+    // Several claims may have shared the session, so the group may be backing off already.
     if (this.waiters.length === 0 || this.#pause !== undefined) return;
     const end = (): void => {
       this.#pause = undefined;
       resume();
     };
     this.#pause = new DeadlineTimer(end, { background: false });
-    this.#pause.set(monotonicNow() + backoff(this.losses++));
+    this.#pause.set(monotonicNow() + backoff(this.losses));
+    this.losses += 1;
   }
 }

@@ -9,41 +9,43 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { onAbort } from "../time/on-abort.js";
 
 /**
- * One call that waits for a lock. It ends at its deadline, at once when its signal aborts, or with the answer of the
- * backend.
+ * One pending call for a lock. It settles exactly once: at its deadline, when its signal aborts, or with a result from
+ * the backend.
  */
 export class Waiter {
   static #count = 0;
-  /** Smaller than that of every waiter that came later. */
-  readonly order: number = Waiter.#count++;
+  /** A sequence number. Earlier calls have smaller numbers. */
+  readonly order: number;
   readonly request: LockRequest;
-  /** Monotonic ms at which the wait began. */
+  /** The monotonic time at which the call began. */
   readonly since: number = monotonicNow();
-  /** Monotonic ms; `Infinity` for a call with `waitTimeout` 0, which lasts as long as its one try. */
+  /**
+   * When the call times out. `Infinity` if `waitTimeout` is 0, because that call lasts as long as its single attempt.
+   */
   readonly deadline: number;
-  /** Resolves with the lock, or with `undefined` when a call that does not wait found the lock taken. */
+  /** Resolves with the lock, or with `undefined` if `tryAcquire` or `tryWithLock` found it held. */
   readonly outcome: Promise<LockHandle | undefined>;
-  /** True until the outcome is certain. */
-  waiting = true;
-  /** Called once, in the same step in which the outcome becomes certain. */
+  /** Called once, synchronously, when the waiter settles. */
   left: ((took: boolean) => void) | undefined;
-  /** The holds that cannot end before this wait does, as far as that is known. */
+  /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
   outerHolds: readonly Hold[] = [];
-  /** Makes the error of a wait whose time is over now. */
+  /** Creates the error for a timeout, which depends on whether the lock was held or the backend failed. */
   explain: () => LockError;
-  /** The error with which the wait ended because its time was over. */
-  overdue: LockError | undefined;
+  #overdue: LockError | undefined;
+  #isWaiting = true;
   #contended = false;
-  // What a hold does later, it does in the async context that asked for it.
+  // The hold is created in the caller's async context, so that its renewals and events run there too.
   readonly #context = new AsyncResource("LOCK_WAITER");
-  /** Left out where the wait has no deadline. */
-  #timer: DeadlineTimer | undefined;
-  // The constructor of `outcome` sets them.
+  /** `undefined` if the wait has no deadline. */
+  readonly #timer: DeadlineTimer | undefined;
+  // Both are assigned in the executor of `outcome`.
   #resolve!: (lock: LockHandle | undefined) => void;
   #reject!: (reason: unknown) => void;
-  #stopListening: (() => void) | undefined;
+  readonly #stopListening: (() => void) | undefined;
 
   constructor(request: LockRequest, explain: () => LockError) {
+    this.order = Waiter.#count;
+    Waiter.#count += 1;
     this.request = request;
     this.explain = explain;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
@@ -58,13 +60,26 @@ export class Waiter {
     if (request.signal) this.#stopListening = onAbort(request.signal, () => this.fail(request.signal?.reason));
   }
 
-  /** Sets `explain` and `left`. Callers do not assign their functions themselves: CONTRIBUTING.md says why. */
+  /** True until the waiter settles. */
+  get waiting(): boolean {
+    return this.#isWaiting;
+  }
+
+  /** The error with which the waiter timed out, if it did. */
+  get overdue(): LockError | undefined {
+    return this.#overdue;
+  }
+
+  /**
+   * Sets both callbacks. Use this instead of assigning a function literal to the fields: V8 allocates such a function
+   * in the old generation, where it would keep all the objects of the lock alive.
+   */
   servedBy(explain: () => LockError, left: (took: boolean) => void): void {
     this.explain = explain;
     this.left = left;
   }
 
-  /** Reports that the lock was not free, once for each waiter. */
+  /** Emits `contended`, at most once per waiter. */
   reportContended(emitter: Emitter): void {
     if (this.#contended) return;
     this.#contended = true;
@@ -72,8 +87,8 @@ export class Waiter {
   }
 
   /**
-   * Ends the wait with the lock that `grant` makes. Returns false, and makes none, if the wait is over, even if no
-   * timer had a chance yet to end it.
+   * Resolves the call with the handle that `createHandle` returns. If the waiter has settled or its deadline has
+   * passed, even if the timer has not fired yet, it returns false without creating a handle.
    */
   take(grant: () => LockHandle): boolean {
     if (this.waiting && monotonicNow() >= this.deadline) this.timeOut();
@@ -87,26 +102,26 @@ export class Waiter {
     }
   }
 
-  /** Ends a call that does not wait, because the lock is not free. */
+  /** Settles a non-blocking call that found the lock held. */
   refuse(): void {
     if (this.request.once) this.#end(this.#resolve, undefined);
     else this.timeOut();
   }
 
-  /** Ends the wait with an error. */
+  /** Rejects the call. Does nothing if it has already settled. */
   fail(reason: unknown): void {
     this.#end(this.#reject, reason);
   }
 
-  /** Ends the wait because its time is over. */
+  /** Rejects the call with the error from `createTimeoutError`. */
   timeOut(): void {
-    this.overdue ??= this.explain();
-    this.fail(this.overdue);
+    this.#overdue ??= this.explain();
+    this.fail(this.#overdue);
   }
 
   #end<Value>(settle: (value: Value) => void, value: Value, took = false): boolean {
     if (!this.waiting) return false;
-    this.waiting = false;
+    this.#isWaiting = false;
     this.#timer?.clear();
     this.#stopListening?.();
     settle(value);
