@@ -56,16 +56,16 @@ export class Emitter {
     return () => listeners.delete(entry);
   }
 
-  hears(name: LockEventName): boolean {
+  hasListeners(name: LockEventName): boolean {
     return this.#listeners[name].size > 0;
   }
 
   emit<Name extends LockEventName>(name: Name, event: LockEvents[Name]): void {
-    if (!this.hears(name)) return;
-    const shown = withJson(withoutSecrets(event));
+    if (!this.hasListeners(name)) return;
+    const redacted = withJson(withoutSecrets(event));
     // Iterate over a copy: a listener that is added during this event should only receive later events.
     const listeners = [...this.#listeners[name]];
-    for (const listener of listeners) tell(listener, shown);
+    for (const listener of listeners) tell(listener, redacted);
   }
 
   /**
@@ -74,18 +74,20 @@ export class Emitter {
    */
   warn(notice: ProviderNotice): void {
     const warning = { ...notice, helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
-    if (this.hears("warning")) return this.emit("warning", warning);
+    if (this.hasListeners("warning")) return this.emit("warning", warning);
     // Wait one turn of the event loop: the caller may add a listener right after `createLocks` resolves.
     setImmediate(() => {
-      if (!this.hears("warning")) warnProcess(withoutSecrets(warning));
+      if (!this.hasListeners("warning")) warnProcess(withoutSecrets(warning));
     });
   }
 }
 
 /** Masks credentials. Third-party providers pass driver messages through, and listeners write them to logs. */
 function withoutSecrets<Event extends LockEvents[LockEventName]>(event: Event): Event {
-  const shown = "error" in event ? { ...event, error: masked(event.error) } : event;
-  return "message" in shown ? { ...shown, message: printable(maskedText(shown.message, shown.key)) } : shown;
+  const redacted = "error" in event ? { ...event, error: masked(event.error) } : event;
+  return "message" in redacted
+    ? { ...redacted, message: printable(maskedText(redacted.message, redacted.key)) }
+    : redacted;
 }
 
 /** Calls a listener and reports its failure as a process warning. Never throws. */

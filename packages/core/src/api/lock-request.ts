@@ -23,7 +23,7 @@ export interface LockRequest {
    * True for `tryAcquire` and `tryWithLock`, which resolve with `undefined` if the lock is not free. `waitTimeout` is
    * then 0.
    */
-  readonly once: boolean;
+  readonly isTryCall: boolean;
   readonly backendTimeout: number;
   readonly signal: Signal | undefined;
   readonly alive: "lease" | undefined;
@@ -36,7 +36,7 @@ export interface LockRequest {
 /** The values used for options that a call omits. */
 export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout">;
 
-const tryFields = [
+const tryOptionNames = [
   "ttl",
   "autoRenew",
   "maxHold",
@@ -50,7 +50,7 @@ const tryFields = [
   "handoff",
 ];
 /** The option names that a blocking call accepts. */
-export const acquireFields: readonly string[] = [...tryFields, "waitTimeout"];
+export const acquireFields: readonly string[] = [...tryOptionNames, "waitTimeout"];
 
 /** Validates the per-call defaults among the options of `createLocks`. Throws `LockConfigError`. */
 export function checkDefaults(options: LocksOptions): Defaults {
@@ -67,8 +67,13 @@ export function checkDefaults(options: LocksOptions): Defaults {
  * Validates the options of one call and applies the defaults. The caller has already validated the key. Throws
  * `LockConfigError`.
  */
-export function checkLockRequest(key: string, options: AcquireOptions, defaults: Defaults, once: boolean): LockRequest {
-  checkFields("options", options, once ? tryFields : acquireFields);
+export function checkLockRequest(
+  key: string,
+  options: AcquireOptions,
+  defaults: Defaults,
+  isTryCall: boolean,
+): LockRequest {
+  checkFields("options", options, isTryCall ? tryOptionNames : acquireFields);
   const { autoRenew = true, maxHold = Number.POSITIVE_INFINITY, mode = "exclusive", limit = 1, signal } = options;
   const { ttl = defaults.ttl, waitTimeout = defaults.waitTimeout, backendTimeout = defaults.backendTimeout } = options;
   if (!Number.isSafeInteger(limit) || limit < 1) {
@@ -87,13 +92,13 @@ export function checkLockRequest(key: string, options: AcquireOptions, defaults:
     reentrant: checkOneOf("reentrant", options.reentrant ?? false, [true, false], key),
     autoRenew: checkOneOf("autoRenew", autoRenew, [true, false], key),
     maxHold: checkDuration("maxHold", maxHold, 1, key),
-    waitTimeout: once ? 0 : checkDuration("waitTimeout", waitTimeout, 0, key),
-    once,
+    waitTimeout: isTryCall ? 0 : checkDuration("waitTimeout", waitTimeout, 0, key),
+    isTryCall,
     backendTimeout: checkBackendTimeout(backendTimeout, key),
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),
     localHandoffs,
-    plan: once ? (options as { readonly [tryPlan]?: TryPlan })[tryPlan] : undefined,
+    plan: isTryCall ? (options as { readonly [tryPlan]?: TryPlan })[tryPlan] : undefined,
   };
 }
 
@@ -106,13 +111,13 @@ function checkBackendTimeout(value: unknown, key?: string): number {
  * Tokens follow the clock in microseconds and must not run ahead of it. Each hand-off adds 1 to the token, so this
  * limit allows 100 µs, which is less than two requests to a backend take.
  */
-const mostHandoffs = 100;
+const maxHandoffs = 100;
 
 function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireOptions): number {
   checkFields("handoff", handoff, ["local"]);
   const local = handoff?.local;
-  if (!Number.isInteger(local) || (local as number) < 1 || (local as number) > mostHandoffs) {
-    throw new LockConfigError("handoff.local", local, `a whole number from 1 to ${mostHandoffs}`, key);
+  if (!Number.isInteger(local) || (local as number) < 1 || (local as number) > maxHandoffs) {
+    throw new LockConfigError("handoff.local", local, `a whole number from 1 to ${maxHandoffs}`, key);
   }
   if (mode === "shared" || (limit ?? 1) !== 1 || autoRenew === false) {
     const accepted = "an exclusive lock without a limit, and without autoRenew: false";

@@ -1,7 +1,7 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
 /** Notices with these codes mean that mutual exclusion may be violated, a wait may never end, or a job does not run. */
-const grave: ReadonlySet<string> = new Set([
+const criticalCodes: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
   "CONNECTIONS_TAKEN",
@@ -26,9 +26,9 @@ const grave: ReadonlySet<string> = new Set([
   "TABLE_OPEN",
 ]);
 /** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */
-const given = new Set<string>();
+const emitted = new Set<string>();
 /** Bounds the warnings per process, because an application can have any number of key patterns. */
-const most = 100;
+const maxWarnings = 100;
 
 /**
  * Reports a notice through `process.emitWarning`, for use when no listener receives it. Only critical notices are
@@ -36,7 +36,7 @@ const most = 100;
  */
 export function warnProcess({ code, message, key = "", helpUrl: detail }: ProviderNotice): void {
   const kind = `${code} ${key.replaceAll(/[\da-f-]*\d[\da-f-]*/gi, "*")}`;
-  if (!grave.has(code) || given.has(kind) || given.size >= most) return;
-  given.add(kind);
+  if (!criticalCodes.has(code) || emitted.has(kind) || emitted.size >= maxWarnings) return;
+  emitted.add(kind);
   process.emitWarning(message, { type: "DlockWarning", code: `DLOCK_${code}`, detail });
 }

@@ -3,10 +3,13 @@
  * Vitest calls any method named `inspect`. It would pass `Locks.inspect` a number as the key, which causes an unhandled
  * rejection.
  */
-export function showAs<Instance extends object>(prototype: Instance, show: (instance: Instance) => unknown): void {
+export function setInspectOutput<Instance extends object>(
+  prototype: Instance,
+  format: (instance: Instance) => unknown,
+): void {
   Object.defineProperty(prototype, Symbol.for("nodejs.util.inspect.custom"), {
     value(this: Instance) {
-      return show(this);
+      return format(this);
     },
   });
 }

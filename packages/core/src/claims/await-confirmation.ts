@@ -1,7 +1,7 @@
 import { settledWithin } from "../time/delay.js";
 
 /** A healthy backend confirms a release within this time. */
-const longest = 1_000;
+const maxConfirmationMs = 1_000;
 
 /**
  * Waits up to one second for a release, and keeps the process alive meanwhile. The wait is bounded so that a failing
@@ -9,5 +9,5 @@ const longest = 1_000;
  * outcome, and `close` waits for it.
  */
 export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
-  return settledWithin(longest, [release]);
+  return settledWithin(maxConfirmationMs, [release]);
 }

@@ -7,9 +7,9 @@ import type { TrackedClaim } from "./tracked-claim.js";
 /** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {
   readonly #closed = new PlainSignal();
-  #unfinished = 0;
+  #pendingCount = 0;
   /** Called when the last pending release finishes. */
-  #onFinished: () => void = () => {};
+  #onDrained: () => void = () => {};
 
   /**
    * Releases a claim without making the caller wait. The process stays alive briefly for the release, so an exiting
@@ -36,8 +36,8 @@ export class BackgroundReleases {
 
   /** Registers a pending release for `drain` to wait for. Call the returned function when the release has finished. */
   begin(): () => void {
-    this.#unfinished += 1;
-    return this.#end;
+    this.#pendingCount += 1;
+    return this.#finishRelease;
   }
 
   /** Cancels all current and future `abandonAt` timers. */
@@ -46,16 +46,16 @@ export class BackgroundReleases {
   }
 
   /** Waits up to `timeoutMs` for all pending releases to finish. */
-  async finished(timeout: number): Promise<void> {
-    if (this.#unfinished === 0) return;
+  async drain(timeoutMs: number): Promise<void> {
+    if (this.#pendingCount === 0) return;
     const allFinished = new Promise<void>((resolve) => {
-      this.#onFinished = resolve;
+      this.#onDrained = resolve;
     });
-    await settledWithin(timeout, [allFinished]);
+    await settledWithin(timeoutMs, [allFinished]);
   }
 
-  readonly #end = (): void => {
-    this.#unfinished -= 1;
-    if (this.#unfinished === 0) this.#onFinished();
+  readonly #finishRelease = (): void => {
+    this.#pendingCount -= 1;
+    if (this.#pendingCount === 0) this.#onDrained();
   };
 }

@@ -4,7 +4,7 @@ import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Instant } from "../time/instant.js";
 import { isFresh, leaseEnd, LeaseValidity } from "./lease-validity.js";
-import { type LeaseTerms, RequestedLease } from "./requested-lease.js";
+import { type LeaseOptions, RequestedLease } from "./requested-lease.js";
 
 /** The timing of the request that acquired a hold. All times are on the monotonic clock. */
 export interface HoldStart {
@@ -27,15 +27,15 @@ export abstract class HoldValidity {
   protected readonly requested: RequestedLease;
   /** The error of the last renewal, if it failed. */
   protected failure: unknown;
-  #aborter: AbortController | undefined;
+  #controller: AbortController | undefined;
   /** How the hold ended, or `undefined` while it lasts. */
-  #end: LockLostError | "given up" | undefined;
+  #endReason: LockLostError | "given up" | undefined;
 
-  constructor(claim: Claim, { asked, doubtfulUntil, since = asked.at }: HoldStart, terms: LeaseTerms) {
-    this.key = terms.key;
+  constructor(claim: Claim, { asked, doubtfulUntil, since = asked.at }: HoldStart, options: LeaseOptions) {
+    this.key = options.key;
     this.claim = claim;
-    this.requested = new RequestedLease(terms, since);
-    this.lease = new LeaseValidity(asked, claim.ttl ?? terms.ttl, doubtfulUntil);
+    this.requested = new RequestedLease(options, since);
+    this.lease = new LeaseValidity(asked, claim.ttl ?? options.ttl, doubtfulUntil);
   }
 
   /** How long a crashed holder blocks others, in milliseconds. */
@@ -46,9 +46,10 @@ export abstract class HoldValidity {
   /** Aborts when the lock may be lost. It does not abort after `giveUp`. */
   get signal(): Signal {
     // Created lazily, because most critical sections finish without ever reading the signal.
-    this.#aborter ??= new AbortController();
-    if (this.#end instanceof LockLostError && !this.#aborter.signal.aborted) this.#aborter.abort(this.#end);
-    return this.#aborter.signal;
+    this.#controller ??= new AbortController();
+    if (this.#endReason instanceof LockLostError && !this.#controller.signal.aborted)
+      this.#controller.abort(this.#endReason);
+    return this.#controller.signal;
   }
 
   /** The monotonic time until which the lock is currently known to be held. */
@@ -64,7 +65,7 @@ export abstract class HoldValidity {
 
   /** True if the hold has been given up or lost. */
   get ended(): boolean {
-    return this.loss() !== undefined || this.#end !== undefined;
+    return this.loss() !== undefined || this.#endReason !== undefined;
   }
 
   /**
@@ -72,7 +73,7 @@ export abstract class HoldValidity {
    * fired yet, and then ends the hold.
    */
   loss(): LockLostError | undefined {
-    if (this.#end === undefined) {
+    if (this.#endReason === undefined) {
       if (this.lease.suspended) {
         this.lose("may have ended while the machine slept");
       } else if (monotonicNow() < this.deadline) {
@@ -84,17 +85,17 @@ export abstract class HoldValidity {
         this.lose(`was not renewed in time${this.#ttlHint}`, this.failure);
       }
     }
-    return this.#end instanceof LockLostError ? this.#end : undefined;
+    return this.#endReason instanceof LockLostError ? this.#endReason : undefined;
   }
 
   /** Throws `LockLostError` unless the lock is known to be held for at least another `marginMs`. */
-  throwIfLost(margin = 0): void {
+  throwIfLost(marginMs = 0): void {
     const loss = this.loss();
     if (loss !== undefined) throw loss;
-    if (this.#end !== undefined) throw new LockLostError(this.key, "was given up");
-    const remaining = this.deadline - monotonicNow();
-    if (remaining < margin) {
-      const why = `is only guaranteed for another ${Math.floor(remaining)} ms, less than the required ${margin} ms`;
+    if (this.#endReason !== undefined) throw new LockLostError(this.key, "was given up");
+    const remainingMs = this.deadline - monotonicNow();
+    if (remainingMs < marginMs) {
+      const why = `is only guaranteed for another ${Math.floor(remainingMs)} ms, less than the required ${marginMs} ms`;
       throw new LockLostError(this.key, why);
     }
   }
@@ -114,18 +115,18 @@ export abstract class HoldValidity {
 
   /** Stops renewing. After this call, expiry no longer counts as a loss. The caller must release the claim. */
   giveUp(): void {
-    this.#end ??= "given up";
+    this.#endReason ??= "given up";
     this.stopTimers();
   }
 
   /** Marks the hold as lost. `why` completes the error message `the hold on "key" …`. */
   lose(why: string, cause?: unknown): void {
-    if (this.#end === undefined) this.#endAsLost(new LockLostError(this.key, why, { cause }));
+    if (this.#endReason === undefined) this.#endAsLost(new LockLostError(this.key, why, { cause }));
   }
 
   /** Marks the hold as lost because `forceRelease` revoked it. */
   loseByForce(): void {
-    if (this.#end === undefined) {
+    if (this.#endReason === undefined) {
       this.#endAsLost(new LockLostError(this.key, "was released by force", { revoked: true }));
     }
   }
@@ -137,9 +138,9 @@ export abstract class HoldValidity {
   }
 
   #endAsLost(reason: LockLostError): void {
-    this.#end = reason;
+    this.#endReason = reason;
     this.stopTimers();
-    this.#aborter?.abort(reason);
+    this.#controller?.abort(reason);
     this.reportLoss(reason);
   }
 

@@ -8,10 +8,10 @@ import { withDeadline } from "../time/with-deadline.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
 import { Renewal } from "./renewal.js";
 import { renewalTime } from "./renewal-time.js";
-import type { LeaseTerms } from "./requested-lease.js";
+import type { LeaseOptions } from "./requested-lease.js";
 
 /** The lock options that `KeepAlive` needs. */
-export interface KeepAliveTerms extends LeaseTerms {
+export interface KeepAliveTerms extends LeaseOptions {
   /** The timeout for one request to the backend, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
 }
@@ -26,8 +26,8 @@ export interface KeepAliveListener {
   lost?(reason: LockLostError): void;
 }
 
-const idle = Promise.resolve();
-const none: readonly Promise<unknown>[] = [];
+const emptyQueue = Promise.resolve();
+const noRequests: readonly Promise<unknown>[] = [];
 
 /** Renews a hold until it is given up or lost. `HoldValidity` tracks whether the lock is still held. */
 export class KeepAlive extends HoldValidity {
@@ -35,23 +35,23 @@ export class KeepAlive extends HoldValidity {
    * The requests in flight, including those that have timed out but may still take effect. Each promise resolves when
    * its request settles.
    */
-  unanswered: readonly Promise<unknown>[] = none;
+  unanswered: readonly Promise<unknown>[] = noRequests;
   readonly #listener: KeepAliveListener;
-  readonly #backendTimeout: number;
+  readonly #backendTimeoutMs: number;
   /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
-  #expiry: DeadlineTimer | undefined;
-  readonly #nextRenewal = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
+  #expiryTimer: DeadlineTimer | undefined;
+  readonly #renewalTimer = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
   /** The tail of the request queue. It resolves when the next request may be sent. */
-  #turn = idle;
-  readonly #stopListening: (() => void) | undefined;
+  #queueTail = emptyQueue;
+  readonly #unsubscribe: (() => void) | undefined;
 
-  constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener: KeepAliveListener = {}) {
-    super(claim, start, terms);
+  constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener: KeepAliveListener = {}) {
+    super(claim, start, options);
     this.#listener = listener;
-    this.#backendTimeout = terms.backendTimeout ?? defaultBackendTimeout;
+    this.#backendTimeoutMs = options.backendTimeout ?? defaultBackendTimeout;
     this.#setTimers(start.asked.at, this.ttl);
     const { lost } = claim;
-    if (lost) this.#stopListening = onAbort(lost, () => this.loseAtBackend(lost.reason));
+    if (lost) this.#unsubscribe = onAbort(lost, () => this.loseAtBackend(lost.reason));
   }
 
   /**
@@ -60,7 +60,7 @@ export class KeepAlive extends HoldValidity {
    */
   async extend(ttl?: number): Promise<void> {
     this.throwIfLost();
-    await this.#forCaller((limit) => this.#renew(this.#begin(ttl ?? this.requested.ttl), limit, false));
+    await this.#runWhileHeld((deadline) => this.#renew(this.#beginRenewal(ttl ?? this.requested.ttl), deadline, false));
   }
 
   /**
@@ -68,14 +68,16 @@ export class KeepAlive extends HoldValidity {
    * is lost before or after it.
    */
   change(step: () => Promise<void>): Promise<void> {
-    const silent = () => this.#silenceError("a change");
-    return this.#forCaller((limit) => withDeadline(() => this.#track(step()), limit, silent, { background: false }));
+    const createTimeoutError = () => this.#timeoutError("a change");
+    return this.#runWhileHeld((deadline) =>
+      withDeadline(() => this.#track(step()), deadline, createTimeoutError, { background: false }),
+    );
   }
 
   protected override stopTimers(): void {
-    this.#expiry?.clear();
-    this.#nextRenewal.clear();
-    this.#stopListening?.();
+    this.#expiryTimer?.clear();
+    this.#renewalTimer.clear();
+    this.#unsubscribe?.();
   }
 
   protected override reportLoss(reason: LockLostError): void {
@@ -83,20 +85,20 @@ export class KeepAlive extends HoldValidity {
   }
 
   /** Schedules the next renewal, or the expiry check, for a lease that lasts `durationMs` starting at `from`. */
-  #setTimers(from: number, span: number): void {
-    const next = renewalTime(from, span);
+  #setTimers(from: number, durationMs: number): void {
+    const renewAt = renewalTime(from, durationMs);
     // A session needs heartbeats even with `autoRenew: false`.
-    const keep = this.requested.autoRenew || !this.leased;
-    const renews = this.claim.renew !== undefined && keep && next < this.requested.renewUntil;
-    if (renews) this.#nextRenewal.set(next);
+    const shouldRenew = this.requested.autoRenew || !this.leased;
+    const willRenew = this.claim.renew !== undefined && shouldRenew && renewAt < this.requested.renewUntil;
+    if (willRenew) this.#renewalTimer.set(renewAt);
     // If a renewal comes first, it starts the expiry timer itself. Most holds end before that, which saves a timer.
-    if (renews && next < this.deadline) this.#expiry?.clear();
+    if (willRenew && renewAt < this.deadline) this.#expiryTimer?.clear();
     else this.#watchExpiry();
   }
 
   #watchExpiry(): void {
-    this.#expiry ??= new DeadlineTimer(() => this.#checkExpiry(), { background: true });
-    this.#expiry.set(this.deadline);
+    this.#expiryTimer ??= new DeadlineTimer(() => this.#checkExpiry(), { background: true });
+    this.#expiryTimer.set(this.deadline);
   }
 
   /** The deadline may have moved since the timer was set. If so, wait for the new deadline. */
@@ -107,14 +109,14 @@ export class KeepAlive extends HoldValidity {
   #renewInBackground(): void {
     if (this.loss() !== undefined) return;
     this.#watchExpiry();
-    void this.#inTurn(async (limit) => {
+    void this.#enqueue(async (deadline) => {
       if (this.ended) return;
-      const renewal = this.#begin(this.requested.ttl);
-      await this.#renew(renewal, limit, true).catch((error: unknown) => this.#retry(renewal, error));
+      const renewal = this.#beginRenewal(this.requested.ttl);
+      await this.#renew(renewal, deadline, true).catch((error: unknown) => this.#scheduleRetry(renewal, error));
     });
   }
 
-  #retry({ overdue }: Renewal, error: unknown): void {
+  #scheduleRetry({ isOverdue: overdue }: Renewal, error: unknown): void {
     if (this.ended) return;
     this.failure = error;
     const now = monotonicNow();
@@ -123,16 +125,16 @@ export class KeepAlive extends HoldValidity {
     if (now >= this.requested.renewUntil || this.ended) return;
     // A request that timed out has already waited long enough, so retry immediately. Its reply may still arrive, but by
     // then the next renewal must be in flight.
-    const waitedEnough = overdue && this.#backendTimeout >= this.ttl / 3;
-    this.#nextRenewal.set(waitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
+    const hasWaitedEnough = overdue && this.#backendTimeoutMs >= this.ttl / 3;
+    this.#renewalTimer.set(hasWaitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
   }
 
   /** Queues a request on behalf of a caller, and verifies that the lock is held both before and after it. */
-  async #forCaller(call: (limit: number) => Promise<void>): Promise<void> {
+  async #runWhileHeld(call: (deadline: number) => Promise<void>): Promise<void> {
     try {
-      await this.#inTurn((limit) => {
+      await this.#enqueue((deadline) => {
         this.throwIfLost();
-        return call(limit);
+        return call(deadline);
       });
       this.throwIfLost();
     } catch (error) {
@@ -141,27 +143,27 @@ export class KeepAlive extends HoldValidity {
   }
 
   /** Serializes requests: each starts when the previous one has settled or timed out. `call` receives its deadline. */
-  #inTurn(call: (limit: number) => Promise<void>): Promise<void> {
+  #enqueue(call: (deadline: number) => Promise<void>): Promise<void> {
     // Time out after a third of the ttl, to leave time for retries before the lease expires.
-    const patience = () => Math.min(this.#backendTimeout, Math.max(this.ttl / 3, 5));
-    const done = this.#turn.then(() => call(Math.min(this.deadline, monotonicNow() + patience())));
+    const timeoutMs = () => Math.min(this.#backendTimeoutMs, Math.max(this.ttl / 3, 5));
+    const done = this.#queueTail.then(() => call(Math.min(this.deadline, monotonicNow() + timeoutMs())));
     // The caller handles the error through the returned promise. The next request only needs to wait.
-    this.#turn = done.catch(() => {});
+    this.#queueTail = done.catch(() => {});
     return done;
   }
 
-  #begin(ttl: number): Renewal {
+  #beginRenewal(ttl: number): Renewal {
     const renewal = new Renewal(this.lease, ttl, this.claim.ttl);
-    if (!renewal.shortens) return renewal;
+    if (!renewal.shortensLease) return renewal;
     // The shorter lease may take effect at any moment, so its next renewal must not queue behind this request.
     this.requested.setTtl(ttl, renewal.askedAt);
     this.#setTimers(renewal.askedAt, renewal.provenTtl);
-    this.#turn = idle;
+    this.#queueTail = emptyQueue;
     return renewal;
   }
 
   /** Sends a renewal and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
-  #renew(renewal: Renewal, limit: number, background: boolean): Promise<void> {
+  #renew(renewal: Renewal, deadline: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
       const isHeld = await this.#track(renewal.send(this.claim));
       if (!isHeld) {
@@ -171,29 +173,29 @@ export class KeepAlive extends HoldValidity {
       // A late reply must not revive a hold that has already ended.
       if (!this.ended) this.#confirm(renewal, background);
     };
-    const silent = (): Error => {
-      renewal.overdue = true;
-      return this.#silenceError("a renewal");
+    const createTimeoutError = (): Error => {
+      renewal.isOverdue = true;
+      return this.#timeoutError("a renewal");
     };
-    return withDeadline(send, limit, silent, { background });
+    return withDeadline(send, deadline, createTimeoutError, { background });
   }
 
   #confirm(renewal: Renewal, background: boolean): void {
-    const { ttl, askedAt } = renewal;
+    const { ttl, askedAt: sentAt } = renewal;
     this.failure = undefined;
     const isNewest = renewal.confirm();
     if (background) {
       // With `autoRenew: false` this was a session heartbeat, which must not lengthen the hold.
-      if (isNewest && this.requested.autoRenew) this.requested.restart(askedAt);
-    } else if (askedAt >= this.requested.ttlSince) {
+      if (isNewest && this.requested.autoRenew) this.requested.restart(sentAt);
+    } else if (sentAt >= this.requested.ttlSince) {
       // Replies can arrive out of order, so only the latest `extend` sets the ttl.
-      this.requested.setTtl(ttl, askedAt);
-      this.requested.restart(askedAt);
+      this.requested.setTtl(ttl, sentAt);
+      this.requested.restart(sentAt);
     }
     // If this renewal timed out, the next one is already scheduled.
-    if (renewal.overdue) this.#watchExpiry();
-    else this.#setTimers(askedAt, renewal.provenTtl);
-    this.#listener.renewed?.(monotonicNow() - askedAt);
+    if (renewal.isOverdue) this.#watchExpiry();
+    else this.#setTimers(sentAt, renewal.provenTtl);
+    this.#listener.renewed?.(monotonicNow() - sentAt);
   }
 
   /** Lists the request in `unanswered` until it settles. Returns the same promise. */
@@ -206,8 +208,8 @@ export class KeepAlive extends HoldValidity {
     return call;
   }
 
-  #silenceError(asked: string): LockBackendError {
-    const message = `the backend did not answer ${asked} of "${this.key}" in time`;
+  #timeoutError(operation: string): LockBackendError {
+    const message = `the backend did not answer ${operation} of "${this.key}" in time`;
     return new LockBackendError(message, { key: this.key, retryable: true });
   }
 }

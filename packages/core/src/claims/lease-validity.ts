@@ -7,7 +7,7 @@ import { Instant } from "../time/instant.js";
  * A request without a reply is assumed to have been dropped after this time, because no adapter keeps an unresponsive
  * connection open that long.
  */
-const longestDoubt = 10_000;
+const maxInFlightMs = 10_000;
 
 /** The record that `LeaseValidity` keeps for one renewal request. */
 export interface LeaseRestart {
@@ -26,19 +26,19 @@ export interface LeaseRestart {
  * Returns the monotonic time until which a claim certainly holds its lock, given that the request sent at `sent`
  * succeeded.
  */
-export function certainUntil(claim: Claim, asked: Instant, ttl: number): number {
-  if (asked.suspendedSince || claim.lost?.aborted) return Number.NEGATIVE_INFINITY;
-  return "certainUntil" in claim ? claim.certainUntil() : leaseEnd(asked.at, claim.ttl ?? ttl);
+export function certainUntil(claim: Claim, sent: Instant, ttl: number): number {
+  if (sent.suspendedSince || claim.lost?.aborted) return Number.NEGATIVE_INFINITY;
+  return "certainUntil" in claim ? claim.certainUntil() : leaseEnd(sent.at, claim.ttl ?? ttl);
 }
 
 /** Returns the monotonic time until which a lease requested at `sentAt` certainly lasts, allowing for clock drift. */
-export function leaseEnd(askedAt: number, ttl: number): number {
-  return askedAt + ttl - driftMargin(ttl);
+export function leaseEnd(sentAt: number, ttl: number): number {
+  return sentAt + ttl - driftMargin(ttl);
 }
 
 /** True if the lock is certainly held for at least another half of its ttl. */
-export function isFresh(claim: Claim, asked: Instant, ttl: number): boolean {
-  return certainUntil(claim, asked, ttl) - monotonicNow() >= (claim.ttl ?? ttl) / 2;
+export function isFresh(claim: Claim, sent: Instant, ttl: number): boolean {
+  return certainUntil(claim, sent, ttl) - monotonicNow() >= (claim.ttl ?? ttl) / 2;
 }
 
 /**
@@ -51,35 +51,35 @@ export function isFresh(claim: Claim, asked: Instant, ttl: number): boolean {
  */
 export class LeaseValidity {
   /** When the newest acknowledged request was sent. */
-  #asked: Instant;
+  #lastAcknowledged: Instant;
   #end: number;
   /** Requests in flight, each mapped to the expiry that its reply will prove. */
-  #openRequests: Map<LeaseRestart, number> | undefined;
+  #inFlightMap: Map<LeaseRestart, number> | undefined;
   /**
    * Requests that can no longer prove anything but may still take effect. Maps each ttl to the time until which such a
    * request may take effect.
    */
-  #doubtfulRequests: Map<number, number> | undefined;
+  #uncertainMap: Map<number, number> | undefined;
 
   /**
    * `sent` is when the request that started the lease was sent. Earlier attempts to start it may still take effect
    * until `doubtfulUntil`.
    */
-  constructor(asked: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
-    this.#asked = asked;
-    this.#end = leaseEnd(asked.at, ttl);
-    if (doubtfulUntil > asked.at) this.#doubts.set(ttl, doubtfulUntil);
+  constructor(sent: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
+    this.#lastAcknowledged = sent;
+    this.#end = leaseEnd(sent.at, ttl);
+    if (doubtfulUntil > sent.at) this.#uncertain.set(ttl, doubtfulUntil);
   }
 
   // The maps are created lazily, because most leases are released before their first renewal.
-  get #open(): Map<LeaseRestart, number> {
-    this.#openRequests ??= new Map();
-    return this.#openRequests;
+  get #inFlight(): Map<LeaseRestart, number> {
+    this.#inFlightMap ??= new Map();
+    return this.#inFlightMap;
   }
 
-  get #doubts(): Map<number, number> {
-    this.#doubtfulRequests ??= new Map();
-    return this.#doubtfulRequests;
+  get #uncertain(): Map<number, number> {
+    this.#uncertainMap ??= new Map();
+    return this.#uncertainMap;
   }
 
   /** The monotonic time until which the lease is certainly valid. */
@@ -89,7 +89,7 @@ export class LeaseValidity {
 
   /** True if the machine has been suspended since the newest acknowledged request, which makes `end` meaningless. */
   get suspended(): boolean {
-    return this.#asked.suspendedSince;
+    return this.#lastAcknowledged.suspendedSince;
   }
 
   /**
@@ -97,11 +97,11 @@ export class LeaseValidity {
    * the lease.
    */
   get settledBy(): Instant | undefined {
-    return this.#isSettled ? this.#asked : undefined;
+    return this.#isSettled ? this.#lastAcknowledged : undefined;
   }
 
   get #isSettled(): boolean {
-    return !this.#openRequests?.size && !this.#doubtfulRequests?.size;
+    return !this.#inFlightMap?.size && !this.#uncertainMap?.size;
   }
 
   /**
@@ -110,60 +110,60 @@ export class LeaseValidity {
    */
   sending(ttl: number): LeaseRestart {
     const asked = new Instant();
-    const latest = leaseEnd(asked.at, ttl);
+    const maxEnd = leaseEnd(asked.at, ttl);
     const restart: LeaseRestart = {
       asked,
       ttl,
-      provenTtl: this.#isSettled ? ttl : this.#limitOthers(asked.at, ttl, latest),
+      provenTtl: this.#isSettled ? ttl : this.#capInFlight(asked.at, ttl, maxEnd),
     };
-    this.#end = Math.min(this.#end, latest);
-    this.#open.set(restart, leaseEnd(asked.at, restart.provenTtl));
+    this.#end = Math.min(this.#end, maxEnd);
+    this.#inFlight.set(restart, leaseEnd(asked.at, restart.provenTtl));
     return restart;
   }
 
   /** Records that the server confirmed the request. Returns false if a newer request was confirmed first. */
   confirmed(restart: LeaseRestart): boolean {
-    this.#end = Math.max(this.#end, this.#open.get(restart) ?? this.#end);
-    this.#open.delete(restart);
-    if (restart.asked.at < this.#asked.at) return false;
-    this.#asked = restart.asked;
+    this.#end = Math.max(this.#end, this.#inFlight.get(restart) ?? this.#end);
+    this.#inFlight.delete(restart);
+    if (restart.asked.at < this.#lastAcknowledged.at) return false;
+    this.#lastAcknowledged = restart.asked;
     return true;
   }
 
   /** Records that no reply will arrive, so the outcome of the request is unknown. */
   unanswered(restart: LeaseRestart): void {
-    if (!this.#open.has(restart)) return;
-    this.#open.delete(restart);
+    if (!this.#inFlight.has(restart)) return;
+    this.#inFlight.delete(restart);
     const { asked, ttl } = restart;
-    const until = asked.at + Math.max(ttl, longestDoubt);
-    this.#doubts.set(ttl, Math.max(this.#doubts.get(ttl) ?? until, until));
+    const until = asked.at + Math.max(ttl, maxInFlightMs);
+    this.#uncertain.set(ttl, Math.max(this.#uncertain.get(ttl) ?? until, until));
   }
 
   /** Records that the request had no effect and never will. */
   hadNoEffect(restart: LeaseRestart): void {
-    this.#open.delete(restart);
+    this.#inFlight.delete(restart);
   }
 
   /**
    * Caps the expiry that the other in-flight requests can prove at `maxEnd`. Returns the shortest ttl among the new
    * request and all requests that may still take effect.
    */
-  #limitOthers(now: number, ttl: number, latest: number): number {
-    this.#review(now);
-    for (const [other, end] of this.#open) this.#open.set(other, Math.min(end, latest));
-    return Math.min(ttl, ...this.#doubts.keys(), ...[...this.#open.keys()].map((other) => other.ttl));
+  #capInFlight(now: number, ttl: number, maxEnd: number): number {
+    this.#prune(now);
+    for (const [request, end] of this.#inFlight) this.#inFlight.set(request, Math.min(end, maxEnd));
+    return Math.min(ttl, ...this.#uncertain.keys(), ...[...this.#inFlight.keys()].map((request) => request.ttl));
   }
 
   /**
    * Keeps the maps small. A request whose reply could no longer prove anything becomes uncertain, and an uncertain
    * request is dropped once it can no longer take effect.
    */
-  #review(now: number): void {
-    for (const [restart, end] of this.#open) {
+  #prune(now: number): void {
+    for (const [restart, end] of this.#inFlight) {
       if (end <= now) this.unanswered(restart);
     }
-    for (const [ttl, until] of this.#doubts) {
-      if (until <= now) this.#doubts.delete(ttl);
+    for (const [ttl, until] of this.#uncertain) {
+      if (until <= now) this.#uncertain.delete(ttl);
     }
   }
 }

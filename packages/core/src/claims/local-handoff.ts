@@ -2,7 +2,7 @@ import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { monotonicNow } from "../time/clock.js";
 import { silenceError, withDeadline } from "../time/with-deadline.js";
-import type { ClaimTerms, Grant } from "./tracked-claim.js";
+import type { ClaimOptions, Grant } from "./tracked-claim.js";
 
 /** A grant that may be part of a series of hand-offs on the same claim. */
 export type LocalGrant = Grant & { readonly handoff?: LocalHandoff | undefined };
@@ -14,44 +14,44 @@ export type LocalGrant = Grant & { readonly handoff?: LocalHandoff | undefined }
  */
 export class LocalHandoff {
   readonly #claim: Claim;
-  readonly #terms: ClaimTerms;
+  readonly #options: ClaimOptions;
   #token: FencingToken;
-  #left: number;
+  #remaining: number;
   /** Resolves with true once the backend has promised not to issue the reserved tokens to any other client. */
-  #reserved: Promise<boolean> | undefined;
+  #reservation: Promise<boolean> | undefined;
 
   /** `token` belongs to the first hold, and up to `maxHandoffs` holds may follow it. */
-  constructor(claim: Claim, terms: ClaimTerms, token: FencingToken, count: number) {
+  constructor(claim: Claim, options: ClaimOptions, token: FencingToken, maxHandoffs: number) {
     this.#claim = claim;
-    this.#terms = terms;
+    this.#options = options;
     this.#token = token;
-    this.#left = count;
+    this.#remaining = maxHandoffs;
   }
 
   /** True if tokens remain and their reservation has been requested. The reservation may still fail. */
-  get promising(): boolean {
-    return this.#left > 0 && this.#reserved !== undefined;
+  get canHandOff(): boolean {
+    return this.#remaining > 0 && this.#reservation !== undefined;
   }
 
   /** Reserves the tokens at the backend. Called when a local waiter appears; only the first call sends a request. */
   reserve(): void {
-    this.#reserved ??= this.#raise(this.#token + BigInt(this.#left));
+    this.#reservation ??= this.#raise(this.#token + BigInt(this.#remaining));
   }
 
   /** Resolves with the token for the next hold, or with `undefined` if the backend did not confirm the reservation. */
   async next(): Promise<FencingToken | undefined> {
-    if (!(await this.#reserved)) return undefined;
-    this.#left -= 1;
+    if (!(await this.#reservation)) return undefined;
+    this.#remaining -= 1;
     this.#token += 1n;
     return this.#token;
   }
 
   async #raise(floor: FencingToken): Promise<boolean> {
-    const since = monotonicNow();
-    const { key, ttl, backendTimeout } = this.#terms;
+    const sentAt = monotonicNow();
+    const { key, ttl, backendTimeout } = this.#options;
     const raise = async () => (await this.#claim.raise?.(floor)) ?? false;
-    const deadline = since + Math.min(backendTimeout, ttl / 2);
+    const deadline = sentAt + Math.min(backendTimeout, ttl / 2);
     // Ignoring a failure is safe: tokens from an unconfirmed reservation are never used.
-    return withDeadline(raise, deadline, () => silenceError(key, since), { background: true }).catch(() => false);
+    return withDeadline(raise, deadline, () => silenceError(key, sentAt), { background: true }).catch(() => false);
   }
 }

@@ -15,18 +15,18 @@ export class Renewal {
   /** The ttl that the caller requested, in milliseconds. */
   readonly ttl: number;
   /** True if this renewal makes the lease expire earlier than it would have. */
-  readonly shortens: boolean;
-  overdue = false;
+  readonly shortensLease: boolean;
+  isOverdue = false;
   readonly #lease: LeaseValidity;
   readonly #restart: LeaseRestart;
 
   /** Create it just before calling `send`. Pass `backendTtl` if the backend applies a different ttl than requested. */
-  constructor(lease: LeaseValidity, ttl: number, keptTtl: number = ttl) {
-    const before = lease.end;
+  constructor(lease: LeaseValidity, ttl: number, backendTtl: number = ttl) {
+    const previousEnd = lease.end;
     this.ttl = ttl;
     this.#lease = lease;
-    this.#restart = lease.sending(keptTtl);
-    this.shortens = lease.end < before;
+    this.#restart = lease.sending(backendTtl);
+    this.shortensLease = lease.end < previousEnd;
   }
 
   /** The monotonic time just before the request was sent. */

@@ -1,7 +1,7 @@
 import { leaseEnd } from "./lease-validity.js";
 
 /** The options that determine how long a hold may last. */
-export interface LeaseTerms {
+export interface LeaseOptions {
   readonly key: string;
   /** The lease duration, in milliseconds. */
   readonly ttl: number;
@@ -26,27 +26,27 @@ export class RequestedLease {
   /** When core ends the hold. */
   end: number;
 
-  constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseTerms, askedAt: number) {
+  constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseOptions, sentAt: number) {
     this.autoRenew = autoRenew;
-    this.renewUntil = askedAt + maxHold;
+    this.renewUntil = sentAt + maxHold;
     this.ttl = ttl;
-    this.ttlSince = askedAt;
-    this.end = this.#endFrom(askedAt);
+    this.ttlSince = sentAt;
+    this.end = this.#endFrom(sentAt);
   }
 
   /** Records the ttl of an `extend` request that was sent at `sentAt`. */
-  setTtl(ttl: number, askedAt: number): void {
+  setTtl(ttl: number, sentAt: number): void {
     this.ttl = ttl;
-    this.ttlSince = askedAt;
+    this.ttlSince = sentAt;
   }
 
   /** Moves `end` after the renewal that was sent at `sentAt` has succeeded. */
-  restart(askedAt: number): void {
-    this.end = this.#endFrom(askedAt);
+  restart(sentAt: number): void {
+    this.end = this.#endFrom(sentAt);
   }
 
-  #endFrom(askedAt: number): number {
-    const last = Math.max(this.renewUntil, askedAt) + this.ttl;
-    return this.autoRenew ? last : Math.min(last, leaseEnd(askedAt, this.ttl));
+  #endFrom(sentAt: number): number {
+    const latestEnd = Math.max(this.renewUntil, sentAt) + this.ttl;
+    return this.autoRenew ? latestEnd : Math.min(latestEnd, leaseEnd(sentAt, this.ttl));
   }
 }

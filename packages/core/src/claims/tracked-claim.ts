@@ -14,7 +14,7 @@ import { certainUntil, isFresh } from "./lease-validity.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
 
 /** The lock options that affect requests to the backend. Durations are in milliseconds. */
-export interface ClaimTerms {
+export interface ClaimOptions {
   readonly key: string;
   readonly ttl: number;
   /** The timeout for one request. */
@@ -58,16 +58,16 @@ export class TrackedClaim {
   readonly claim: Claim;
   /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
   releaseFailure: unknown;
-  readonly #terms: ClaimTerms;
+  readonly #claimOptions: ClaimOptions;
   readonly #latency: LatencyEstimate;
   readonly #attempts = new UnansweredAttempts();
   #wasGranted = false;
-  #givenUp = false;
+  #isGivenUp = false;
 
   /** The round-trip time of each reply is recorded in `latency`. */
-  constructor(claim: Claim, terms: ClaimTerms, latency: LatencyEstimate = new LatencyEstimate()) {
+  constructor(claim: Claim, claimOptions: ClaimOptions, latency: LatencyEstimate = new LatencyEstimate()) {
     this.claim = claim;
-    this.#terms = terms;
+    this.#claimOptions = claimOptions;
     this.#latency = latency;
   }
 
@@ -76,7 +76,7 @@ export class TrackedClaim {
    * a claim that joined a queue, and a lease whose new expiry was not confirmed may last too long.
    */
   get needsLateRelease(): boolean {
-    return this.#terms.waitTimeout !== 0 || this.releaseFailure !== undefined;
+    return this.#claimOptions.waitTimeout !== 0 || this.releaseFailure !== undefined;
   }
 
   /**
@@ -88,8 +88,8 @@ export class TrackedClaim {
   }
 
   /** Takes over an attempt that was already sent, and treats it as if `tryAcquire` had sent it. */
-  follow({ answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
-    return this.#attempt(() => answer, deadline, asked);
+  follow({ answer: reply, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
+    return this.#attempt(() => reply, deadline, asked);
   }
 
   /** Tracks one attempt. `call` sends the request that acquires the lock for this claim. */
@@ -99,13 +99,13 @@ export class TrackedClaim {
     asked = new Instant(),
   ): Promise<Grant | undefined> {
     this.#attempts.begin(asked.at, deadline);
-    const late = () => silenceError(this.#terms.key, asked.at);
-    return withDeadline(call, deadline, late, inForeground, {
+    const createTimeoutError = () => silenceError(this.#claimOptions.key, asked.at);
+    return withDeadline(call, deadline, createTimeoutError, inForeground, {
       answered: (token): Grant | undefined => {
         this.#attempts.end(deadline);
         this.#latency.answered(monotonicNow() - asked.at);
         this.#wasGranted ||= token !== undefined;
-        return token === undefined ? undefined : { token, asked, doubtfulUntil: this.#attempts.doubtfulUntil };
+        return token === undefined ? undefined : { token, asked, doubtfulUntil: this.#attempts.uncertainUntil };
       },
       failed: (error) => {
         if (hadNoEffect(error)) this.#attempts.end(deadline);
@@ -118,11 +118,11 @@ export class TrackedClaim {
    * the ttl remains. That can happen when a connection had to be opened first. The caller must still call
    * `checkCertain`.
    */
-  tryAcquireAfresh(deadline: number): Promise<Grant | undefined> {
-    const { ttl } = this.#terms;
+  tryAcquireFresh(deadline: number): Promise<Grant | undefined> {
+    const { ttl } = this.#claimOptions;
     return this.tryAcquire(deadline).then((first) => {
-      if (first === undefined || this.#givenUp) return first;
-      if (!isFresh(this.claim, first.asked, ttl)) return this.#startAnew(first, deadline);
+      if (first === undefined || this.#isGivenUp) return first;
+      if (!isFresh(this.claim, first.asked, ttl)) return this.#restartLease(first, deadline);
       // A session can stay valid however slow the reply was. But without `autoRenew`, core ends a hold one ttl after it
       // begins, so let it begin now.
       const isLate = !isLease(this.claim) && monotonicNow() - first.asked.at > ttl / 2;
@@ -130,20 +130,20 @@ export class TrackedClaim {
     });
   }
 
-  async #startAnew(first: Grant, deadline: number): Promise<Grant | undefined> {
+  async #restartLease(first: Grant, deadline: number): Promise<Grant | undefined> {
     const now = monotonicNow();
     try {
       // Time out slightly early, so that there is still time to fall back to the first grant.
       return await this.tryAcquire(now + (deadline - now) * 0.9);
     } catch (error) {
-      if (certainUntil(this.claim, first.asked, this.#terms.ttl) <= monotonicNow()) throw error;
-      return { ...first, doubtfulUntil: this.#attempts.doubtfulUntil };
+      if (certainUntil(this.claim, first.asked, this.#claimOptions.ttl) <= monotonicNow()) throw error;
+      return { ...first, doubtfulUntil: this.#attempts.uncertainUntil };
     }
   }
 
   /** Throws `LockBackendError` if the grant arrived so late that the lock may already have expired. */
   checkCertain({ asked }: Grant): void {
-    const { key, ttl } = this.#terms;
+    const { key, ttl } = this.#claimOptions;
     if (certainUntil(this.claim, asked, ttl) > monotonicNow()) return;
     const message = `the reply that granted "${key}" came too late: its lease of ${ttl} ms or its session had expired. Use a longer ttl if the backend is often this slow.`;
     throw new LockBackendError(message, { key, retryable: true });
@@ -155,51 +155,56 @@ export class TrackedClaim {
    *
    * Cleanup continues in the background until no attempt can take effect any more, and then `onDone` is called.
    */
-  release(until: number, options: TimerOptions, done: () => void): Promise<unknown> {
-    return this.#complete(this.#repeat(until, options), done);
+  release(until: number, options: TimerOptions, onDone: () => void): Promise<unknown> {
+    return this.#finishRelease(this.#releaseWithRetries(until, options), onDone);
   }
 
   /**
    * Like `release`, but the same request also acquires the lock for `next` if that claim is first in the queue.
    * `confirmed` is the result of the release, and `reply` is the result of the attempt for `next`.
    */
-  passOn(
+  handOver(
     next: TrackedClaim,
     until: number,
-    done: () => void,
-  ): { readonly confirmed: Promise<unknown>; readonly answer: Promise<Grant | undefined> } {
-    const deadline = this.#answerDeadline(monotonicNow(), until);
-    const answer = next.#attempt(async () => this.claim.handOver?.(next.claim, deadline), deadline);
-    const confirmed = answer.then(
+    onDone: () => void,
+  ): { readonly confirmed: Promise<unknown>; readonly reply: Promise<Grant | undefined> } {
+    const deadline = this.#replyDeadline(monotonicNow(), until);
+    const reply = next.#attempt(async () => this.claim.handOver?.(next.claim, deadline), deadline);
+    const confirmed = reply.then(
       () => undefined,
-      () => this.#repeat(until, inForeground),
+      () => this.#releaseWithRetries(until, inForeground),
     );
-    return { answer, confirmed: this.#complete(confirmed, done) };
+    return { reply, confirmed: this.#finishRelease(confirmed, onDone) };
   }
 
   /**
    * Like `release`, but leaves the lease on the backend until `end`. If one of the `pendingRenewals` may still change
    * that expiry, it is set again afterwards.
    */
-  expire(end: number, until: number, unanswered: readonly Promise<unknown>[], done: () => void): Promise<unknown> {
+  expire(
+    end: number,
+    until: number,
+    pendingRenewals: readonly Promise<unknown>[],
+    onDone: () => void,
+  ): Promise<unknown> {
     const now = monotonicNow();
-    const deadline = now + this.#terms.ttl;
-    for (const call of unanswered) {
+    const deadline = now + this.#claimOptions.ttl;
+    for (const call of pendingRenewals) {
       this.#attempts.begin(now, deadline);
       void call.then(() => this.#attempts.end(deadline));
     }
-    return this.#complete(this.#repeat(until, inForeground, end), done, end);
+    return this.#finishRelease(this.#releaseWithRetries(until, inForeground, end), onDone, end);
   }
 
   /**
    * Resolves with the result of the first round of retries. Continues the cleanup in the background if necessary, and
    * then calls `onDone`.
    */
-  #complete(firstTries: Promise<unknown>, done: () => void, end?: number): Promise<unknown> {
-    this.#givenUp = true;
-    return firstTries.then((failure) => {
-      if (failure === undefined && this.#attempts.size === 0) done();
-      else void this.#undo(failure, end).then(done);
+  #finishRelease(firstRound: Promise<unknown>, onDone: () => void, end?: number): Promise<unknown> {
+    this.#isGivenUp = true;
+    return firstRound.then((failure) => {
+      if (failure === undefined && this.#attempts.size === 0) onDone();
+      else void this.#cleanUp(failure, end).then(onDone);
       return failure;
     });
   }
@@ -208,54 +213,54 @@ export class TrackedClaim {
    * Releases the claim or, if `end` is given, makes its lease expire then. Retries with backoff until `until`. Resolves
    * with `undefined` once the backend confirms, and otherwise with the last error.
    */
-  #repeat(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
-    const askedAt = monotonicNow();
-    const step = () => (end === undefined ? this.claim.release() : this.#leaveUntil(end));
-    const late = () => silenceError(this.#terms.key, askedAt);
-    return withDeadline(step, this.#answerDeadline(askedAt, until), late, options).then(
+  #releaseWithRetries(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
+    const sentAt = monotonicNow();
+    const step = () => (end === undefined ? this.claim.release() : this.#expireAt(end));
+    const createTimeoutError = () => silenceError(this.#claimOptions.key, sentAt);
+    return withDeadline(step, this.#replyDeadline(sentAt, until), createTimeoutError, options).then(
       () => {
         this.releaseFailure = undefined;
         // A claim that never held the lock may release without a request, which would distort the latency estimate.
-        if (this.#wasGranted) this.#latency.answered(monotonicNow() - askedAt);
+        if (this.#wasGranted) this.#latency.answered(monotonicNow() - sentAt);
       },
       async (error: unknown) => {
         this.releaseFailure = error;
-        const wait = backoff(failures);
+        const delayMs = backoff(failures);
         // Resolve with a masked copy, because some thrown values throw again when a promise is resolved with them.
-        if (isHopeless(error) || monotonicNow() + wait >= until) return masked(error) ?? late();
-        await delay(wait, options);
-        return this.#repeat(until, options, end, failures + 1);
+        if (isPermanent(error) || monotonicNow() + delayMs >= until) return masked(error) ?? createTimeoutError();
+        await delay(delayMs, options);
+        return this.#releaseWithRetries(until, options, end, failures + 1);
       },
     );
   }
 
   /** Returns the deadline for a single request sent at `now`, when all retries must finish by `until`. */
-  #answerDeadline(now: number, until: number): number {
-    return Math.min(now + this.#terms.backendTimeout, Math.max(until, now + 1));
+  #replyDeadline(now: number, until: number): number {
+    return Math.min(now + this.#claimOptions.backendTimeout, Math.max(until, now + 1));
   }
 
-  async #undo(failure: unknown, end?: number): Promise<void> {
-    const repeat = () => this.#repeat(monotonicNow() + this.#terms.ttl, inBackground, end);
-    if (isHopeless(failure)) return;
-    if (failure !== undefined) await repeat();
+  async #cleanUp(failure: unknown, end?: number): Promise<void> {
+    const releaseAgain = () => this.#releaseWithRetries(monotonicNow() + this.#claimOptions.ttl, inBackground, end);
+    if (isPermanent(failure)) return;
+    if (failure !== undefined) await releaseAgain();
     if (this.#attempts.size === 0) return;
     // An unanswered attempt may have taken effect after the release, so release again. That is unnecessary if all
     // attempts were answered, because a released claim undoes late grants itself. After `expire`, the claim is not
     // released, so the expiry is always set again.
     const wereAllAnswered = await this.#attempts.over();
-    if (!wereAllAnswered || end !== undefined) await repeat();
+    if (!wereAllAnswered || end !== undefined) await releaseAgain();
   }
 
-  async #leaveUntil(end: number): Promise<void> {
-    const left = Math.ceil(end - monotonicNow());
-    if (left <= 0) return this.claim.release();
-    const isHeld = await this.claim.renew?.(Math.max(left, shortestTtl));
+  async #expireAt(end: number): Promise<void> {
+    const remainingMs = Math.ceil(end - monotonicNow());
+    if (remainingMs <= 0) return this.claim.release();
+    const isHeld = await this.claim.renew?.(Math.max(remainingMs, shortestTtl));
     if (isHeld) return;
-    throw new LockLostError(this.#terms.key, "was ended by the backend");
+    throw new LockLostError(this.#claimOptions.key, "was ended by the backend");
   }
 }
 
 /** True if the provider reports that a retry is pointless. A raw driver error carries no such information. */
-function isHopeless(error: unknown): boolean {
+function isPermanent(error: unknown): boolean {
   return isLockError(error) && !isRetryable(error);
 }

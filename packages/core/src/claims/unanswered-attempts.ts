@@ -2,7 +2,7 @@ import { removeItem } from "../collections/remove-item.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 
 /** The server enforces an attempt's deadline on its own clock, whose offset is only known to within a round trip. */
-const clockDoubt = 250;
+const clockSkewMs = 250;
 
 /** Tracks the requests of one claim whose outcome is unknown, and which may therefore still take effect. */
 export class UnansweredAttempts {
@@ -16,15 +16,15 @@ export class UnansweredAttempts {
   }
 
   /** The time until which any of the requests may still take effect, or `-Infinity` if none is tracked. */
-  get doubtfulUntil(): number {
+  get uncertainUntil(): number {
     let latest = Number.NEGATIVE_INFINITY;
-    for (const deadline of this.#deadlines) latest = Math.max(latest, deadline + clockDoubt);
+    for (const deadline of this.#deadlines) latest = Math.max(latest, deadline + clockSkewMs);
     return latest;
   }
 
   /** Tracks a request that is sent at `now`, and drops earlier requests that can no longer take effect. */
   begin(now: number, deadline: number): void {
-    while ((this.#deadlines[0] ?? Number.POSITIVE_INFINITY) + clockDoubt < now) this.#deadlines.shift();
+    while ((this.#deadlines[0] ?? Number.POSITIVE_INFINITY) + clockSkewMs < now) this.#deadlines.shift();
     this.#deadlines.push(deadline);
   }
 
@@ -41,10 +41,10 @@ export class UnansweredAttempts {
   over(): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = new DeadlineTimer(() => resolve(false), { background: true });
-      timer.set(this.doubtfulUntil);
+      timer.set(this.uncertainUntil);
       this.#onEnd = () => {
         // Reschedule, because the answered request may have had the latest deadline.
-        if (this.#deadlines.length > 0) return timer.set(this.doubtfulUntil);
+        if (this.#deadlines.length > 0) return timer.set(this.uncertainUntil);
         timer.clear();
         resolve(true);
       };

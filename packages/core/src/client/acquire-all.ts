@@ -7,12 +7,12 @@ import type { LockHandle } from "../holds/lock-handle.js";
 import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 
-const mostKeys = 100_000;
+const maxKeys = 100_000;
 /**
  * The interval between checks for lost locks grows by this much per held lock. Checking all of them after every key
  * would cost more than acquiring them.
  */
-const pausePerLock = 0.01;
+const checkIntervalPerLockMs = 0.01;
 
 /** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
 type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
@@ -26,25 +26,25 @@ export async function acquireAll(
   keys: readonly string[],
   acquire: Acquire,
   options: AcquireOptions,
-  check: (keys: readonly string[]) => void,
+  checkKeys: (keys: readonly string[]) => void,
 ): Promise<LockSet> {
   const { waitTimeout = Number.POSITIVE_INFINITY, maxHold = Number.POSITIVE_INFINITY, autoRenew = true } = options;
   const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout, 0);
   const held: LockHandle[] = [];
-  const sorted = inOrder(keys);
-  check(sorted);
-  let nextLook = 0;
+  const sorted = sortedUniqueKeys(keys);
+  checkKeys(sorted);
+  let nextCheckAt = 0;
   try {
     while (held.length < sorted.length) {
       const key = sorted[held.length] as string; // The loop condition guarantees that it exists.
-      const left = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
-      const newest = await taken(key, { ...options, waitTimeout: left });
+      const remainingMs = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
+      const newest = await acquireOne(key, { ...options, waitTimeout: remainingMs });
       held.push(newest);
-      if (held.length < sorted.length && monotonicNow() < nextLook) continue;
-      nextLook = monotonicNow() + Math.min(held.length * pausePerLock, newest.ttl / 10);
+      if (held.length < sorted.length && monotonicNow() < nextCheckAt) continue;
+      nextCheckAt = monotonicNow() + Math.min(held.length * checkIntervalPerLockMs, newest.ttl / 10);
       // Without this, acquiring many keys could take longer than the first leases last, and every restart would fail
       // the same way.
-      if (!autoRenew) await Promise.all(held.filter((lock) => isLost(lock, lock.ttl / 2)).map(extended));
+      if (!autoRenew) await Promise.all(held.filter((lock) => isLost(lock, lock.ttl / 2)).map(tryExtend));
       const lost = held.find((lock) => isLost(lock));
       if (lost && lost.hold.heldFor >= maxHold) lost.throwIfLost();
       if (lost) await releaseAll(held.splice(0));
@@ -55,7 +55,7 @@ export async function acquireAll(
     throw error;
   }
 
-  async function taken(key: string, keyOptions: AcquireOptions): Promise<LockHandle> {
+  async function acquireOne(key: string, keyOptions: AcquireOptions): Promise<LockHandle> {
     try {
       return await acquire(key, keyOptions, held);
     } catch (error) {
@@ -71,8 +71,8 @@ export async function acquireAll(
 /**
  * Removes duplicates and sorts by UTF-16 code unit, which gives the same order in every process regardless of locale.
  */
-function inOrder(keys: unknown): readonly string[] {
-  if (Array.isArray(keys)) checkCount("keys", keys.length, mostKeys);
+function sortedUniqueKeys(keys: unknown): readonly string[] {
+  if (Array.isArray(keys)) checkCount("keys", keys.length, maxKeys);
   if (Array.isArray(keys) && keys.every((key) => typeof key === "string")) {
     return [...new Set(keys as string[])].toSorted((a, b) => (a < b ? -1 : 1));
   }
@@ -90,6 +90,6 @@ function isLost(lock: LockHandle, marginMs = 0): boolean {
 }
 
 /** Ignores a failure: the lock then expires, and a later check for lost locks detects that. */
-async function extended(lock: LockHandle): Promise<void> {
+async function tryExtend(lock: LockHandle): Promise<void> {
   await lock.extend().catch(() => {});
 }

@@ -6,11 +6,11 @@ import { withDeadline } from "../time/with-deadline.js";
  * Sends a request with a timeout, and wraps any failure in a `LockError`. Use it only for requests that do not acquire
  * a lock, because nothing undoes a request that takes effect late.
  */
-export async function askBackend<Answer>(call: () => Promise<Answer>, timeout: number, key?: string): Promise<Answer> {
-  const silent = () =>
-    new LockBackendError(`the backend did not answer within ${timeout} ms`, { key, retryable: true });
+export async function callBackend<Reply>(call: () => Promise<Reply>, timeoutMs: number, key?: string): Promise<Reply> {
+  const createTimeoutError = () =>
+    new LockBackendError(`the backend did not answer within ${timeoutMs} ms`, { key, retryable: true });
   try {
-    return await withDeadline(call, monotonicNow() + timeout, silent, { background: false });
+    return await withDeadline(call, monotonicNow() + timeoutMs, createTimeoutError, { background: false });
   } catch (error) {
     throw asLockError(error, key);
   }

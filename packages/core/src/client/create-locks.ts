@@ -5,14 +5,14 @@ import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
 import { listenToRoutes } from "../combinators/route-spelling.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
-import { locksFields } from "../contract/misplaced-option.js";
+import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
 import { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { answerThreads } from "../warnings/threads.js";
-import { askBackend } from "./ask-backend.js";
-import { countOpen } from "./open-locks.js";
+import { callBackend } from "./ask-backend.js";
+import { trackOpenLocks } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
 
 /**
@@ -38,7 +38,7 @@ import { ScopedLocks } from "./scoped-locks.js";
  * ```
  */
 export async function createLocks(where?: BackendSource, options: LocksOptions = {}): Promise<Locks> {
-  checkFields("options", options, locksFields);
+  checkFields("options", options, locksOptionNames);
   const defaults = checkDefaults(options);
   const prefix = options.prefix === undefined || options.prefix === "" ? "" : checkKey(options.prefix, "prefix");
   const connect = checkOneOf("connect", options.connect ?? false, [true, false]);
@@ -47,17 +47,17 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const { provider, close } = await openBackend(where, context);
   try {
     checkRequirements(provider.guarantees, options.require ?? {});
-    if (connect) await askBackend(async () => provider.connect?.(), defaults.backendTimeout);
+    if (connect) await callBackend(async () => provider.connect?.(), defaults.backendTimeout);
   } catch (error) {
     await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
   answerThreads();
-  const closed = countOpen(where, emitter);
-  const stopListening = listenToRoutes(provider, context);
+  const onClosed = trackOpenLocks(where, emitter);
+  const unsubscribe = listenToRoutes(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
-    closed();
-    stopListening();
+    onClosed();
+    unsubscribe();
     return close();
   });
 }

@@ -8,18 +8,18 @@ import { backoff } from "../time/backoff.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
-import { askBackend } from "./ask-backend.js";
+import { callBackend } from "./ask-backend.js";
 
 /** Matches the default ttl, within which a revoked hold with that ttl expires anyway. */
-const defaultGrace = 30_000;
-const longestPause = 250;
+const defaultGraceMs = 30_000;
+const maxPollDelayMs = 250;
 /** A holder signs its receipt before it releases, but some claims only learn of a revocation in the background. */
-const receiptWait = 2_000;
+const receiptTimeoutMs = 2_000;
 
 interface ForcedHold extends HolderStatus {
   readonly receipt: Receipt;
   /** The monotonic time by which its lease has expired. */
-  endsBy?: number;
+  expiresAt?: number;
 }
 
 /** Implements `Locks.forceRelease`: revokes the matching holds, waits for them to end, and evicts any that remain. */
@@ -37,45 +37,45 @@ export async function forceRelease(
     const accepted = "a backend that supports forced release";
     throw new LockConfigError("forceRelease", key, accepted, key, undefined, message);
   }
-  const ask = <Answer>(call: () => Promise<Answer>): Promise<Answer> => {
+  const send = <Reply>(call: () => Promise<Reply>): Promise<Reply> => {
     coordinator.checkOpen(key);
-    return askBackend(call, backendTimeout, key);
+    return callBackend(call, backendTimeout, key);
   };
-  const holders = (): Promise<readonly HolderStatus[]> =>
-    ask(async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders ?? []);
+  const readHolders = (): Promise<readonly HolderStatus[]> =>
+    send(async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders ?? []);
 
-  const present = await holders();
-  const found = present.filter((holder) => any ?? holder.fencingToken === fencingToken);
-  if (found.length === 0 && fencingToken !== undefined) {
-    const mayStillBeHeld = present.some((holder) => holder.tokenMayDiffer && holder.fencingToken > fencingToken);
+  const currentHolders = await readHolders();
+  const targets = currentHolders.filter((holder) => any ?? holder.fencingToken === fencingToken);
+  if (targets.length === 0 && fencingToken !== undefined) {
+    const mayStillBeHeld = currentHolders.some((holder) => holder.tokenMayDiffer && holder.fencingToken > fencingToken);
     return { ended: [], certain: !mayStillBeHeld };
   }
-  const ended = found.map(withJson);
-  const holds = found.map((holder): ForcedHold => ({ ...holder, receipt: new Receipt(backendTimeout) }));
-  let left = holds;
+  const ended = targets.map(withJson);
+  const holds = targets.map((holder): ForcedHold => ({ ...holder, receipt: new Receipt(backendTimeout) }));
+  let remaining = holds;
   try {
     if (provider.revoke && grace > 0) {
       await Promise.all(holds.map((hold) => hold.receipt.open(provider, key, hold.fencingToken)));
     }
-    const end = monotonicNow() + grace;
-    for (let looks = 0; provider.revoke && left.some(canHear); looks++) {
+    const deadline = monotonicNow() + grace;
+    for (let polls = 0; provider.revoke && remaining.some(canBeNotified); polls++) {
       // Revoke again on every poll, because confirming a grant or downgrading rewrites the hold at the backend.
-      await ask(() => Promise.all(left.map(async (hold) => provider.revoke?.(key, hold.fencingToken))));
-      for (const hold of left) coordinator.revokeOwn(key, hold.fencingToken);
-      if (monotonicNow() >= end) break;
-      await delay(Math.min(backoff(looks, longestPause), end - monotonicNow()), { background: false });
-      const [seen] = await Promise.all([holders(), checkReceipts(holds)]);
-      left = left.filter((hold) => isAmong(hold, seen));
+      await send(() => Promise.all(remaining.map(async (hold) => provider.revoke?.(key, hold.fencingToken))));
+      for (const hold of remaining) coordinator.revokeLocalHold(key, hold.fencingToken);
+      if (monotonicNow() >= deadline) break;
+      await delay(Math.min(backoff(polls, maxPollDelayMs), deadline - monotonicNow()), { background: false });
+      const [current] = await Promise.all([readHolders(), checkReceipts(holds)]);
+      remaining = remaining.filter((hold) => refreshHold(hold, current));
     }
 
-    const [kept] = left;
-    if (kept === undefined) return { ended, certain: await allKnow(holds) };
+    const [survivor] = remaining;
+    if (survivor === undefined) return { ended, certain: await allHoldersAware(holds) };
     if (provider.evict) {
-      await ask(() => Promise.all(left.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
+      await send(() => Promise.all(remaining.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
     } else if (any && provider.forceRelease) {
-      await ask(async () => provider.forceRelease?.(key));
+      await send(async () => provider.forceRelease?.(key));
     } else {
-      throw keptError(key, kept, grace);
+      throw cannotEvictError(key, survivor, grace);
     }
     return { ended, certain: false };
   } finally {
@@ -86,25 +86,25 @@ export async function forceRelease(
 /**
  * Returns true if the hold still exists, and records when it expires. It is revoked, so no renewal can postpone that.
  */
-function isAmong(hold: ForcedHold, holders: readonly HolderStatus[]): boolean {
-  const seen = holders.find(({ fencingToken }) => fencingToken === hold.fencingToken);
-  if (seen?.expiresIn !== undefined) hold.endsBy = monotonicNow() + seen.expiresIn;
-  return seen !== undefined;
+function refreshHold(hold: ForcedHold, holders: readonly HolderStatus[]): boolean {
+  const current = holders.find(({ fencingToken }) => fencingToken === hold.fencingToken);
+  if (current?.expiresIn !== undefined) hold.expiresAt = monotonicNow() + current.expiresIn;
+  return current !== undefined;
 }
 
 /**
  * Waits briefly, and resolves with true if every former holder knows that it has lost the lock. A holder knows if it
  * has signed its receipt, or if its lease has expired, which it sees on its own clock.
  */
-async function allKnow(holds: readonly ForcedHold[]): Promise<boolean> {
-  const knows = ({ receipt, endsBy = Number.POSITIVE_INFINITY }: ForcedHold): boolean =>
-    receipt.isSigned || endsBy <= monotonicNow();
-  const end = monotonicNow() + receiptWait;
-  for (let looks = 0; !holds.every(knows) && monotonicNow() < end; looks++) {
-    await delay(backoff(looks, longestPause), { background: false });
+async function allHoldersAware(holds: readonly ForcedHold[]): Promise<boolean> {
+  const isAware = ({ receipt, expiresAt = Number.POSITIVE_INFINITY }: ForcedHold): boolean =>
+    receipt.isSigned || expiresAt <= monotonicNow();
+  const deadline = monotonicNow() + receiptTimeoutMs;
+  for (let polls = 0; !holds.every(isAware) && monotonicNow() < deadline; polls++) {
+    await delay(backoff(polls, maxPollDelayMs), { background: false });
     await checkReceipts(holds);
   }
-  return holds.every(knows);
+  return holds.every(isAware);
 }
 
 async function checkReceipts(holds: readonly ForcedHold[]): Promise<void> {
@@ -112,7 +112,7 @@ async function checkReceipts(holds: readonly ForcedHold[]): Promise<void> {
 }
 
 /** A hold that never expires does not belong to a process, so there is no holder to notify. */
-function canHear({ expiresIn }: HolderStatus): boolean {
+function canBeNotified({ expiresIn }: HolderStatus): boolean {
   return expiresIn !== Number.POSITIVE_INFINITY;
 }
 
@@ -120,13 +120,14 @@ function checkOptions(options: ForceReleaseOptions, key: string): ForceReleaseOp
   const accepted = "{ fencingToken } with the bigint that inspect shows, or { any: true }";
   if (options === undefined) throw new LockConfigError("options", options, accepted, key);
   checkFields("options", options, ["fencingToken", "any", "grace"]);
-  const { fencingToken, any, grace = defaultGrace } = options;
-  const isOne = any === undefined ? typeof fencingToken === "bigint" : any === true && fencingToken === undefined;
-  if (!isOne) throw new LockConfigError("options", options, accepted, key);
+  const { fencingToken, any, grace = defaultGraceMs } = options;
+  const hasOneSelector =
+    any === undefined ? typeof fencingToken === "bigint" : any === true && fencingToken === undefined;
+  if (!hasOneSelector) throw new LockConfigError("options", options, accepted, key);
   return { ...options, grace: checkDuration("grace", grace, 0, key) };
 }
 
-function keptError(key: string, { owner }: HolderStatus, grace: number): LockBackendError {
+function cannotEvictError(key: string, { owner }: HolderStatus, grace: number): LockBackendError {
   const message = `"${owner}" did not release "${key}" within ${grace} ms, and this backend cannot evict a holder. Use a longer grace, or end the holder's process or connection.`;
   return new LockBackendError(message, { key, retryable: true });
 }

@@ -5,7 +5,7 @@ import type { LockSet } from "../api/lock-set.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions, CloseOptions, TryOptions } from "../api/options.js";
-import { showAs } from "../api/show-as.js";
+import { setInspectOutput } from "../api/show-as.js";
 import { withJson } from "../api/with-json.js";
 import { awaitConfirmation } from "../claims/await-confirmation.js";
 import { checkDuration, checkFields } from "../contract/check.js";
@@ -24,13 +24,13 @@ import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
-import { askBackend } from "./ask-backend.js";
+import { callBackend } from "./ask-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
-import { holdersOfWholeKey, prefixTwice } from "./whole-key.js";
+import { holdersOfFullKey, doublePrefixNotice } from "./whole-key.js";
 
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
-const closeTimeout = 10_000;
+const maxCloseWaitMs = 10_000;
 
 /**
  * The implementation of `Locks`. It validates arguments, applies the prefix and the defaults, and delegates to the
@@ -38,7 +38,7 @@ const closeTimeout = 10_000;
  */
 export class ScopedLocks implements Locks {
   static {
-    showAs(this.prototype, () => "Locks {}");
+    setInspectOutput(this.prototype, () => "Locks {}");
   }
 
   /**
@@ -53,11 +53,11 @@ export class ScopedLocks implements Locks {
     locks: Locks,
     key: string,
     owner: string | undefined,
-    ending: Omit<LockEvents["tickEnded"], "key" | "owner">,
+    details: Omit<LockEvents["tickEnded"], "key" | "owner">,
   ): void {
-    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hears("tickEnded")) return;
-    const call = { key: locks.#wholeKey(key), owner: owner ?? locks.#defaults.owner };
-    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...ending });
+    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hasListeners("tickEnded")) return;
+    const call = { key: locks.#fullKey(key), owner: owner ?? locks.#defaults.owner };
+    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...details });
   }
 
   readonly #coordinator: LockCoordinator;
@@ -118,12 +118,12 @@ export class ScopedLocks implements Locks {
       }
     }
     const withTimeout = { ...options, waitTimeout };
-    const check = (all: readonly string[]) =>
+    const checkKeys = (sortedKeys: readonly string[]) =>
       checkCapacity(
         this.#coordinator.provider,
-        all.map((key) => this.#wholeKey(key)),
+        sortedKeys.map((key) => this.#fullKey(key)),
       );
-    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, check);
+    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, checkKeys);
   }
 
   prefixed(prefix: string): Locks {
@@ -132,20 +132,20 @@ export class ScopedLocks implements Locks {
 
   async inspect(key: string): Promise<LockStatus> {
     const { provider } = this.#coordinator;
-    const wholeKey = this.#wholeKey(key);
-    this.#coordinator.checkOpen(wholeKey);
+    const fullKey = this.#fullKey(key);
+    this.#coordinator.checkOpen(fullKey);
     const call = provider.inspect?.bind(provider);
     if (!call) {
-      const message = `Cannot inspect "${wholeKey}": this backend's provider does not implement inspect.`;
-      throw new LockConfigError("inspect", key, "a backend that supports inspect", wholeKey, undefined, message);
+      const message = `Cannot inspect "${fullKey}": this backend's provider does not implement inspect.`;
+      throw new LockConfigError("inspect", key, "a backend that supports inspect", fullKey, undefined, message);
     }
     // Request stable tokens, because the caller may pass one of them to `forceRelease`.
-    const look = async () => statusWithJson(await call(wholeKey, { keepTokens: true }));
-    const status = await askBackend(look, this.#defaults.backendTimeout, wholeKey);
+    const readStatus = async () => statusWithJson(await call(fullKey, { keepTokens: true }));
+    const status = await callBackend(readStatus, this.#defaults.backendTimeout, fullKey);
     if (status.holders.length > 0) return status;
     // This request only serves a warning, so its failure must not fail the call.
-    const listed = await this.#holdersOfWholeKey(key).catch(() => []);
-    if (listed.length > 0) this.#coordinator.emitter.warn(prefixTwice("inspect", this.#prefix, key));
+    const listed = await this.#holdersOfFullKey(key).catch(() => []);
+    if (listed.length > 0) this.#coordinator.emitter.warn(doublePrefixNotice("inspect", this.#prefix, key));
     return status;
   }
 
@@ -161,9 +161,9 @@ export class ScopedLocks implements Locks {
       for await (const found of provider.list(this.#prefix + pattern)) {
         const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
         // Filter again, because the provider treats a `*` in the prefix as a wildcard.
-        const isOurs =
+        const isMatch =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isOurs && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
+        if (isMatch && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);
@@ -172,9 +172,9 @@ export class ScopedLocks implements Locks {
 
   async forceRelease(key: string, options: ForceReleaseOptions): Promise<ForceReleaseResult> {
     const { backendTimeout } = this.#defaults;
-    const result = await forceRelease(this.#coordinator, this.#wholeKey(key), options, backendTimeout);
+    const result = await forceRelease(this.#coordinator, this.#fullKey(key), options, backendTimeout);
     if (result.ended.length > 0) return result;
-    const holders = await this.#holdersOfWholeKey(key);
+    const holders = await this.#holdersOfFullKey(key);
     if (holders.length === 0) return result;
     // The key may come from `list` and already include the prefix. A token identifies its hold, so it is safe to retry
     // with the key as given. With `any` that would be a guess, because the caller may really mean the doubled prefix.
@@ -182,7 +182,7 @@ export class ScopedLocks implements Locks {
       const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
       return { ended: listed.ended, certain: listed.certain && result.certain };
     }
-    this.#coordinator.emitter.warn(prefixTwice("forceRelease", this.#prefix, key));
+    this.#coordinator.emitter.warn(doublePrefixNotice("forceRelease", this.#prefix, key));
     return { ended: [], certain: false };
   }
 
@@ -204,7 +204,7 @@ export class ScopedLocks implements Locks {
   }
 
   async #close(grace: number, closeProvider: () => Promise<void>): Promise<void> {
-    await this.#coordinator.close(grace, Math.min(this.#defaults.backendTimeout, closeTimeout));
+    await this.#coordinator.close(grace, Math.min(this.#defaults.backendTimeout, maxCloseWaitMs));
     await keepProcessAlive(closeProvider());
   }
 
@@ -213,15 +213,15 @@ export class ScopedLocks implements Locks {
     return this.#coordinator.acquire(this.#request(key, options), held) as Promise<LockHandle>;
   }
 
-  #request(key: string, options: AcquireOptions = {}, once = false): LockRequest {
-    return checkLockRequest(this.#wholeKey(key), options, this.#defaults, once);
+  #request(key: string, options: AcquireOptions = {}, isTryCall = false): LockRequest {
+    return checkLockRequest(this.#fullKey(key), options, this.#defaults, isTryCall);
   }
 
-  #holdersOfWholeKey(key: string): Promise<LockStatus["holders"]> {
-    return holdersOfWholeKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
+  #holdersOfFullKey(key: string): Promise<LockStatus["holders"]> {
+    return holdersOfFullKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
   }
 
-  #wholeKey(key: unknown): string {
+  #fullKey(key: unknown): string {
     return prefixedKey(this.#prefix, key);
   }
 }
@@ -233,8 +233,8 @@ function statusWithJson(status: LockStatus): LockStatus {
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
     // Other code in this process may have blocked the event loop since the lock was granted.
-    const over = lock.hold.keepAlive.loss();
-    if (over) throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
+    const earlyLoss = lock.hold.keepAlive.loss();
+    if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
     const result = await runInSection(lock, () => task(lock));
     const cause = lock.hold.keepAlive.loss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });

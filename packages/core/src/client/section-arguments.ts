@@ -12,26 +12,26 @@ const accepted = "a function, after the key and the options";
 export function parseSectionArguments<Options, Task>(
   method: SectionMethod,
   key: unknown,
-  given: SectionArguments<Options, Task>,
+  args: SectionArguments<Options, Task>,
 ): { readonly options: Options | undefined; readonly task: Task } {
-  const [options, task] = given.length === 1 ? [undefined, given[0]] : given;
+  const [options, task] = args.length === 1 ? [undefined, args[0]] : args;
   if (typeof task === "function") return { options, task };
-  const aboutKey = typeof key === "string" ? key : undefined;
-  throw new LockConfigError("task", task, accepted, aboutKey, undefined, mistakeIn(method, given));
+  const errorKey = typeof key === "string" ? key : undefined;
+  throw new LockConfigError("task", task, accepted, errorKey, undefined, explainMistake(method, args));
 }
 
-function mistakeIn(method: SectionMethod, given: readonly unknown[]): string | undefined {
+function explainMistake(method: SectionMethod, args: readonly unknown[]): string | undefined {
   const start = method === "withAnyStripe" ? `${method}(` : `${method}(key, `;
-  if (given.some(isPromise)) {
+  if (args.some(isPromise)) {
     return `${method} needs a function but got a promise, so the work has already started without the lock. Write ${start}() => work()).`;
   }
-  if (typeof given[0] === "function") {
+  if (typeof args[0] === "function") {
     return `${method} takes the options before the task. Write ${start}options, task).`;
   }
   // `withLock(key, work())` passes `undefined` if `work` is synchronous. Unlike a missing task, that counts as an
   // argument.
-  const last = given.at(-1);
-  if (given.length > 0 && last === undefined) {
+  const last = args.at(-1);
+  if (args.length > 0 && last === undefined) {
     return `${method} needs a function but got undefined. If you wrote ${start}work()), the work has run without the lock. Write ${start}() => work()).`;
   }
   return undefined;

@@ -1,14 +1,14 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
 import { hasCode } from "../errors/errors.js";
-import { askBackend } from "./ask-backend.js";
+import { callBackend } from "./ask-backend.js";
 
 /**
  * `list` yields keys that include the prefix, while other methods add the prefix themselves, so users can end up with
  * it twice. If `key` already starts with the prefix, this resolves with the holders of that exact key. Otherwise it
  * sends no request.
  */
-export async function holdersOfWholeKey(
+export async function holdersOfFullKey(
   provider: LockProvider,
   prefix: string,
   key: string,
@@ -17,7 +17,7 @@ export async function holdersOfWholeKey(
   if (prefix === "" || key === prefix || !key.startsWith(prefix)) return [];
   const inspect = async () => provider.inspect?.(key, { holdersOnly: true, keepTokens: true });
   try {
-    return (await askBackend(inspect, backendTimeout, key))?.holders ?? [];
+    return (await callBackend(inspect, backendTimeout, key))?.holders ?? [];
   } catch (error) {
     // The key may not match any route.
     if (hasCode(error, "LOCK_CONFIG")) return [];
@@ -25,7 +25,7 @@ export async function holdersOfWholeKey(
   }
 }
 
-export function prefixTwice(method: string, prefix: string, key: string): ProviderNotice {
+export function doublePrefixNotice(method: string, prefix: string, key: string): ProviderNotice {
   const problem = `${method} added the prefix "${prefix}" to "${key}". "${prefix}${key}" is free, but "${key}" is held.`;
   return { code: "PREFIX_TWICE", key, message: `${problem} For a lock from list(), pass its relativeKey.` };
 }

@@ -1,11 +1,11 @@
 /** Removes an item from an array if it is present. Checks both ends first, because waiters usually leave from there. */
-export function removeItem<Item>(list: Item[], item: Item): void {
-  if (list.at(-1) === item) {
-    list.pop();
-  } else if (list[0] === item) {
-    list.shift();
+export function removeItem<Item>(items: Item[], item: Item): void {
+  if (items.at(-1) === item) {
+    items.pop();
+  } else if (items[0] === item) {
+    items.shift();
   } else {
-    const index = list.indexOf(item);
-    if (index > 0) list.splice(index, 1);
+    const index = items.indexOf(item);
+    if (index > 0) items.splice(index, 1);
   }
 }

@@ -1,5 +1,5 @@
 /** The map is rebuilt when tombstones outnumber live entries by this much. */
-const mostEmpty = 1_000;
+const maxExcessTombstones = 1_000;
 
 /**
  * A map for entries that are added and removed at a high rate.
@@ -30,7 +30,7 @@ export class TransientMap<Key, Value extends object> {
     if (this.#entries.get(key) === undefined) return;
     this.#entries.set(key, undefined);
     this.#size -= 1;
-    if (this.#entries.size - this.#size < mostEmpty + this.#size) return;
+    if (this.#entries.size - this.#size < maxExcessTombstones + this.#size) return;
     this.#entries = new Map(this.entries());
   }
 
@@ -38,10 +38,10 @@ export class TransientMap<Key, Value extends object> {
    * Returns a snapshot that later changes do not affect. It is in insertion order, provided that no key is ever reused.
    */
   entries(): readonly (readonly [Key, Value])[] {
-    const found: [Key, Value][] = [];
+    const liveEntries: [Key, Value][] = [];
     this.#entries.forEach((value, key) => {
-      if (value !== undefined) found.push([key, value]);
+      if (value !== undefined) liveEntries.push([key, value]);
     });
-    return found;
+    return liveEntries;
   }
 }

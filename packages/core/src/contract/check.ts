@@ -20,10 +20,10 @@ export function checkTtl(ttl: unknown, key?: string): number {
  * Returns the value if it is `Infinity` or a number of milliseconds from `minMs` up to about 24 days. Otherwise throws
  * `LockConfigError`.
  */
-export function checkDuration(field: string, value: unknown, least: number, key?: string): number {
+export function checkDuration(field: string, value: unknown, minMs: number, key?: string): number {
   if (value === Number.POSITIVE_INFINITY) return value;
-  if (typeof value === "number" && value >= least && value <= longestTimer) return value;
-  throw new LockConfigError(field, value, `milliseconds from ${least} to ${longestTimer}, or Infinity`, key);
+  if (typeof value === "number" && value >= minMs && value <= longestTimer) return value;
+  throw new LockConfigError(field, value, `milliseconds from ${minMs} to ${longestTimer}, or Infinity`, key);
 }
 
 /**
@@ -56,39 +56,39 @@ export function checkSignal(signal: Signal | undefined, key?: string): Signal | 
 /**
  * Throws `LockConfigError` if a count is implausibly large, so that a mistake cannot keep the process busy for minutes.
  */
-export function checkCount(field: string, count: number, most: number): void {
-  if (count > most) throw new LockConfigError(field, count, `${most} at most`);
+export function checkCount(field: string, count: number, max: number): void {
+  if (count > max) throw new LockConfigError(field, count, `${max} at most`);
 }
 
 /**
  * Throws `LockConfigError` unless the value can be an options object. An iterable, a promise or a signal has no option
  * fields, so it would be silently ignored even though the caller meant something by it.
  */
-export function checkObject(what: string, value: unknown, accepted = "an object"): asserts value is object {
+export function checkObject(name: string, value: unknown, accepted = "an object"): asserts value is object {
   if (typeof value !== "object" || value === null || Symbol.iterator in value) {
-    throw new LockConfigError(what, value, accepted);
+    throw new LockConfigError(name, value, accepted);
   }
-  if ("then" in value) throw new LockConfigError(what, "a promise", "what it resolves with: await it first");
-  if ("addEventListener" in value) throw new LockConfigError(what, "a signal", "{ signal }");
+  if ("then" in value) throw new LockConfigError(name, "a promise", "what it resolves with: await it first");
+  if ("addEventListener" in value) throw new LockConfigError(name, "a signal", "{ signal }");
 }
 
 /**
  * Throws `LockConfigError` if the object's class defines a getter for one of `fields`, or any getter if `fields` is
  * omitted. Such getters are not own properties, so they would be lost when the options are copied.
  */
-export function checkPlain(what: string, value: object, fields?: readonly string[]): void {
+export function checkPlain(name: string, value: object, fields?: readonly string[]): void {
   // Skip the last prototype. It is `Object.prototype`, possibly from another realm, so it cannot be compared by
   // identity.
-  for (let prototype = parentOf(value); prototype && parentOf(prototype); prototype = parentOf(prototype)) {
+  for (let prototype = prototypeOf(value); prototype && prototypeOf(prototype); prototype = prototypeOf(prototype)) {
     const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
     const [getter] = members.find(([name, member]) => member.get && (fields?.includes(name) ?? true)) ?? [];
     if (getter !== undefined) {
-      throw new LockConfigError(what, `an object whose class has the getter ${getter}`, "a plain object");
+      throw new LockConfigError(name, `an object whose class has the getter ${getter}`, "a plain object");
     }
   }
 }
 
-function parentOf(value: object): object | null {
+function prototypeOf(value: object): object | null {
   return Object.getPrototypeOf(value) as object | null;
 }
 
@@ -96,13 +96,13 @@ function parentOf(value: object): object | null {
  * Throws `LockConfigError` unless `options` is an object with no fields other than `fields`. This prevents a misspelled
  * option from silently falling back to its default.
  */
-export function checkFields(what: string, options: unknown, fields: readonly string[]): void {
-  checkObject(what, options);
-  checkPlain(what, options, fields);
+export function checkFields(name: string, options: unknown, fields: readonly string[]): void {
+  checkObject(name, options);
+  checkPlain(name, options, fields);
   for (const [field, value] of Object.entries(options)) {
     if (fields.includes(field)) continue;
     // Hide a name that has no value: in a URL, it may be the tail of a password that contains `&`.
     const shown = value === "" ? "…" : maskedName(field);
-    throw new LockConfigError(what, shown, acceptedInstead(field, fields));
+    throw new LockConfigError(name, shown, acceptedInstead(field, fields));
   }
 }

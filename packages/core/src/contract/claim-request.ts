@@ -37,16 +37,16 @@ export function checkRequest(
   request: Pick<ClaimRequest, "key" | "owner" | "mode" | "limit">,
 ): void {
   checkText("owner", request.owner, checkKey(request.key));
-  const offered = guarantees.modes;
-  if (!offered.includes(request.mode)) {
+  const supported = guarantees.modes;
+  if (!supported.includes(request.mode)) {
     throw new LockConfigError(
       "mode",
       request.mode,
-      `one of ${offered.join(", ")} (what this backend offers)`,
+      `one of ${supported.join(", ")} (what this backend offers)`,
       request.key,
     );
   }
-  if (request.limit !== 1 && !offered.includes("semaphore")) {
+  if (request.limit !== 1 && !supported.includes("semaphore")) {
     throw new LockConfigError("limit", request.limit, "1 (this backend offers no semaphore)", request.key);
   }
 }
@@ -54,20 +54,20 @@ export function checkRequest(
 /** Creates the error for a claim whose limit differs from the limit that other clients are using for the key. */
 export function limitConflict(
   { key, limit }: Pick<ClaimRequest, "key" | "limit">,
-  used: number | string,
+  limitInUse: number | string,
   cause?: unknown,
 ): LockConfigError {
   return new LockConfigError(
     "limit",
     limit,
-    `${used}, the limit that other clients are using for this key`,
+    `${limitInUse}, the limit that other clients are using for this key`,
     key,
     cause,
   );
 }
 
 /** Creates the error for a caller that needs a lock to outlive its process, on a backend without leases. */
-export function notLeased({ alive }: Guarantees, key: string): LockConfigError {
+export function leaseRequiredError({ alive }: Guarantees, key: string): LockConfigError {
   const backends = 'Redis, SQL with strategy "version", or memory';
   const message = `The lock "${key}" must be able to outlive its process, but this backend ties locks to a session or connection. Use a backend with leases: ${backends}.`;
   return new LockConfigError("alive", alive, `"lease" (${backends})`, key, undefined, message);

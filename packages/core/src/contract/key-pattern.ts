@@ -4,11 +4,11 @@ export function fitsPattern(pattern: string, key: string): boolean {
   const end = rest.pop();
   if (end === undefined) return pattern === key;
   if (!key.startsWith(start) || !key.endsWith(end) || key.length < start.length + end.length) return false;
-  let at = start.length;
+  let offset = start.length;
   for (const part of rest) {
-    const found = key.indexOf(part, at);
+    const found = key.indexOf(part, offset);
     if (found < 0 || found + part.length > key.length - end.length) return false;
-    at = found + part.length;
+    offset = found + part.length;
   }
   return true;
 }

@@ -7,7 +7,7 @@ import type { LockStatus } from "./lock-status.js";
 export const markTag = "#dlock:finished";
 /** Longer job keys are truncated, so that the key of the mark stays within the limit of 1,024 bytes. */
 const maxJobKeyBytes = 1_024 - markTag.length;
-const cutBytes = 900;
+const truncatedBytes = 900;
 
 /**
  * Returns the key of a job's mark. It starts with the job's key, so that the same prefixes and permissions cover both.
@@ -15,7 +15,7 @@ const cutBytes = 900;
 export function markKeyOf(key: string): string {
   if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;
   const hash = process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest("hex");
-  return `${Buffer.from(key).toString("utf8", 0, cutBytes)}~${hash}${markTag}`;
+  return `${Buffer.from(key).toString("utf8", 0, truncatedBytes)}~${hash}${markTag}`;
 }
 
 /**

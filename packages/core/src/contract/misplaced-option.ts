@@ -1,7 +1,7 @@
 import { LockConfigError } from "../errors/errors.js";
 
 /** The option names that `createLocks` accepts. */
-export const locksFields: readonly string[] = [
+export const locksOptionNames: readonly string[] = [
   "ttl",
   "waitTimeout",
   "backendTimeout",
@@ -12,12 +12,12 @@ export const locksFields: readonly string[] = [
   "connect",
 ];
 
-const usersPrefix = "to prepend a string to every key on any backend, use createLocks(…, { prefix })";
+const prefixAdvice = "to prepend a string to every key on any backend, use createLocks(…, { prefix })";
 
 /** Advice for options that users often pass to the wrong function. */
-const rightPlaces: Readonly<Record<string, string>> = {
-  prefix: `no prefix here: ${usersPrefix}; to choose where a backend stores its locks, use "namespace" in Redis, the chroot in a ZooKeeper URL, or "schema" and "table" in SQL`,
-  namespace: `no namespace here: it is a Redis option, so put it in the URL, in createLocks({ url, namespace }) or in redisProvider({ url }, { namespace }); ${usersPrefix}`,
+const adviceByOption: Readonly<Record<string, string>> = {
+  prefix: `no prefix here: ${prefixAdvice}; to choose where a backend stores its locks, use "namespace" in Redis, the chroot in a ZooKeeper URL, or "schema" and "table" in SQL`,
+  namespace: `no namespace here: it is a Redis option, so put it in the URL, in createLocks({ url, namespace }) or in redisProvider({ url }, { namespace }); ${prefixAdvice}`,
 };
 
 /** Backend options, which belong in the same object as the URL. */
@@ -26,8 +26,8 @@ const urlParts = ["host", "port", "user", "username", "db", "database"];
 
 /** Returns the `accepted` text for an error about an unknown option, with advice if the option belongs elsewhere. */
 export function acceptedInstead(field: string, fields: readonly string[]): string {
-  if (Object.hasOwn(rightPlaces, field)) return rightPlaces[field] as string;
-  if (fields === locksFields && entryOptions.includes(field)) {
+  if (Object.hasOwn(adviceByOption, field)) return adviceByOption[field] as string;
+  if (fields === locksOptionNames && entryOptions.includes(field)) {
     return `this option next to the backend's URL: createLocks({ url, ${field} })`;
   }
   if (urlParts.includes(field)) {
@@ -42,9 +42,9 @@ export function acceptedInstead(field: string, fields: readonly string[]): strin
  */
 export function refuseLocksOptions(path: (field: string) => string, options: Iterable<string>): void {
   for (const field of options) {
-    if (!locksFields.includes(field)) continue;
+    if (!locksOptionNames.includes(field)) continue;
     const accepted =
-      rightPlaces[field] ?? `this option in the second argument of createLocks: createLocks(…, { ${field} })`;
+      adviceByOption[field] ?? `this option in the second argument of createLocks: createLocks(…, { ${field} })`;
     throw new LockConfigError(path(field), field, accepted);
   }
 }

@@ -38,27 +38,29 @@ const unordered: readonly (keyof Guarantees)[] = ["alive", "modes"];
 export function shortfalls(guarantees: Guarantees, required: Requirements): readonly Shortfall[] {
   checkFields("require", required, names);
   return names.flatMap((guarantee) => {
-    const wanted = required[guarantee];
-    if (wanted === undefined) return [];
+    const requirement = required[guarantee];
+    if (requirement === undefined) return [];
     const strongestFirst: readonly unknown[] = guaranteeValues[guarantee];
-    const accepted = [wanted].flat();
-    if (accepted.length === 0 && guarantee !== "modes") checkOneOf(`require.${guarantee}`, wanted, strongestFirst);
+    const accepted = [requirement].flat();
+    if (accepted.length === 0 && guarantee !== "modes") checkOneOf(`require.${guarantee}`, requirement, strongestFirst);
     for (const value of accepted) checkOneOf(`require.${guarantee}`, value, strongestFirst);
-    const given: readonly unknown[] = [guarantees[guarantee]].flat();
-    const least = Math.max(...accepted.map((value) => strongestFirst.indexOf(value)));
-    const sufficing: readonly unknown[] = unordered.includes(guarantee) ? accepted : strongestFirst.slice(0, least + 1);
-    const met =
+    const provided: readonly unknown[] = [guarantees[guarantee]].flat();
+    const weakestIndex = Math.max(...accepted.map((value) => strongestFirst.indexOf(value)));
+    const sufficient: readonly unknown[] = unordered.includes(guarantee)
+      ? accepted
+      : strongestFirst.slice(0, weakestIndex + 1);
+    const isMet =
       guarantee === "modes"
-        ? accepted.every((value) => given.includes(value))
-        : sufficing.some((value) => given.includes(value));
-    if (met) return [];
-    const named = unordered.includes(guarantee) ? accepted : [strongestFirst[least]];
+        ? accepted.every((value) => provided.includes(value))
+        : sufficient.some((value) => provided.includes(value));
+    if (isMet) return [];
+    const named = unordered.includes(guarantee) ? accepted : [strongestFirst[weakestIndex]];
     return [
       {
         guarantee,
         entry: guarantee,
         required: named.join(guarantee === "modes" ? " and " : " or "),
-        given: given.join(", "),
+        given: provided.join(", "),
       },
     ];
   });
@@ -66,24 +68,24 @@ export function shortfalls(guarantees: Guarantees, required: Requirements): read
 
 /** Throws a `LockConfigError` that names the required and the actual value if the backend guarantees too little. */
 export function checkRequirements(guarantees: Guarantees, required: Requirements): void {
-  const [short] = shortfalls(guarantees, required);
-  if (short !== undefined) throw new UnmetRequirement(short);
+  const [shortfall] = shortfalls(guarantees, required);
+  if (shortfall !== undefined) throw new UnmetRequirement(shortfall);
 }
 
 class UnmetRequirement extends LockConfigError {
-  readonly #short: Shortfall;
+  readonly #shortfall: Shortfall;
 
-  constructor(short: Shortfall, place = "") {
-    super(`${place}require.${short.guarantee}`, short.required, short.given);
-    this.#short = short;
-    const where = place.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
-    this.message = `${where}requires ${short.guarantee} ${short.required}; this backend guarantees ${short.given}`;
+  constructor(shortfall: Shortfall, path = "") {
+    super(`${path}require.${shortfall.guarantee}`, shortfall.required, shortfall.given);
+    this.#shortfall = shortfall;
+    const prefix = path.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
+    this.message = `${prefix}requires ${shortfall.guarantee} ${shortfall.required}; this backend guarantees ${shortfall.given}`;
     // Capture the stack again, because it starts with the message that was just replaced.
     Error.captureStackTrace(this, UnmetRequirement);
   }
 
-  override within(place: string): LockConfigError {
-    const inner = this.field.slice(0, -`require.${this.#short.guarantee}`.length);
-    return new UnmetRequirement(this.#short, `${place}${place.endsWith(" ") ? "" : "."}${inner}`);
+  override within(path: string): LockConfigError {
+    const inner = this.field.slice(0, -`require.${this.#shortfall.guarantee}`.length);
+    return new UnmetRequirement(this.#shortfall, `${path}${path.endsWith(" ") ? "" : "."}${inner}`);
   }
 }

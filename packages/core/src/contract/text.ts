@@ -1,7 +1,7 @@
 import { LockConfigError } from "../errors/errors.js";
 
 /** The UTF-8 length that every backend can store. For a key, it includes all prefixes. */
-const longest = 1_024;
+const maxTextBytes = 1_024;
 
 /**
  * Validates a string that backends store or compare, such as a key, prefix, owner or name. Throws `LockConfigError`
@@ -12,18 +12,18 @@ const longest = 1_024;
  * - contains no NUL, which some stores reject and others treat as the end of the string;
  * - fits in `maxBytes` of UTF-8 (default: 1,024). Pass `Infinity` for a string that no backend stores.
  */
-export function checkText(field: string, value: unknown, key?: string, most: number = longest): string {
-  if (typeof value === "string" && isWhole(value) && fits(value, most)) return value;
-  const size = most === Number.POSITIVE_INFINITY ? "" : ` of at most ${most} bytes in UTF-8`;
+export function checkText(field: string, value: unknown, key?: string, maxBytes: number = maxTextBytes): string {
+  if (typeof value === "string" && isValidText(value) && fits(value, maxBytes)) return value;
+  const size = maxBytes === Number.POSITIVE_INFINITY ? "" : ` of at most ${maxBytes} bytes in UTF-8`;
   throw new LockConfigError(field, value, `a non-empty, well-formed string without NUL${size}`, key);
 }
 
 /** A UTF-16 code unit takes at most three bytes in UTF-8, so short strings do not need to be measured. */
-function fits(value: string, most: number): boolean {
-  return value.length * 3 <= most || Buffer.byteLength(value) <= most;
+function fits(value: string, maxBytes: number): boolean {
+  return value.length * 3 <= maxBytes || Buffer.byteLength(value) <= maxBytes;
 }
 
-function isWhole(value: string): boolean {
+function isValidText(value: string): boolean {
   return value !== "" && !value.includes("\0") && value.isWellFormed();
 }
 
@@ -38,14 +38,14 @@ export function checkKey(key: unknown, field = "key"): string {
  * Throws `LockConfigError`.
  */
 export function prefixedKey(prefix: string, key: unknown, field = "key"): string {
-  const whole = prefix + checkKey(key, field);
-  if (fits(whole, longest)) return whole;
-  const left = Math.max(0, longest - Buffer.byteLength(prefix));
-  const accepted = `a string of at most ${left} bytes in UTF-8, because it follows the prefix ${JSON.stringify(prefix)} and the limit is at most ${longest} bytes together`;
-  throw new LockConfigError(field, key, accepted, whole);
+  const fullKey = prefix + checkKey(key, field);
+  if (fits(fullKey, maxTextBytes)) return fullKey;
+  const remainingBytes = Math.max(0, maxTextBytes - Buffer.byteLength(prefix));
+  const accepted = `a string of at most ${remainingBytes} bytes in UTF-8, because it follows the prefix ${JSON.stringify(prefix)} and the limit is at most ${maxTextBytes} bytes together`;
+  throw new LockConfigError(field, key, accepted, fullKey);
 }
 
 /** Like `checkText`, but leaves room for a `suffix` that will be appended, such as a stripe number. */
-export function checkTextBefore(end: string, field: string, value: unknown): string {
-  return checkText(field, value, undefined, longest - Buffer.byteLength(end));
+export function checkTextBefore(suffix: string, field: string, value: unknown): string {
+  return checkText(field, value, undefined, maxTextBytes - Buffer.byteLength(suffix));
 }

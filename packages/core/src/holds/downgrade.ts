@@ -3,7 +3,7 @@ import type { Hold } from "./hold.js";
 
 /** Implements `Lock.downgrade`. */
 export async function downgrade(hold: Hold): Promise<void> {
-  if (hold.certainMode === "shared") return;
+  if (hold.confirmedMode === "shared") return;
   const { key, keepAlive } = hold;
   if (!canDowngrade(hold)) {
     const accepted = "a lock without a limit, on a backend that supports atomic downgrades";
@@ -48,5 +48,5 @@ async function sendDowngrade(hold: Hold): Promise<void> {
   hold.mode = "shared";
   const isHeld = await hold.tracked.claim.downgrade?.();
   if (!isHeld) hold.keepAlive.lose("was ended by the backend");
-  hold.certainMode = "shared";
+  hold.confirmedMode = "shared";
 }

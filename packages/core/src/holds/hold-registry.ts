@@ -4,13 +4,13 @@ import { BackgroundReleases } from "../claims/background-releases.js";
 import { type LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import { TrackedClaim } from "../claims/tracked-claim.js";
 import { newClaimId } from "../contract/claim-id.js";
-import { notLeased } from "../contract/claim-request.js";
+import { leaseRequiredError } from "../contract/claim-request.js";
 import { isLease } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { LockConfigError, LockTimeoutError } from "../errors/errors.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
-import { FirstAnswer } from "./first-answer.js";
+import { NoReplyWarning } from "./first-answer.js";
 import type { HoldContext } from "./hold-context.js";
 import { Hold } from "./hold.js";
 import { LockHandle } from "./lock-handle.js";
@@ -24,14 +24,14 @@ export class HoldRegistry implements HoldContext {
   readonly releases: BackgroundReleases = new BackgroundReleases();
   /** The provider's latency, measured across all claims. */
   readonly latency: LatencyEstimate = new LatencyEstimate();
-  readonly firstAnswer: FirstAnswer;
+  readonly noReplyWarning: NoReplyWarning;
   readonly #holds = new TransientMap<string, Set<Hold>>();
   readonly #successors = new TransientMap<string, Successor>();
 
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
     this.emitter = emitter;
-    this.firstAnswer = new FirstAnswer(emitter, this.latency);
+    this.noReplyWarning = new NoReplyWarning(emitter, this.latency);
     addHoldsOfProcess(this);
   }
 
@@ -42,7 +42,7 @@ export class HoldRegistry implements HoldContext {
     const { key, owner, ttl, mode, limit, alive, localHandoffs } = request;
     const claim = this.provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
     // The claim has not sent anything yet, so it needs no release if a check below throws.
-    if (alive !== undefined && !isLease(claim)) throw notLeased(this.provider.guarantees, key);
+    if (alive !== undefined && !isLease(claim)) throw leaseRequiredError(this.provider.guarantees, key);
     if (localHandoffs > 0 && claim.raise === undefined) {
       const accepted = "none: this backend cannot reserve fencing tokens";
       const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
@@ -53,7 +53,7 @@ export class HoldRegistry implements HoldContext {
 
   /** Reports a failed attempt that will be retried. */
   reportFailure(request: LockRequest, error: unknown): void {
-    this.firstAnswer.failed(error);
+    this.noReplyWarning.recordFailure(error);
     this.emitter.emit("backendFailed", { ...callInfo(request), error });
   }
 
@@ -64,12 +64,12 @@ export class HoldRegistry implements HoldContext {
       grant = { ...grant, handoff: new LocalHandoff(claim.claim, request, grant.token, localHandoffs) };
     }
     const hold = new Hold(this, request, claim, grant);
-    const ofKey = this.#holds.get(key) ?? new Set();
-    ofKey.add(hold);
-    this.#holds.set(key, ofKey);
+    const keyHolds = this.#holds.get(key) ?? new Set();
+    keyHolds.add(hold);
+    this.#holds.set(key, keyHolds);
     hold.onEnd(() => {
-      ofKey.delete(hold);
-      if (ofKey.size === 0) this.#holds.delete(key);
+      keyHolds.delete(hold);
+      if (keyHolds.size === 0) this.#holds.delete(key);
     });
     return new LockHandle(hold);
   }
@@ -106,15 +106,15 @@ export class HoldRegistry implements HoldContext {
 
   /** Returns all active holds. */
   all(): readonly Hold[] {
-    return this.#holds.entries().flatMap(([, ofKey]) => [...ofKey]);
+    return this.#holds.entries().flatMap(([, keyHolds]) => [...keyHolds]);
   }
 
   /**
    * Creates the error for a wait that timed out. It names the holder that the backend reported, or else a holder in
    * this process.
    */
-  notFree({ key, waitTimeout }: LockRequest, holder?: string): LockTimeoutError {
-    const [here] = this.#holds.get(key) ?? [];
-    return new LockTimeoutError(key, waitTimeout, undefined, holder ?? here?.owner);
+  timeoutError({ key, waitTimeout }: LockRequest, holder?: string): LockTimeoutError {
+    const [localHold] = this.#holds.get(key) ?? [];
+    return new LockTimeoutError(key, waitTimeout, undefined, holder ?? localHold?.owner);
   }
 }

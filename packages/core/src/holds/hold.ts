@@ -3,7 +3,7 @@ import type { LockRequest } from "../api/lock-request.js";
 import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
 import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
-import { type LockMode, notLeased } from "../contract/claim-request.js";
+import { type LockMode, leaseRequiredError } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { removeItem } from "../collections/remove-item.js";
 import { asLockError, type LockLostError } from "../errors/errors.js";
@@ -35,23 +35,23 @@ export class Hold implements KeepAliveListener {
   /** Becomes `"shared"` as soon as a downgrade is sent, because it may take effect from then on. */
   mode: LockMode;
   /** Becomes `"shared"` only when the backend has confirmed the downgrade. */
-  certainMode: LockMode;
+  confirmedMode: LockMode;
   /** The number of handles that have not been released. */
   shares = 0;
   /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
-  writers = 0;
+  writerCount = 0;
   /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
   /** `undefined` once the hold has ended. */
   #endListeners: (() => void)[] | undefined = [];
   /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
-  #leftUntil: number | undefined;
-  #releaseSince: number | undefined;
+  #keepUntil: number | undefined;
+  #releaseStartedAt: number | undefined;
   /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
-  #lastChance: DeadlineTimer | undefined;
+  #revocationTimer: DeadlineTimer | undefined;
   /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
-  #signing: Promise<void> | undefined;
+  #receiptSigned: Promise<void> | undefined;
 
   constructor(context: HoldContext, request: LockRequest, tracked: TrackedClaim, grant: LocalGrant) {
     this.context = context;
@@ -60,7 +60,7 @@ export class Hold implements KeepAliveListener {
     this.fencingToken = grant.token;
     this.request = request;
     this.mode = request.mode;
-    this.certainMode = request.mode;
+    this.confirmedMode = request.mode;
     this.handoff = grant.handoff;
     this.tracked = tracked;
     this.#since = grant.since ?? grant.asked.at;
@@ -77,14 +77,14 @@ export class Hold implements KeepAliveListener {
    * has passed.
    */
   get hasOnlyReaders(): boolean {
-    const keepsOthersOut = this.#leftUntil !== undefined && this.#leftUntil > monotonicNow();
-    return this.mode === "exclusive" && this.writers === 0 && this.shares > 0 && !keepsOthersOut;
+    const keepsOthersOut = this.#keepUntil !== undefined && this.#keepUntil > monotonicNow();
+    return this.mode === "exclusive" && this.writerCount === 0 && this.shares > 0 && !keepsOthersOut;
   }
 
   /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
   checkAlive(alive: LockRequest["alive"]): void {
     if (alive === undefined || this.keepAlive.leased) return;
-    throw notLeased(this.context.provider.guarantees, this.key);
+    throw leaseRequiredError(this.context.provider.guarantees, this.key);
   }
 
   /** Calls the listener once when the hold is released or abandoned, or immediately if that has already happened. */
@@ -103,15 +103,15 @@ export class Hold implements KeepAliveListener {
    * handle requested. Resolves with false if the hold was lost or the backend did not confirm.
    */
   leave(end?: number): Promise<boolean> {
-    if (end !== undefined) this.#leftUntil = Math.max(this.#leftUntil ?? end, end);
+    if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
     this.shares -= 1;
     if (this.shares > 0) return Promise.resolve(this.keepAlive.loss() === undefined);
-    if (this.#lastChance !== undefined) this.#abandon();
+    if (this.#revocationTimer !== undefined) this.#abandon();
     if (this.keepAlive.loss() !== undefined) return Promise.resolve(false);
-    const until = this.#leftUntil;
-    if (until !== undefined && until > monotonicNow()) return this.#releaseAt(until);
-    const passesClaim = this.handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
-    return passesClaim ? this.#passClaimOn(this.handoff).finally(this.context.releases.begin()) : this.#release();
+    const until = this.#keepUntil;
+    if (until !== undefined && until > monotonicNow()) return this.#expireAt(until);
+    const shouldHandOff = this.handoff?.canHandOff === true && this.context.successorOf(this.key) !== undefined;
+    return shouldHandOff ? this.#handOff(this.handoff).finally(this.context.releases.begin()) : this.#release();
   }
 
   renewed(took: number): void {
@@ -128,11 +128,11 @@ export class Hold implements KeepAliveListener {
    */
   lost(reason: LockLostError): void {
     if (reason.revoked) {
-      this.#signing = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
+      this.#receiptSigned = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
     }
     if (reason.revoked && this.shares > 0) {
-      this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
-      this.#lastChance.set(monotonicNow() + this.keepAlive.ttl / 2);
+      this.#revocationTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
+      this.#revocationTimer.set(monotonicNow() + this.keepAlive.ttl / 2);
     } else {
       this.#abandon();
     }
@@ -140,8 +140,8 @@ export class Hold implements KeepAliveListener {
   }
 
   /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
-  cutOff(): void {
-    if (this.#lastChance !== undefined) this.#abandon();
+  loseOnClose(): void {
+    if (this.#revocationTimer !== undefined) this.#abandon();
     else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
   }
 
@@ -149,17 +149,17 @@ export class Hold implements KeepAliveListener {
    * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
    */
   #abandon(): void {
-    this.#lastChance?.clear();
-    this.#lastChance = undefined;
+    this.#revocationTimer?.clear();
+    this.#revocationTimer = undefined;
     this.#end();
     const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
     // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
-    if (this.#signing === undefined) abandon();
-    else void this.#signing.then(abandon).finally(this.context.releases.begin());
+    if (this.#receiptSigned === undefined) abandon();
+    else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
   }
 
   /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
-  async #passClaimOn(handoff: LocalHandoff): Promise<boolean> {
+  async #handOff(handoff: LocalHandoff): Promise<boolean> {
     const token = await keepProcessAlive(handoff.next());
     if (this.keepAlive.loss() !== undefined) return false;
     const successor = this.context.successorOf(this.key);
@@ -168,7 +168,7 @@ export class Hold implements KeepAliveListener {
     this.#stopRenewing();
     const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
     const isAccepted = successor.receiveClaim(this.request, this.tracked, grant);
-    return isAccepted ? this.#released(undefined) : this.#release();
+    return isAccepted ? this.#finishRelease(undefined) : this.#release();
   }
 
   /**
@@ -176,24 +176,24 @@ export class Hold implements KeepAliveListener {
    * lock over.
    */
   #release(): Promise<boolean> {
-    const done = this.context.releases.begin();
+    const onDone = this.context.releases.begin();
     const until = this.#stopRenewing();
     const successor = this.mode === "exclusive" ? this.context.successorOf(this.key) : undefined;
     if (successor === undefined || this.tracked.claim.handOver === undefined) {
-      return this.tracked.release(until, { background: false }, done).then((error) => this.#released(error));
+      return this.tracked.release(until, { background: false }, onDone).then((error) => this.#finishRelease(error));
     }
-    const { confirmed, answer } = this.tracked.passOn(successor.tracked, until, done);
-    successor.receiveAnswer(answer);
-    return confirmed.then((error) => this.#released(error));
+    const { confirmed, reply: answer } = this.tracked.handOver(successor.tracked, until, onDone);
+    successor.receiveReply(answer);
+    return confirmed.then((error) => this.#finishRelease(error));
   }
 
   /** Leaves the lease on the backend until the monotonic time `end`. */
-  async #releaseAt(end: number): Promise<boolean> {
+  async #expireAt(end: number): Promise<boolean> {
     const until = this.#stopRenewing();
-    const done = this.context.releases.begin();
+    const onDone = this.context.releases.begin();
     // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
     await settledWithin(until - monotonicNow(), this.keepAlive.unanswered);
-    const ended = this.#released(await this.tracked.expire(end, until, this.keepAlive.unanswered, done), end);
+    const ended = this.#finishRelease(await this.tracked.expire(end, until, this.keepAlive.unanswered, onDone), end);
     // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.
     this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.tracked, this.request.backendTimeout);
     return ended;
@@ -204,7 +204,7 @@ export class Hold implements KeepAliveListener {
     const { deadline } = this.keepAlive;
     this.keepAlive.giveUp();
     const now = monotonicNow();
-    this.#releaseSince ??= now;
+    this.#releaseStartedAt ??= now;
     return Math.min(deadline, now + this.request.backendTimeout);
   }
 
@@ -212,11 +212,12 @@ export class Hold implements KeepAliveListener {
    * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
    * to expire.
    */
-  #released(error: unknown, end?: number): boolean {
+  #finishRelease(error: unknown, end?: number): boolean {
     this.#end();
-    if (!this.context.emitter.hears(error === undefined ? "released" : "releaseFailed")) return error === undefined;
+    if (!this.context.emitter.hasListeners(error === undefined ? "released" : "releaseFailed"))
+      return error === undefined;
     const now = monotonicNow();
-    const times = { heldFor: now - this.#since, took: now - (this.#releaseSince ?? now) };
+    const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
     if (error !== undefined) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
     else if (end === undefined) this.#emit("released", times);
     else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
@@ -225,12 +226,12 @@ export class Hold implements KeepAliveListener {
 
   #emit<Name extends "renewed" | "renewFailed" | "lost" | "released" | "releaseFailed">(
     name: Name,
-    more: Omit<LockEvents[Name], keyof HoldInfo>,
+    details: Omit<LockEvents[Name], keyof HoldInfo>,
   ): void {
     const { emitter } = this.context;
-    if (!emitter.hears(name)) return;
+    if (!emitter.hasListeners(name)) return;
     const { key, owner, mode, fencingToken } = this;
-    emitter.emit(name, { key, owner, mode, fencingToken, ...more } as LockEvents[Name]);
+    emitter.emit(name, { key, owner, mode, fencingToken, ...details } as LockEvents[Name]);
   }
 
   #end(): void {

@@ -1,5 +1,5 @@
 import type { Lock } from "../api/lock.js";
-import { showAs } from "../api/show-as.js";
+import { setInspectOutput } from "../api/show-as.js";
 import { awaitConfirmation } from "../claims/await-confirmation.js";
 import { checkDuration, checkEnd, checkTtl } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
@@ -16,24 +16,24 @@ import type { Hold } from "./hold.js";
  */
 export class LockHandle implements Lock {
   static {
-    showAs(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
+    setInspectOutput(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
   }
 
   readonly hold: Hold;
-  readonly #left: (() => void) | undefined;
+  readonly #onRelease: (() => void) | undefined;
   readonly #isWriter: boolean;
-  #released: Promise<boolean> | undefined;
+  #releaseResult: Promise<boolean> | undefined;
 
   /**
    * `onRelease` is called when this handle is released, before the hold ends. `mode` is the mode that the caller
    * requested.
    */
-  constructor(hold: Hold, left?: () => void, mode: LockMode = hold.request.mode) {
+  constructor(hold: Hold, onRelease?: () => void, mode: LockMode = hold.request.mode) {
     this.hold = hold;
-    this.#left = left;
+    this.#onRelease = onRelease;
     this.#isWriter = mode === "exclusive";
     hold.shares += 1;
-    if (this.#isWriter) hold.writers += 1;
+    if (this.#isWriter) hold.writerCount += 1;
   }
 
   get key(): string {
@@ -58,11 +58,11 @@ export class LockHandle implements Lock {
 
   /** True if this handle has been released or the hold is known to be lost. */
   get ended(): boolean {
-    return this.#released !== undefined || this.hold.keepAlive.ended;
+    return this.#releaseResult !== undefined || this.hold.keepAlive.ended;
   }
 
   throwIfLost(marginMs = 0): void {
-    this.#checkKept();
+    this.#checkNotReleased();
     this.hold.keepAlive.throwIfLost(checkDuration("marginMs", marginMs, 0, this.key));
   }
 
@@ -71,25 +71,25 @@ export class LockHandle implements Lock {
   }
 
   async extend(ttl?: number): Promise<void> {
-    this.#checkKept();
+    this.#checkNotReleased();
     await this.hold.keepAlive.extend(ttl === undefined ? undefined : checkTtl(ttl, this.key));
   }
 
   async downgrade(): Promise<void> {
-    this.#checkKept();
+    this.#checkNotReleased();
     await downgrade(this.hold);
   }
 
   async expireIn(ms: number): Promise<boolean> {
     const end = monotonicNow() + checkEnd("ms", ms, this.key);
     this.hold.checkAlive("lease");
-    this.#released ??= this.#release(end);
-    return this.#released;
+    this.#releaseResult ??= this.#release(end);
+    return this.#releaseResult;
   }
 
   release(): Promise<boolean> {
-    this.#released ??= this.#release();
-    return this.#released;
+    this.#releaseResult ??= this.#release();
+    return this.#releaseResult;
   }
 
   toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number } {
@@ -102,14 +102,15 @@ export class LockHandle implements Lock {
 
   #release(end?: number): Promise<boolean> {
     // Admit any waiting reentrant call first, so that the hold does not end between the two handles.
-    this.#left?.();
-    if (this.#isWriter) this.hold.writers -= 1;
-    const leaving = this.hold.leave(end);
-    return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => leaving) : leaving;
+    this.#onRelease?.();
+    if (this.#isWriter) this.hold.writerCount -= 1;
+    const result = this.hold.leave(end);
+    return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => result) : result;
   }
 
   /** Throws if this handle has been released. The hold cannot tell, because other handles may still keep it alive. */
-  #checkKept(): void {
-    if (this.#released !== undefined && !this.hold.keepAlive.loss()) throw new LockLostError(this.key, "was given up");
+  #checkNotReleased(): void {
+    if (this.#releaseResult !== undefined && !this.hold.keepAlive.loss())
+      throw new LockLostError(this.key, "was given up");
   }
 }

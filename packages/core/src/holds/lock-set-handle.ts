@@ -8,12 +8,12 @@ import { onAbort } from "../time/on-abort.js";
 export class LockSetHandle implements LockSet {
   readonly locks: readonly Lock[];
   readonly #lost = new AbortController();
-  readonly #stops: readonly (() => void)[];
-  #released: Promise<boolean> | undefined;
+  readonly #unsubscribers: readonly (() => void)[];
+  #releaseResult: Promise<boolean> | undefined;
 
   constructor(locks: readonly Lock[]) {
     this.locks = locks;
-    this.#stops = locks.map(({ signal }) => onAbort(signal, () => this.#lost.abort(signal.reason)));
+    this.#unsubscribers = locks.map(({ signal }) => onAbort(signal, () => this.#lost.abort(signal.reason)));
   }
 
   get signal(): Signal {
@@ -25,8 +25,8 @@ export class LockSetHandle implements LockSet {
   }
 
   release(): Promise<boolean> {
-    this.#released ??= this.#release();
-    return this.#released;
+    this.#releaseResult ??= this.#release();
+    return this.#releaseResult;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -34,7 +34,7 @@ export class LockSetHandle implements LockSet {
   }
 
   async #release(): Promise<boolean> {
-    for (const stop of this.#stops) stop();
+    for (const unsubscribe of this.#unsubscribers) unsubscribe();
     return (await releaseAll(this.locks)).every(Boolean);
   }
 }

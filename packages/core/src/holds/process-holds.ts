@@ -1,8 +1,8 @@
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { Hold } from "./hold.js";
 
-const place = Symbol.for("@dlock/core/holds/1");
-const shared = globalThis as { [place]?: Set<WeakRef<HoldSource>> };
+const globalKey = Symbol.for("@dlock/core/holds/1");
+const globals = globalThis as { [globalKey]?: Set<WeakRef<HoldSource>> };
 
 /**
  * Provides the holds of one `Locks`. Other copies of this package call these methods, so their names must not change.
@@ -12,12 +12,12 @@ interface HoldSource {
   all(): readonly Hold[];
 }
 
-shared[place] ??= new Set();
+globals[globalKey] ??= new Set();
 /**
  * The holds of every `Locks` in this process, used to detect a section that waits for a lock that it already holds
  * through another `Locks`. The set lives on `globalThis`, because a bundler may create several copies of this module.
  */
-const sources = shared[place];
+const sources = globals[globalKey];
 
 /** Registers the holds of one `Locks`. The reference is weak, so the `Locks` can still be garbage-collected. */
 export function addHoldsOfProcess(source: HoldSource): void {
@@ -32,13 +32,13 @@ export function addHoldsOfProcess(source: HoldSource): void {
  * `Locks` may use a different key for the same lock, and the members of a quorum may report different tokens.
  */
 export function isOfProcess(key: string, { fencingToken }: HolderStatus): boolean {
-  const isIt = (hold: Hold): boolean => hold.key === key || hold.fencingToken === fencingToken;
-  return [...sources].some((source) => source.deref()?.all().some(isIt));
+  const matches = (hold: Hold): boolean => hold.key === key || hold.fencingToken === fencingToken;
+  return [...sources].some((source) => source.deref()?.all().some(matches));
 }
 
 /** Returns the holds of this process that appear among the holders in the status. */
 export function holdsOfProcess({ key, holders }: LockStatus): readonly Hold[] {
-  const isShown = (hold: Hold): boolean =>
+  const isListed = (hold: Hold): boolean =>
     holders.some(({ owner, fencingToken }) => owner === hold.owner && fencingToken === hold.fencingToken);
-  return [...sources].flatMap((source) => source.deref()?.of(key) ?? []).filter(isShown);
+  return [...sources].flatMap((source) => source.deref()?.of(key) ?? []).filter(isListed);
 }

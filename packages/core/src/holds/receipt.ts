@@ -20,11 +20,11 @@ const operatorLabel = "forceRelease";
  */
 export class Receipt {
   #isSigned = false;
-  readonly #backendTimeout: number;
+  readonly #backendTimeoutMs: number;
   #claim: Claim | undefined;
 
   constructor(backendTimeout: number) {
-    this.#backendTimeout = backendTimeout;
+    this.#backendTimeoutMs = backendTimeout;
   }
 
   get isSigned(): boolean {
@@ -33,27 +33,34 @@ export class Receipt {
 
   /** Acquires the helper lock for the hold that `inspect` reports with `token`. */
   open(provider: LockProvider, key: string, token: FencingToken): Promise<void> {
-    return this.#attempt(async () => {
-      const terms = { id: newClaimId(), owner: operatorLabel, ttl, mode: "exclusive", limit: 1, join: false } as const;
-      this.#claim = provider.claim({ key: receiptKey(key, token), ...terms });
-      await this.#claim.tryAcquire(monotonicNow() + this.#backendTimeout);
+    return this.#bestEffort(async () => {
+      const options = {
+        id: newClaimId(),
+        owner: operatorLabel,
+        ttl,
+        mode: "exclusive",
+        limit: 1,
+        join: false,
+      } as const;
+      this.#claim = provider.claim({ key: receiptKey(key, token), ...options });
+      await this.#claim.tryAcquire(monotonicNow() + this.#backendTimeoutMs);
     });
   }
 
   /** Updates `isSigned` by renewing the helper lock, which reveals whether it was revoked. */
   check(): Promise<void> {
-    return this.#attempt(async () => {
+    return this.#bestEffort(async () => {
       if (!this.#isSigned) await this.#claim?.renew?.(ttl);
       this.#isSigned ||= this.#claim?.revoked === true;
     });
   }
 
   close(): Promise<void> {
-    return this.#attempt(async () => this.#claim?.release());
+    return this.#bestEffort(async () => this.#claim?.release());
   }
 
-  #attempt(call: () => Promise<void>): Promise<void> {
-    return settledWithin(this.#backendTimeout, [call()]);
+  #bestEffort(call: () => Promise<void>): Promise<void> {
+    return settledWithin(this.#backendTimeoutMs, [call()]);
   }
 }
 
@@ -72,8 +79,8 @@ export async function signReceipt(
   };
   if (await sign(fencingToken)) return;
   // The operator may know this hold under a larger token (see `tokenMayDiffer`).
-  const [shown, ...others] = (await holdersOf(key)).filter((holder) => holder.owner === owner);
-  if (shown?.tokenMayDiffer && others.length === 0) await sign(shown.fencingToken);
+  const [listed, ...others] = (await holdersOf(key)).filter((holder) => holder.owner === owner);
+  if (listed?.tokenMayDiffer && others.length === 0) await sign(listed.fencingToken);
 }
 
 /**

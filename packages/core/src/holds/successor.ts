@@ -9,7 +9,7 @@ export interface Successor {
    * Hand-over: the holder's release request also tries to acquire the lock for this claim. `reply` is the result of
    * that attempt.
    */
-  receiveAnswer(answer: Promise<Grant | undefined>): void;
+  receiveReply(reply: Promise<Grant | undefined>): void;
   /**
    * Local hand-off: the holder gives its own claim to the successor's first waiter, without a request. Returns false if
    * that waiter's options differ from `request`, or if another waiter in this process has waited longer.

@@ -7,19 +7,19 @@ const afterThisTurn = setImmediate;
 /** Collects the items added during one turn of the event loop, so that an adapter can send them in one request. */
 export class Batch<Item> {
   readonly #send: (items: readonly Item[]) => void;
-  readonly #most: number;
+  readonly #maxSize: number;
   #items: Item[] = [];
 
   /** `send` receives up to `maxSize` items at a time. It must not throw. */
-  constructor(send: (items: readonly Item[]) => void, most: number) {
+  constructor(send: (items: readonly Item[]) => void, maxSize: number) {
     this.#send = send;
-    this.#most = most;
+    this.#maxSize = maxSize;
   }
 
   /** Adds an item to the current batch, which is sent when it is full or at the end of this turn of the event loop. */
   add(item: Item): void {
     this.#items.push(item);
-    if (this.#items.length === this.#most) this.#flush();
+    if (this.#items.length === this.#maxSize) this.#flush();
     else if (this.#items.length === 1) afterThisTurn(() => this.#flush());
   }
 

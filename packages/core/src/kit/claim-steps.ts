@@ -27,17 +27,17 @@ const inForeground = { background: false };
  * attempt settles by its deadline, a late attempt leaves no hold behind, and a release never overtakes an attempt.
  */
 export class ClaimSteps {
-  readonly #late: () => Error;
+  readonly #createTimeoutError: () => Error;
   readonly #options: StepOptions;
   readonly #released = new PlainSignal();
   /** Resolves when all steps so far have settled. `undefined` if no step is pending. */
-  #underWay: Promise<unknown> | undefined;
+  #pending: Promise<unknown> | undefined;
   /** The token of the last hold that was acquired before its deadline. */
   #token: FencingToken | undefined;
 
   /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
-    this.#late =
+    this.#createTimeoutError =
       typeof backend === "string"
         ? () => new LockBackendError(`${backend} did not answer in time`, { retryable: true })
         : backend;
@@ -51,7 +51,7 @@ export class ClaimSteps {
 
   /** True while a step is pending. */
   get isBusy(): boolean {
-    return this.#underWay !== undefined;
+    return this.#pending !== undefined;
   }
 
   /**
@@ -68,14 +68,14 @@ export class ClaimSteps {
       if (this.#released.aborted) return Promise.resolve(undefined);
       return undo === undefined ? take() : this.#takeInTime(deadline, take, undo);
     };
-    const answer = withDeadline(() => this.run(attempt), deadline, this.#late, inForeground, {
+    const reply = withDeadline(() => this.run(attempt), deadline, this.#createTimeoutError, inForeground, {
       answered: (token) => (this.#released.aborted ? undefined : token),
       failed: () => {},
     });
     const { withdraw } = this.#options;
     // If the cleanup fails, the release removes whatever is left.
-    if (withdraw !== undefined) this.run(() => answer.catch(withdraw)).catch(() => {});
-    return answer;
+    if (withdraw !== undefined) this.run(() => reply.catch(withdraw)).catch(() => {});
+    return reply;
   }
 
   /**
@@ -85,21 +85,24 @@ export class ClaimSteps {
   release<Value>(free: () => Promise<Value>): Promise<Value> {
     this.#released.abort("the claim was released");
     if (!this.#options.pipelined) return this.run(free);
-    const overtaken = this.#underWay;
+    const earlierSteps = this.#pending;
     const first = invoke(free);
-    return overtaken === undefined ? first : Promise.allSettled([first, overtaken]).then(free);
+    return earlierSteps === undefined ? first : Promise.allSettled([first, earlierSteps]).then(free);
   }
 
   /** Runs a step after the previous steps have settled, or immediately in pipelined mode. */
   run<Value>(step: () => Promise<Value>): Promise<Value> {
-    const before = this.#underWay;
-    const done = this.#options.pipelined ? invoke(step) : Promise.resolve(before).then(step);
+    const earlierSteps = this.#pending;
+    const done = this.#options.pipelined ? invoke(step) : Promise.resolve(earlierSteps).then(step);
     // The caller handles a failure through the returned promise. The next step only needs to wait.
-    const settled = (): void => {
-      if (this.#underWay === all) this.#underWay = undefined;
+    const onSettled = (): void => {
+      if (this.#pending === allSteps) this.#pending = undefined;
     };
-    const all = (before === undefined ? done : Promise.allSettled([before, done])).then(settled, settled);
-    this.#underWay = all;
+    const allSteps = (earlierSteps === undefined ? done : Promise.allSettled([earlierSteps, done])).then(
+      onSettled,
+      onSettled,
+    );
+    this.#pending = allSteps;
     return done;
   }
 
@@ -116,6 +119,6 @@ export class ClaimSteps {
       return token;
     }
     await undo(token);
-    throw this.#late();
+    throw this.#createTimeoutError();
   }
 }

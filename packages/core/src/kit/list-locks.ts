@@ -2,7 +2,7 @@ import { fitsPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 
-const atOnce = 100;
+const maxConcurrency = 100;
 
 /**
  * Implements `LockProvider.list` on top of `inspect`. `pages` must yield, in batches, every key that may have a lock.
@@ -19,8 +19,8 @@ export async function* listLocks(
     const page = await keepProcessAlive(reader.next());
     if (page.done) return;
     const keys = page.value.filter((key) => fitsPattern(pattern, key));
-    for (let start = 0; start < keys.length; start += atOnce) {
-      const statuses = await Promise.all(keys.slice(start, start + atOnce).map(inspect));
+    for (let start = 0; start < keys.length; start += maxConcurrency) {
+      const statuses = await Promise.all(keys.slice(start, start + maxConcurrency).map(inspect));
       for (const status of statuses) {
         if (status.holders.length + status.waiters.length > 0) yield status;
       }

@@ -1,26 +1,26 @@
 import { monotonicNow } from "../time/clock.js";
 
 /** The maximum rate at which two clocks drift apart. NTP slews a clock by at most half of this. */
-const drift = 0.001;
+const maxDriftRate = 0.001;
 
 /**
  * Estimates a server's clock from the timestamps in its replies. The estimate is a lower bound: it is never ahead of
  * the real clock.
  */
 export class ServerClock {
-  #offset: number | undefined;
-  #learnedAt = 0;
+  #offsetMicros: number | undefined;
+  #sampledAt = 0;
 
   /** True once the server has reported its time. */
   get known(): boolean {
-    return this.#offset !== undefined;
+    return this.#offsetMicros !== undefined;
   }
 
   /**
    * A lower bound on how far the server's clock is ahead of the local monotonic clock, in microseconds. 0 if unknown.
    */
   get offset(): number {
-    return this.#offset ?? 0;
+    return this.#offsetMicros ?? 0;
   }
 
   /** Converts a local monotonic time in milliseconds to the server's time in microseconds. */
@@ -34,24 +34,24 @@ export class ServerClock {
    */
   get reached(): number | undefined {
     const now = monotonicNow();
-    return this.known ? this.at(now - (now - this.#learnedAt) * drift) : undefined;
+    return this.known ? this.at(now - (now - this.#sampledAt) * maxDriftRate) : undefined;
   }
 
   /**
    * Records a server timestamp, in microseconds, from the reply to a request that was sent at the monotonic time
    * `sentAt`.
    */
-  learn(micros: number, askedAt: number): void {
+  learn(micros: number, sentAt: number): void {
     // Ignore a corrupted reply. It would poison the offset, and no later reply could correct it.
     if (!Number.isFinite(micros)) return;
-    this.#learnedAt = monotonicNow();
-    const least = micros - this.#learnedAt * 1_000;
-    const most = micros - askedAt * 1_000;
-    if (this.#offset === undefined || most < this.#offset) {
+    this.#sampledAt = monotonicNow();
+    const minOffset = micros - this.#sampledAt * 1_000;
+    const maxOffset = micros - sentAt * 1_000;
+    if (this.#offsetMicros === undefined || maxOffset < this.#offsetMicros) {
       // Start over: this is the first sample, the server's clock was set back, or a different server replied.
-      this.#offset = least;
+      this.#offsetMicros = minOffset;
     } else {
-      this.#offset = Math.max(this.#offset, least);
+      this.#offsetMicros = Math.max(this.#offsetMicros, minOffset);
     }
   }
 }

@@ -1,8 +1,8 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 
 /** How far a server's clock can plausibly be ahead of the local clock. */
-const ahead = 24 * 60 * 60 * 1_000;
-const earliest = Date.UTC(2020, 0);
+const maxClockSkewMs = 24 * 60 * 60 * 1_000;
+const minPlausibleTime = Date.UTC(2020, 0);
 
 /**
  * For backends whose tokens follow the server's clock in microseconds, returns when a token was issued, in milliseconds
@@ -10,5 +10,5 @@ const earliest = Date.UTC(2020, 0);
  */
 export function tokenTime(token: FencingToken): number | undefined {
   const time = Number(token / 1_000n);
-  return time >= earliest && time <= Date.now() + ahead ? time : undefined;
+  return time >= minPlausibleTime && time <= Date.now() + maxClockSkewMs ? time : undefined;
 }

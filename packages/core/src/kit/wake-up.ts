@@ -4,9 +4,9 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { onAbort } from "../time/on-abort.js";
 
 /** The maximum delay that throttling adds between two attempts triggered by notifications. */
-const longestGap = 100;
+const maxThrottleMs = 100;
 /** Throttling resets after this long without a notification. */
-const quietPeriod = 1_000;
+const throttleResetMs = 1_000;
 
 /**
  * Schedules the next attempt of one waiting claim, from timers and from the backend's notifications. Adapters use it to
@@ -14,39 +14,39 @@ const quietPeriod = 1_000;
  */
 export class WakeUp {
   /** When the next attempt is due. */
-  #at = 0;
-  #called = false;
+  #dueAt = 0;
+  #isRetryRequested = false;
   /** True if a notification has arrived since the last attempt. */
-  #notified = false;
+  #wasNotified = false;
   /** After an attempt that a notification triggered, further notifications are postponed for this long. */
-  #gap = 0;
-  #gapEndsAt = 0;
+  #throttleMs = 0;
+  #throttledUntil = 0;
   /** Set while `wait` is pending. Call it whenever `#dueAt` changes. */
   #reschedule: (() => void) | undefined;
 
   /** Call this before each attempt. It discards the wake-ups that were scheduled so far. */
   asking(): void {
-    if (this.#notified) this.#widenGap();
-    this.#notified = false;
-    this.#called = false;
-    this.#at = Number.POSITIVE_INFINITY;
+    if (this.#wasNotified) this.#increaseThrottle();
+    this.#wasNotified = false;
+    this.#isRetryRequested = false;
+    this.#dueAt = Number.POSITIVE_INFINITY;
   }
 
   /** True if an immediate retry has been requested since the last attempt. */
   get called(): boolean {
-    return this.#called;
+    return this.#isRetryRequested;
   }
 
   /** Schedules the next attempt in `delayMs`, unless one is due sooner. */
-  in(delay: number): void {
-    this.#at = Math.min(this.#at, monotonicNow() + delay);
+  in(delayMs: number): void {
+    this.#dueAt = Math.min(this.#dueAt, monotonicNow() + delayMs);
     this.#reschedule?.();
   }
 
   /** Makes the next attempt due immediately. */
   now(): void {
-    this.#called = true;
-    this.#at = 0;
+    this.#isRetryRequested = true;
+    this.#dueAt = 0;
     this.#reschedule?.();
   }
 
@@ -54,10 +54,10 @@ export class WakeUp {
    * Schedules an attempt in `delayMs` because of a notification. Any client of the backend can send notifications, so
    * they are throttled with exponential backoff while they keep failing to yield the lock.
    */
-  notify(delay: number): void {
-    this.#notified = true;
-    if (delay === 0) this.#called = true;
-    this.in(Math.max(delay, this.#gapEndsAt - monotonicNow()));
+  notify(delayMs: number): void {
+    this.#wasNotified = true;
+    if (delayMs === 0) this.#isRetryRequested = true;
+    this.in(Math.max(delayMs, this.#throttledUntil - monotonicNow()));
   }
 
   /** Resolves when the next attempt is due or the signal aborts. */
@@ -65,25 +65,25 @@ export class WakeUp {
     return new Promise((resolve) => {
       const end = () => {
         timer.clear();
-        stop();
+        unsubscribe();
         this.#reschedule = undefined;
         resolve();
       };
       const timer = new DeadlineTimer(end, { background: false });
-      let stop = () => {};
+      let unsubscribe = () => {};
       const reschedule = () => {
-        if (this.#at <= monotonicNow()) end();
-        else timer.set(this.#at);
+        if (this.#dueAt <= monotonicNow()) end();
+        else timer.set(this.#dueAt);
       };
       this.#reschedule = reschedule;
-      stop = onAbort(signal, end);
+      unsubscribe = onAbort(signal, end);
       this.#reschedule?.();
     });
   }
 
-  #widenGap(): void {
+  #increaseThrottle(): void {
     const now = monotonicNow();
-    this.#gap = now - this.#gapEndsAt > quietPeriod ? 1 : Math.min(2 * this.#gap, longestGap);
-    this.#gapEndsAt = now + this.#gap;
+    this.#throttleMs = now - this.#throttledUntil > throttleResetMs ? 1 : Math.min(2 * this.#throttleMs, maxThrottleMs);
+    this.#throttledUntil = now + this.#throttleMs;
   }
 }

@@ -6,7 +6,7 @@ import type { Claim } from "../contract/claim.js";
 type Restart = LeaseRestart & { readonly span: number };
 
 /** The former method names of `lease`, which subclasses of `KeepAlive` written for earlier releases may call. */
-interface ReleasedNames {
+interface LegacyLeaseMethods {
   ask(ttl: number): Restart;
   prove(restart: Restart): boolean;
   doubt(restart: Restart): void;
@@ -15,10 +15,10 @@ interface ReleasedNames {
 
 /** Renews a hold until it is given up or lost, and reports at any moment whether the lock is certainly still held. */
 export class KeepAlive extends RenamedKeepAlive {
-  declare protected readonly lease: LeaseValidity & ReleasedNames;
+  declare protected readonly lease: LeaseValidity & LegacyLeaseMethods;
 
-  constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener?: KeepAliveListener) {
-    super(claim, start, terms, listener);
+  constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener?: KeepAliveListener) {
+    super(claim, start, options, listener);
     const { lease } = this;
     lease.ask = (ttl) => {
       const restart = lease.sending(ttl);

@@ -5,7 +5,7 @@ import { ScopedLocks } from "../client/scoped-locks.js";
 import { hasCode } from "../errors/errors.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
-const told = new WeakSet<Locks>();
+const warned = new WeakSet<Locks>();
 
 /** True if the error means that the backend cannot keep a lock after its process exits. */
 export function endsWithProcess(error: unknown): boolean {
@@ -21,19 +21,19 @@ export function tryInProcess<Result>(
   locks: Locks,
   key: string,
   options: TryOptions,
-  run: (lock: Lock, keep: (over: Promise<void>) => void) => Promise<Result>,
+  run: (lock: Lock, keepUntil: (until: Promise<void>) => void) => Promise<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
-  if (!told.has(locks)) {
+  if (!warned.has(locks)) {
     const message = `once() can only keep "${key}" locked while this process is running. To keep it locked after the process exits, use a backend with leases: Redis, or SQL with the strategy "version".`;
     ScopedLocks.warn(locks, { code: "ONCE_IN_PROCESS", message, key });
-    told.add(locks);
+    warned.add(locks);
   }
   return new Promise((resolve, reject) => {
     const section = locks.tryWithLock(key, options, async (lock) => {
-      let kept: Promise<void> | undefined;
+      let heldUntil: Promise<void> | undefined;
       try {
-        const result = await run(lock, (over) => {
-          kept = over;
+        const result = await run(lock, (until) => {
+          heldUntil = until;
         });
         // If the lock was lost, let `tryWithLock` reject with the `LockLostError` instead.
         if (!lock.signal.aborted) resolve({ result });
@@ -41,7 +41,7 @@ export function tryInProcess<Result>(
       } catch (error) {
         return reject(error as Error);
       } finally {
-        await kept;
+        await heldUntil;
       }
     });
     section.then((outcome) => {

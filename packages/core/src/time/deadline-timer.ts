@@ -2,7 +2,7 @@ import { monotonicNow } from "./clock.js";
 import { beginCall, endCall } from "./keep-process-alive.js";
 
 /** The maximum delay that `setTimeout` accepts. */
-const longest = 2 ** 31 - 1;
+const maxTimeoutMs = 2 ** 31 - 1;
 
 /** Controls whether a timer keeps the process alive. */
 export interface TimerOptions {
@@ -17,51 +17,51 @@ export interface TimerOptions {
 export class DeadlineTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** When the callback is due. */
-  #at = 0;
+  #dueAt = 0;
   /** The deadline for which the underlying timer was started. It may be earlier than `#dueAt`. */
-  #armedFor = 0;
+  #armedUntil = 0;
   readonly #callback: () => void;
-  readonly #background: boolean;
+  readonly #isBackground: boolean;
 
   constructor(callback: () => void, options: TimerOptions) {
     this.#callback = callback;
-    this.#background = options.background;
+    this.#isBackground = options.background;
   }
 
   /** Schedules the callback for the monotonic time `at`, replacing any previous schedule. `Infinity` cancels it. */
   set(at: number): void {
-    this.#at = at;
+    this.#dueAt = at;
     // Keep a timer that fires too early: `#fire` reschedules it, which is cheaper than replacing it now.
-    if (this.#timer !== undefined && this.#armedFor <= at && at !== Number.POSITIVE_INFINITY) return;
+    if (this.#timer !== undefined && this.#armedUntil <= at && at !== Number.POSITIVE_INFINITY) return;
     this.clear();
     if (at === Number.POSITIVE_INFINITY) return;
-    this.#armedFor = at;
-    const wait = Math.min(longest, Math.max(0, Math.ceil(at - monotonicNow())));
+    this.#armedUntil = at;
+    const delayMs = Math.min(maxTimeoutMs, Math.max(0, Math.ceil(at - monotonicNow())));
     // Pass `this` as an argument to avoid allocating a closure, because every lock call sets timers.
-    this.#timer = setTimeout(DeadlineTimer.#fire, wait, this);
+    this.#timer = setTimeout(DeadlineTimer.#fire, delayMs, this);
     // A referenced timer costs four times as much, because Node creates and discards a timer list for it. `beginCall`
     // keeps the process alive instead.
     this.#timer.unref?.();
-    if (!this.#background) beginCall();
+    if (!this.#isBackground) beginCall();
   }
 
   clear(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);
-    this.#disarmed();
+    this.#markDisarmed();
   }
 
-  #disarmed(): void {
+  #markDisarmed(): void {
     this.#timer = undefined;
-    if (!this.#background) endCall();
+    if (!this.#isBackground) endCall();
   }
 
   static #fire(this: void, timer: DeadlineTimer): void {
     // Some fake timer libraries fail to cancel a real timer that is cleared while they are installed.
     if (timer.#timer === undefined) return;
-    timer.#disarmed();
+    timer.#markDisarmed();
     // Node may fire a fraction of a millisecond early, and very long delays take several timers.
-    if (monotonicNow() < timer.#at) timer.set(timer.#at);
+    if (monotonicNow() < timer.#dueAt) timer.set(timer.#dueAt);
     else timer.#callback();
   }
 }

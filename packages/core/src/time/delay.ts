@@ -7,31 +7,31 @@ import { onAbort } from "./on-abort.js";
 export function delay(ms: number, options: TimerOptions & { readonly signal?: Signal | undefined }): Promise<void> {
   const { signal } = options;
   return new Promise((resolve) => {
-    let stop = () => {};
+    let unsubscribe = () => {};
     const finish = () => {
       timer.clear();
-      stop();
+      unsubscribe();
       resolve();
     };
     const timer = new DeadlineTimer(finish, options);
     timer.set(monotonicNow() + ms);
-    if (signal) stop = onAbort(signal, finish);
+    if (signal) unsubscribe = onAbort(signal, finish);
   });
 }
 
 /** Resolves when all promises have settled or `ms` milliseconds have passed, whichever comes first. Never rejects. */
-export function settledWithin(ms: number, all: readonly Promise<unknown>[]): Promise<void> {
-  if (all.length === 0 || ms === 0) return Promise.resolve();
+export function settledWithin(ms: number, promises: readonly Promise<unknown>[]): Promise<void> {
+  if (promises.length === 0 || ms === 0) return Promise.resolve();
   return new Promise((resolve) => {
     const timer = new DeadlineTimer(resolve, { background: false });
     timer.set(monotonicNow() + ms);
-    let left = all.length;
-    const settled = () => {
-      left -= 1;
-      if (left > 0) return;
+    let pendingCount = promises.length;
+    const onSettled = () => {
+      pendingCount -= 1;
+      if (pendingCount > 0) return;
       timer.clear();
       resolve();
     };
-    for (const promise of all) promise.then(settled, settled);
+    for (const promise of promises) promise.then(onSettled, onSettled);
   });
 }

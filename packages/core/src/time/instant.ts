@@ -6,7 +6,7 @@ import { monotonicNow } from "./clock.js";
 const machineNow = () => process.uptime() * 1_000;
 const wallNow = Date.now.bind(Date);
 // On Linux, /proc/uptime has a resolution of 10 ms. Other platforms may report whole seconds.
-const resolution = process.platform === "linux" ? 100 : 2_000;
+const resolutionMs = process.platform === "linux" ? 100 : 2_000;
 
 /**
  * A timestamp on the monotonic clock that can also detect a system suspend. Create one just before you send a request,
@@ -15,33 +15,33 @@ const resolution = process.platform === "linux" ? 100 : 2_000;
 export class Instant {
   /** The value of `monotonicNow()` when this object was created. */
   readonly at: number = monotonicNow();
-  readonly #ahead = uptimeAhead();
+  readonly #uptimeOffset = uptimeOffset();
 
   /**
    * True if the machine has been suspended since this instant. The monotonic clock stops during a suspend, but the
    * server's clock does not. This is computed on demand, because a polling timer would wake every idle process.
    */
   get suspendedSince(): boolean {
-    return uptimeAhead() - this.#ahead > resolution;
+    return uptimeOffset() - this.#uptimeOffset > resolutionMs;
   }
 }
 
-let known = { wall: Number.NaN, uptime: 0 };
+let cachedOffsets = { wall: Number.NaN, uptime: 0 };
 /** The wall-clock time at which `cachedOffsets` was last validated. */
-let lookedAt = Number.NaN;
+let checkedAt = Number.NaN;
 
 /**
  * Returns how far the system uptime is ahead of the monotonic clock, in milliseconds. The gap grows during a suspend,
  * because only the uptime keeps counting. The wall clock is cheaper to read, so the uptime is only read again when the
  * wall clock has shifted relative to the monotonic clock.
  */
-function uptimeAhead(): number {
+function uptimeOffset(): number {
   const now = wallNow();
-  if (now === lookedAt) return known.uptime;
-  lookedAt = now;
+  if (now === checkedAt) return cachedOffsets.uptime;
+  checkedAt = now;
   const wall = now - machineNow();
   // On the first call the cached offset is NaN, so this comparison is false.
-  const isCacheValid = Math.abs(wall - known.wall) < resolution / 2;
-  if (!isCacheValid) known = { wall, uptime: uptime() * 1_000 - machineNow() };
-  return known.uptime;
+  const isCacheValid = Math.abs(wall - cachedOffsets.wall) < resolutionMs / 2;
+  if (!isCacheValid) cachedOffsets = { wall, uptime: uptime() * 1_000 - machineNow() };
+  return cachedOffsets.uptime;
 }

@@ -33,12 +33,12 @@ export async function withAnySignal<Value>(
   signals: readonly Signal[],
   work: (signal: Signal) => Promise<Value>,
 ): Promise<Value> {
-  const any = new AbortController();
-  const stops = signals.map((signal) => onAbort(signal, () => any.abort(signal.reason)));
+  const combined = new AbortController();
+  const unsubscribers = signals.map((signal) => onAbort(signal, () => combined.abort(signal.reason)));
   try {
-    return await work(any.signal);
+    return await work(combined.signal);
   } finally {
-    for (const stop of stops) stop();
+    for (const unsubscribe of unsubscribers) unsubscribe();
   }
 }
 

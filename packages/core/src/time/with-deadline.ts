@@ -5,24 +5,24 @@ import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 
 /** A timer that fires later than this indicates that the event loop was blocked. */
-const punctual = 20;
+const maxTimerLagMs = 20;
 
 /**
  * Runs the handler of an expired `deadline`. If the event loop was blocked, it first lets Node read the replies that
  * arrived in the meantime, so that they are not mistaken for timeouts.
  */
 export function afterAnswers(deadline: number, callback: () => void): void {
-  if (monotonicNow() > deadline + punctual) setImmediate(callback);
+  if (monotonicNow() > deadline + maxTimerLagMs) setImmediate(callback);
   else callback();
 }
 
 /** A callback on this promise runs after the callbacks of promises that have already settled. */
-const soon = Promise.resolve();
+const resolved = Promise.resolve();
 
 /** Observes how a call settles, even if that happens after its deadline. The methods must not throw. */
-interface AnswerListener<Answer, Value> {
+interface ReplyListener<Reply, Value> {
   /** Maps the reply to the value that `withDeadline` resolves with. */
-  answered(answer: Answer): Value;
+  answered(reply: Reply): Value;
   failed(error: unknown): void;
 }
 
@@ -31,37 +31,37 @@ interface AnswerListener<Answer, Value> {
  * (a time on the monotonic clock). A synchronous throw becomes a rejection. `listener` can observe the result and
  * transform the reply.
  */
-export function withDeadline<Answer, Value = Answer>(
-  call: () => Promise<Answer>,
+export function withDeadline<Reply, Value = Reply>(
+  call: () => Promise<Reply>,
   deadline: number,
-  late: () => Error,
+  createTimeoutError: () => Error,
   options: TimerOptions,
-  listener?: AnswerListener<Answer, Value>,
+  listener?: ReplyListener<Reply, Value>,
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
-    let over = false;
+    let isSettled = false;
     let timer: DeadlineTimer | undefined;
-    const end = () => {
-      over = true;
+    const markSettled = () => {
+      isSettled = true;
       timer?.clear();
     };
     invoke(call).then(
-      (answer) => {
-        end();
+      (reply) => {
+        markSettled();
         // Without a listener, `Value` is the same type as `Reply`.
-        resolve(listener === undefined ? (answer as unknown as Value) : listener.answered(answer));
+        resolve(listener === undefined ? (reply as unknown as Value) : listener.answered(reply));
       },
       (error: unknown) => {
-        end();
+        markSettled();
         listener?.failed(error);
         reject(error);
       },
     );
     // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
-    void soon.then(() => {
-      if (over) return;
+    void resolved.then(() => {
+      if (isSettled) return;
       const fail = () => {
-        if (!over) reject(late());
+        if (!isSettled) reject(createTimeoutError());
       };
       timer = new DeadlineTimer(() => afterAnswers(deadline, fail), options);
       timer.set(deadline);
@@ -71,8 +71,8 @@ export function withDeadline<Answer, Value = Answer>(
 
 /** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
 export function silenceError(key: string, since: number): LockBackendError {
-  const waited = Math.round(monotonicNow() - since);
-  const message = `the backend did not answer a request for "${key}" within ${waited} ms`;
+  const elapsedMs = Math.round(monotonicNow() - since);
+  const message = `the backend did not answer a request for "${key}" within ${elapsedMs} ms`;
   return new LockBackendError(message, { key, retryable: true });
 }
 

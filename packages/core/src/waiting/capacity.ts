@@ -6,7 +6,7 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { Waiter } from "./waiter.js";
 
 /** How long to wait before declaring a deadlock. This gives short waits and pending releases time to finish. */
-const deadlockDelay = 1_000;
+const deadlockDelayMs = 1_000;
 
 const remedy = 'on an SQL backend, raise "connections" or use the strategy "version"';
 
@@ -30,19 +30,21 @@ export function watchCapacity(
   capacity: HoldCapacity,
   waiter: Waiter,
   holds: HoldRegistry,
-  all: () => readonly Waiter[],
+  allWaiters: () => readonly Waiter[],
 ): void {
-  const uses = (key: string): boolean => holds.provider.capacityFor?.(key) === capacity;
+  const usesCapacity = (key: string): boolean => holds.provider.capacityFor?.(key) === capacity;
   const check = (): void => {
-    if (!waiter.waiting) return;
-    const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && uses(key));
+    if (!waiter.isWaiting) return;
+    const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && usesCapacity(key));
     // A wait with a deadline ends on its own, so it cannot cause a permanent deadlock.
-    const endless = all().filter(({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && uses(request.key));
-    const waiting = new Set(endless.flatMap(({ outerHolds }) => outerHolds));
-    if (held.length < capacity.most || !held.every((hold) => waiting.has(hold))) return;
+    const unbounded = allWaiters().filter(
+      ({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && usesCapacity(request.key),
+    );
+    const blockedHolds = new Set(unbounded.flatMap(({ outerHolds }) => outerHolds));
+    if (held.length < capacity.most || !held.every((hold) => blockedHolds.has(hold))) return;
     const { key } = waiter.request;
     const message = `Cannot acquire "${key}": this process can hold ${capacity.most} locks at a time, and all of them belong to critical sections that are waiting for another lock. Nest fewer locks or, ${remedy}.`;
     waiter.fail(new LockBackendError(message, { key, noEffect: true }));
   };
-  new DeadlineTimer(check, { background: true }).set(monotonicNow() + deadlockDelay);
+  new DeadlineTimer(check, { background: true }).set(monotonicNow() + deadlockDelayMs);
 }

@@ -16,7 +16,7 @@ import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { safeTtl, shortTtl } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
-import type { FirstAttempt } from "./queued-claim.js";
+import type { FastPathAttempt } from "./queued-claim.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
@@ -32,16 +32,16 @@ export class LockCoordinator {
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
   /** For each key with waiters: its queue, or the single attempt on the fast path. */
-  readonly #queues = new TransientMap<string, WaitQueue | FirstAttempt>();
+  readonly #queues = new TransientMap<string, WaitQueue | FastPathAttempt>();
   /** All pending calls, keyed by `Waiter.order`. */
   readonly #waiters = new TransientMap<number, Waiter>();
   /**
    * The async context in which queues send requests. It cannot be the caller's, because a queue outlives the call that
    * created it and serves other calls.
    */
-  readonly #outside = new AsyncResource("LOCK_QUEUE");
-  #closed = false;
-  #hasShortTtl = false;
+  readonly #queueContext = new AsyncResource("LOCK_QUEUE");
+  #isClosed = false;
+  #hasWarnedOfShortTtl = false;
 
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
@@ -58,41 +58,42 @@ export class LockCoordinator {
    */
   async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
     // A non-reentrant try cannot deadlock, so it treats the hold of its own section like any other holder's.
-    const section = request.once && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
+    const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
-    const waiter = new Waiter(request, () => this.#holds.notFree(request));
+    const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
-    const firstAnswer = this.#holds.latency.isKnown ? undefined : this.#holds.firstAnswer;
-    firstAnswer?.expect();
-    if (request.ttl < safeTtl && !this.#hasShortTtl) {
-      this.#hasShortTtl = true;
+    const noReplyWarning = this.#holds.latency.isKnown ? undefined : this.#holds.noReplyWarning;
+    noReplyWarning?.callStarted();
+    if (request.ttl < safeTtl && !this.#hasWarnedOfShortTtl) {
+      this.#hasWarnedOfShortTtl = true;
       this.emitter.warn(shortTtl(request.key, request.ttl));
     }
     try {
       try {
-        if (waiter.waiting) this.#start(waiter, section, held);
+        if (waiter.isWaiting) this.#start(waiter, section, held);
       } catch (error) {
         // Fail the waiter instead of throwing, so that its timers are cleared.
         waiter.fail(asLockError(error, request.key));
       }
       const lock = await waiter.outcome;
-      if (lock && this.emitter.hears("acquired")) {
+      if (lock && this.emitter.hasListeners("acquired")) {
         const waited = monotonicNow() - waiter.since;
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
       }
       return lock;
     } catch (reason) {
       // The error was created in a timer. Capture the stack here so that it shows the caller.
-      if (waiter.overdue !== undefined && reason === waiter.overdue) Error.captureStackTrace(waiter.overdue);
-      if (this.emitter.hears("abandoned")) {
+      if (waiter.timeoutError !== undefined && reason === waiter.timeoutError)
+        Error.captureStackTrace(waiter.timeoutError);
+      if (this.emitter.hasListeners("abandoned")) {
         this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
       }
       throw reason;
     } finally {
       endCall();
-      firstAnswer?.settle();
+      noReplyWarning?.callEnded();
       this.#waiters.delete(waiter.order);
     }
   }
@@ -104,26 +105,26 @@ export class LockCoordinator {
 
   /** Throws `LockClosedError` after `close`. */
   checkOpen(key?: string): void {
-    if (this.#closed) throw new LockClosedError(key);
+    if (this.#isClosed) throw new LockClosedError(key);
   }
 
   /**
    * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
    * the backend does not confirm a release, that lock expires after its ttl.
    */
-  async close(grace: number, timeout: number): Promise<void> {
-    this.#closed = true;
+  async close(graceMs: number, timeoutMs: number): Promise<void> {
+    this.#isClosed = true;
     this.#lookup.close();
     this.#holds.releases.close();
     // Let non-blocking attempts finish during the grace period. One may already have the lock, and other processes may
     // have skipped the work because of that. Failing it now would leave the work undone.
-    this.#refuse((waiter) => grace === 0 || waiter.request.waitTimeout > 0);
-    await this.endHolds(grace);
-    await this.#holds.releases.finished(timeout);
+    this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
+    await this.endHolds(graceMs);
+    await this.#holds.releases.drain(timeoutMs);
   }
 
   /** Notifies a holder in this process of a revocation, so that it does not have to wait for its next renewal. */
-  revokeOwn(key: string, fencingToken: FencingToken): void {
+  revokeLocalHold(key: string, fencingToken: FencingToken): void {
     this.#holds
       .of(key)
       .find((hold) => hold.fencingToken === fencingToken)
@@ -134,26 +135,26 @@ export class LockCoordinator {
    * Gives non-blocking attempts and holders `graceMs` to finish. Then rejects the remaining attempts and ends the
    * remaining holds as lost.
    */
-  async endHolds(grace: number): Promise<void> {
-    const end = monotonicNow() + grace;
-    const tries = this.#waiting().map(({ outcome }) => outcome);
-    if (tries.length > 0) await settledWithin(grace, tries);
-    this.#refuse(() => true);
+  async endHolds(graceMs: number): Promise<void> {
+    const deadline = monotonicNow() + graceMs;
+    const tries = this.#pendingWaiters().map(({ outcome }) => outcome);
+    if (tries.length > 0) await settledWithin(graceMs, tries);
+    this.#rejectWaiters(() => true);
     await settledWithin(
-      Math.max(0, end - monotonicNow()),
+      Math.max(0, deadline - monotonicNow()),
       this.#holds.all().map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
     );
-    for (const hold of this.#holds.all()) hold.cutOff();
+    for (const hold of this.#holds.all()) hold.loseOnClose();
   }
 
   /** Returns the waiters in arrival order. */
-  #waiting(): readonly Waiter[] {
-    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.waiting ? waiter : []));
+  #pendingWaiters(): readonly Waiter[] {
+    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.isWaiting ? waiter : []));
   }
 
-  #refuse(isRefused: (waiter: Waiter) => boolean): void {
-    for (const waiter of this.#waiting()) {
-      if (isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+  #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
+    for (const waiter of this.#pendingWaiters()) {
+      if (shouldReject(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
     }
   }
 
@@ -169,17 +170,17 @@ export class LockCoordinator {
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
-      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#waiting());
+      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
       // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, it has
       // just been aborted.
-      if (!waiter.waiting) return;
+      if (!waiter.isWaiting) return;
     }
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {
-      return this.#outside.runInAsyncScope(() => this.#askAlone(waiter));
+      return this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(waiter));
     }
     const queue = this.#queueOf(key);
     queue.join(waiter);
-    this.#outside.runInAsyncScope(() => queue.openClaims());
+    this.#queueContext.runInAsyncScope(() => queue.openClaims());
   }
 
   /**
@@ -187,53 +188,53 @@ export class LockCoordinator {
    * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
    * call arrives, a queue adopts the attempt.
    */
-  #askAlone(waiter: Waiter): void {
+  #acquireUncontended(waiter: Waiter): void {
     const { request } = waiter;
     const { key, backendTimeout } = request;
-    const attempt: FirstAttempt = { waiter };
-    const isAlone = (): boolean => this.#queues.get(key) === attempt;
-    const enqueue = (): void => {
-      if (isAlone()) this.#queueOf(key);
+    const attempt: FastPathAttempt = { waiter };
+    const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
+    const fallBackToQueue = (): void => {
+      if (isOnFastPath()) this.#queueOf(key);
     };
     this.#queues.set(key, attempt);
-    const explain = (): LockError => {
+    const createTimeoutError = (): LockError => {
       // Only the queue can tell contention from an outage. Adopting the waiter replaces this function with the queue's.
-      enqueue();
-      return waiter.explain();
+      fallBackToQueue();
+      return waiter.createTimeoutError();
     };
-    waiter.servedBy(explain, (took) => {
+    waiter.setCallbacks(createTimeoutError, (didAcquire) => {
       this.#queues.delete(key);
-      attempt.stopListening?.();
-      if (!took && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
+      attempt.unsubscribe?.();
+      if (!didAcquire && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
     });
     const tracked = this.#holds.open(request, { join: true });
     // The provider may have called a listener that ended this wait or started another. The claim has not sent anything
     // yet, so it needs no release.
-    if (!isAlone()) return;
+    if (!isOnFastPath()) return;
     attempt.tracked = tracked;
     const { lost } = tracked.claim;
-    if (lost) attempt.stopListening = onAbort(lost, enqueue);
-    if (!isAlone()) return;
-    attempt.askedAt = monotonicNow();
-    attempt.answer = tracked.tryAcquireAfresh(Math.min(waiter.deadline, attempt.askedAt + backendTimeout));
-    attempt.answer.then((grant) => {
-      if (grant === undefined || !isAlone() || monotonicNow() >= waiter.deadline) return enqueue();
+    if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
+    if (!isOnFastPath()) return;
+    attempt.sentAt = monotonicNow();
+    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, attempt.sentAt + backendTimeout));
+    attempt.reply.then((grant) => {
+      if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();
       try {
         tracked.checkCertain(grant);
         waiter.take(() => this.#holds.grant(request, tracked, grant));
       } catch {
-        enqueue();
+        fallBackToQueue();
       }
-    }, enqueue);
+    }, fallBackToQueue);
   }
 
   /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
   #queueOf(key: string): WaitQueue {
-    const known = this.#queues.get(key);
-    if (known instanceof WaitQueue) return known;
+    const existing = this.#queues.get(key);
+    if (existing instanceof WaitQueue) return existing;
     const queue = new WaitQueue(key, this.#holds, this.#lookup, () => this.#queues.delete(key));
     this.#queues.set(key, queue);
-    if (known !== undefined) this.#outside.runInAsyncScope(() => queue.adopt(known));
+    if (existing !== undefined) this.#queueContext.runInAsyncScope(() => queue.adopt(existing));
     return queue;
   }
 }

@@ -28,7 +28,7 @@ export class PlannedTry {
   readonly #plan: TryPlan;
   #claim: TrackedClaim;
   /** The error of the first request whose outcome is unknown. */
-  #doubt: unknown;
+  #uncertainError: unknown;
 
   constructor(holds: HoldRegistry, waiter: Waiter, plan: TryPlan) {
     this.#holds = holds;
@@ -45,10 +45,10 @@ export class PlannedTry {
   async #run(): Promise<void> {
     const [holds, waiter] = [this.#holds, this.#waiter];
     const { request } = waiter;
-    waiter.servedBy(
-      () => holds.notFree(request, this.#claim.claim.holder),
-      (took) => {
-        if (!took) this.#abandon();
+    waiter.setCallbacks(
+      () => holds.timeoutError(request, this.#claim.claim.holder),
+      (didAcquire) => {
+        if (!didAcquire) this.#abandon();
       },
     );
     try {
@@ -59,7 +59,7 @@ export class PlannedTry {
       }
       waiter.reportContended(holds.emitter);
       // If every request got a clear refusal, the claim has left nothing to release.
-      if (this.#doubt === undefined) waiter.left = undefined;
+      if (this.#uncertainError === undefined) waiter.onSettled = undefined;
       waiter.refuse();
     } catch (error) {
       waiter.fail(asLockError(error, request.key));
@@ -87,7 +87,7 @@ export class PlannedTry {
    * the lock. A process that had such a failure therefore keeps trying until the leftovers should be gone.
    */
   async #recheck(): Promise<Grant | undefined> {
-    if (this.#doubt === undefined) return undefined;
+    if (this.#uncertainError === undefined) return undefined;
     const until = Math.min(monotonicNow() + recheckMs, this.#plan.recheckUntil);
     for (let rechecks = 3; ; rechecks++) {
       await delay(Math.min(backoff(rechecks, 500), until - monotonicNow()), { background: true });
@@ -109,14 +109,14 @@ export class PlannedTry {
       try {
         return await this.#attempt(deadline);
       } catch (error) {
-        if (!hadNoEffect(error)) this.#doubt ??= error;
+        if (!hadNoEffect(error)) this.#uncertainError ??= error;
         // No request has had any effect, so the caller can safely retry from scratch.
-        if (this.#doubt === undefined) throw error;
+        if (this.#uncertainError === undefined) throw error;
         // However short the window is, a broken connection gets one retry, as it does in `tryOnce`.
         const until = failures === 0 ? Math.max(retryUntil, deadline) : retryUntil;
         const shouldRetry = await this.#backOff(error, failures, until);
         // A later `noEffect` error must not hide that an earlier request may have acquired the lock.
-        if (!shouldRetry) throw hadNoEffect(error) ? this.#doubt : error;
+        if (!shouldRetry) throw hadNoEffect(error) ? this.#uncertainError : error;
       }
     }
   }
@@ -129,7 +129,7 @@ export class PlannedTry {
       this.#abandon();
       this.#claim = next;
     }
-    const grant = await this.#claim.tryAcquireAfresh(deadline);
+    const grant = await this.#claim.tryAcquireFresh(deadline);
     if (grant !== undefined) this.#claim.checkCertain(grant);
     return grant;
   }
@@ -139,9 +139,9 @@ export class PlannedTry {
     for (let failures = 0; ; failures++) {
       this.#checkWaiting();
       const sentAt = monotonicNow();
-      const silent = (): Error => silenceError(key, sentAt);
+      const createTimeoutError = (): Error => silenceError(key, sentAt);
       try {
-        return await withDeadline(call, sentAt + backendTimeout, silent, { background: true });
+        return await withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true });
       } catch (error) {
         const shouldRetry = await this.#backOff(error, failures, this.#plan.retryUntil);
         if (!shouldRetry) throw asLockError(error, key);
@@ -152,7 +152,7 @@ export class PlannedTry {
   /** Resolves with true after the backoff delay, or immediately with false if the request must not be retried. */
   async #backOff(error: unknown, failures: number, until: number): Promise<boolean> {
     const leftMs = until - monotonicNow();
-    if (!this.#waiter.waiting || !isRetryable(error) || leftMs <= 0) return false;
+    if (!this.#waiter.isWaiting || !isRetryable(error) || leftMs <= 0) return false;
     this.#holds.reportFailure(this.#waiter.request, error);
     await delay(Math.min(leftMs, backoff(failures)), { background: true });
     return true;
@@ -160,7 +160,7 @@ export class PlannedTry {
 
   /** Stops the retry loops after `close`, because another request would reopen a connection. */
   #checkWaiting(): void {
-    if (!this.#waiter.waiting) throw new LockClosedError(this.#waiter.request.key);
+    if (!this.#waiter.isWaiting) throw new LockClosedError(this.#waiter.request.key);
   }
 
   #abandon(): void {

@@ -7,18 +7,18 @@ import { pollDelay } from "../time/poll-delay.js";
 import { WaitController } from "./wait-controller.js";
 import type { Waiter } from "./waiter.js";
 
-const longestPoll = 200;
+const maxPollDelayMs = 200;
 
 /**
  * The state of a call on the fast path, which has no queue. A provider can trigger a listener that makes a second call
  * at any step, so a queue may adopt the attempt before the optional fields are set.
  */
-export interface FirstAttempt {
+export interface FastPathAttempt {
   readonly waiter: Waiter;
   tracked?: TrackedClaim;
-  askedAt?: number;
-  stopListening?: () => void;
-  answer?: Promise<Grant | undefined>;
+  sentAt?: number;
+  unsubscribe?: () => void;
+  reply?: Promise<Grant | undefined>;
 }
 
 /** A claim that is waiting at the backend. It decides how long its queue waits between attempts. */
@@ -27,13 +27,13 @@ export class QueuedClaim {
   /** When the oldest request without a reply was sent, or `undefined` if no reply is outstanding. */
   unansweredSince: number | undefined;
   /** Unsubscribes from the claim's `lost` signal. */
-  stopListening: (() => void) | undefined;
+  unsubscribe: (() => void) | undefined;
   #isStopped = false;
   #round = 0;
   /** Cancels the current wait or delay, if any. */
   #wait: WaitController | PlainSignal | undefined;
   /** When the last `waitTurn` began. */
-  #turnSince = 0;
+  #turnStartedAt = 0;
   /** The number of consecutive polls. A `waitTurn` that returns immediately counts as a poll. */
   #polls = 0;
   /** The number of consecutive failed attempts. */
@@ -43,7 +43,7 @@ export class QueuedClaim {
     this.tracked = tracked;
   }
 
-  get stopped(): boolean {
+  get isStopped(): boolean {
     return this.#isStopped;
   }
 
@@ -58,7 +58,7 @@ export class QueuedClaim {
    */
   waitTurn(): Promise<void> | undefined {
     this.#failures = 0;
-    this.#turnSince = monotonicNow();
+    this.#turnStartedAt = monotonicNow();
     const { claim } = this.tracked;
     if (!claim.waitTurn) return undefined;
     this.#wait = WaitController.take();
@@ -66,24 +66,24 @@ export class QueuedClaim {
   }
 
   /** Returns the delay before the next attempt, or `undefined` if `waitTurn` has already waited. */
-  poll(): Promise<void> | undefined {
+  pollDelay(): Promise<void> | undefined {
     this.#polls += 1;
     if (this.#wait instanceof WaitController) {
-      this.#wait.giveBack();
+      this.#wait.recycle();
       this.#wait = undefined;
-      if (monotonicNow() - this.#turnSince >= 1) this.#polls = 0;
+      if (monotonicNow() - this.#turnStartedAt >= 1) this.#polls = 0;
       // One immediate return from `waitTurn` is just a lost race. Several in a row need a delay, or they would block
       // the event loop.
       if (this.#polls <= 1) return undefined;
     }
-    return this.#pause(pollDelay(backoff(this.#polls, longestPoll)));
+    return this.#sleep(pollDelay(backoff(this.#polls, maxPollDelayMs)));
   }
 
   /** Waits with exponential backoff after a failed attempt. */
   backOff(): Promise<void> {
     const delayMs = backoff(this.#failures);
     this.#failures += 1;
-    return this.#pause(delayMs);
+    return this.#sleep(delayMs);
   }
 
   /** Cancels the current wait, starts a new round, and returns its number. */
@@ -96,11 +96,11 @@ export class QueuedClaim {
   /** Stops all attempts and waits. The caller must then either release the claim or use its hold. */
   stop(): void {
     this.#isStopped = true;
-    this.stopListening?.();
+    this.unsubscribe?.();
     this.interrupt();
   }
 
-  #pause(ms: number): Promise<void> {
+  #sleep(ms: number): Promise<void> {
     // A `waitTurn` that failed may have left something running.
     this.#wait?.abort("the wait was canceled");
     this.#wait = new PlainSignal();

@@ -15,7 +15,7 @@ const sections = new AsyncLocalStorage<Section | undefined>();
  * Maps each reentrant handle to the section that admitted it, which may have ended before the handle's own section
  * starts.
  */
-const admitting = new WeakMap<LockHandle, Section>();
+const admittedBy = new WeakMap<LockHandle, Section>();
 
 /**
  * A critical section, which is a task that `withLock` runs while it holds a lock. Reentrant calls inside it share its
@@ -28,14 +28,14 @@ export class Section {
   /** The reentrant calls that are waiting to enter. Created on first use. */
   #waiters: Set<Waiter> | undefined;
   /** The `onEnd` listener, which is registered on the hold while any call is waiting. */
-  #holdEnded: (() => void) | undefined;
+  #onHoldEnd: (() => void) | undefined;
   /** The number of unreleased reentrant handles in this section and in the sections nested inside it. */
-  #shares = 0;
+  #handleCount = 0;
 
   constructor(lock: LockHandle, outer: Section | undefined) {
     this.lock = lock;
     this.#outer = outer;
-    this.#parent = admitting.get(lock);
+    this.#parent = admittedBy.get(lock);
     lock.hold.isLent = false;
   }
 
@@ -47,7 +47,7 @@ export class Section {
   }
 
   /** The nearest enclosing section on the same hold that is still running or still has waiters. */
-  get #sharing(): Section | undefined {
+  get #activeParent(): Section | undefined {
     while (this.#parent?.lock.ended && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
     return this.#parent;
   }
@@ -60,13 +60,14 @@ export class Section {
    * Returns true if the call may re-enter. Returns false for a try that would need an upgrade from shared to exclusive,
    * and throws for any other call that may not re-enter.
    */
-  admits({ key, mode, limit, alive, reentrant, once }: LockRequest): boolean {
-    const upgrade = this.hold.mode === "shared" && mode === "exclusive";
-    if (!reentrant || (upgrade && !once)) throw new LockReentryError(key, { upgrade });
-    const used = this.hold.request.limit;
-    if (used !== limit) throw new LockConfigError("limit", limit, `${used}, the limit of the enclosing withLock`, key);
+  admits({ key, mode, limit, alive, reentrant, isTryCall }: LockRequest): boolean {
+    const isUpgrade = this.hold.mode === "shared" && mode === "exclusive";
+    if (!reentrant || (isUpgrade && !isTryCall)) throw new LockReentryError(key, { upgrade: isUpgrade });
+    const limitInUse = this.hold.request.limit;
+    if (limitInUse !== limit)
+      throw new LockConfigError("limit", limit, `${limitInUse}, the limit of the enclosing withLock`, key);
     this.hold.checkAlive(alive);
-    return !upgrade;
+    return !isUpgrade;
   }
 
   /**
@@ -74,36 +75,36 @@ export class Section {
    * of waiting.
    */
   join(waiter: Waiter): void {
-    if (this.#open) return this.#admit(waiter);
+    if (this.#canAdmit) return this.#admit(waiter);
     const { emitter } = this.hold.context;
     waiter.reportContended(emitter);
     // A `contended` listener may have ended the wait or released the handle that blocks it.
-    if (!waiter.waiting) return;
-    if (this.#open) return this.#admit(waiter);
+    if (!waiter.isWaiting) return;
+    if (this.#canAdmit) return this.#admit(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
-    const suspicious = 2 * this.hold.keepAlive.ttl;
-    const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, suspicious)), { background: true });
-    warning.set(monotonicNow() + suspicious);
+    const warnAfterMs = 2 * this.hold.keepAlive.ttl;
+    const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, warnAfterMs)), { background: true });
+    warning.set(monotonicNow() + warnAfterMs);
     this.#waiters ??= new Set();
     const waiters = this.#waiters;
     waiters.add(waiter);
     const writers = waiter.request.mode === "exclusive" ? 1 : 0;
-    this.hold.writers += writers;
-    waiter.left = () => {
-      this.hold.writers -= writers;
+    this.hold.writerCount += writers;
+    waiter.onSettled = () => {
+      this.hold.writerCount -= writers;
       void downgradeForReaders(this.hold);
       warning.clear();
       waiters.delete(waiter);
-      if (waiters.size === 0 && this.#holdEnded) this.hold.offEnd(this.#holdEnded);
+      if (waiters.size === 0 && this.#onHoldEnd) this.hold.offEnd(this.#onHoldEnd);
     };
     if (waiters.size > 1) return;
-    this.#holdEnded = () => this.#failAll();
+    this.#onHoldEnd = () => this.#failAll();
     // Register last, because the listener runs immediately if the hold has just ended.
-    this.hold.onEnd(this.#holdEnded);
+    this.hold.onEnd(this.#onHoldEnd);
   }
 
-  get #open(): boolean {
-    return this.#shares === 0 || this.hold.mode === "shared";
+  get #canAdmit(): boolean {
+    return this.#handleCount === 0 || this.hold.mode === "shared";
   }
 
   #admit(waiter: Waiter): void {
@@ -115,29 +116,29 @@ export class Section {
     waiter.take(() => {
       this.#enter();
       const lock = new LockHandle(this.hold, () => this.#leave(), mode);
-      admitting.set(lock, this);
+      admittedBy.set(lock, this);
       return lock;
     });
   }
 
   #enter(): void {
-    this.#shares += 1;
-    const around = this.#sharing;
-    if (around) around.#enter();
+    this.#handleCount += 1;
+    const parent = this.#activeParent;
+    if (parent) parent.#enter();
   }
 
   /** Admits the waiters of this section before those of the enclosing sections. */
   #leave(): void {
-    this.#shares -= 1;
+    this.#handleCount -= 1;
     this.#admitNext();
-    const around = this.#sharing;
-    if (around) around.#leave();
+    const parent = this.#activeParent;
+    if (parent) parent.#leave();
   }
 
   #admitNext(): void {
     if (this.hold.keepAlive.ended) return this.#failAll();
     for (const waiter of this.#waiters ?? []) {
-      if (!this.#open) return;
+      if (!this.#canAdmit) return;
       this.#admit(waiter);
     }
   }

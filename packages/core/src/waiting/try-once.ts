@@ -10,20 +10,20 @@ import type { Waiter } from "./waiter.js";
 export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
-  let isDoubtful = false;
+  let isUncertain = false;
   try {
     const claim = holds.open(request, { join: false });
-    const left = (took: boolean): void => {
-      if (!took) holds.releases.abandon(claim, request.backendTimeout);
+    const onSettled = (didAcquire: boolean): void => {
+      if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
     };
-    waiter.servedBy(() => holds.notFree(request, claim.claim.holder), left);
-    const grant = await claim.tryAcquireAfresh(deadline).catch((error: unknown) => {
+    waiter.setCallbacks(() => holds.timeoutError(request, claim.claim.holder), onSettled);
+    const grant = await claim.tryAcquireFresh(deadline).catch((error: unknown) => {
       // A long-idle connection may be dead, which only a request reveals. The retry uses another connection.
-      const shouldRetry = waiter.waiting && isRetryable(error) && !hadNoEffect(error) && monotonicNow() < deadline;
+      const shouldRetry = waiter.isWaiting && isRetryable(error) && !hadNoEffect(error) && monotonicNow() < deadline;
       if (!shouldRetry) throw error;
-      isDoubtful = true;
+      isUncertain = true;
       holds.reportFailure(request, error);
-      return claim.tryAcquireAfresh(deadline).catch(() => {
+      return claim.tryAcquireFresh(deadline).catch(() => {
         // Report the first error, because that attempt may have acquired the lock whatever the second error is.
         throw error;
       });
@@ -31,7 +31,7 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
     if (grant === undefined) {
       waiter.reportContended(holds.emitter);
       // After a clear refusal, the claim has no hold and no queue entry, so it needs no release.
-      if (!isDoubtful) waiter.left = undefined;
+      if (!isUncertain) waiter.onSettled = undefined;
       waiter.refuse();
     } else {
       claim.checkCertain(grant);

@@ -5,16 +5,16 @@ import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 import { LongWaitWarning } from "../warnings/long-wait-warning.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
-import { BackendSilence } from "./backend-silence.js";
-import { type FirstAttempt, QueuedClaim } from "./queued-claim.js";
+import { OutageDetector } from "./backend-silence.js";
+import { type FastPathAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
-import { termsOf, WaiterGroup } from "./waiter-group.js";
+import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
 
 /**
  * Limits how many groups have claims at the same time. Thousands of callers with distinct `owner` values must not
  * create as many claims, because on some backends every claim reads the whole queue or polls.
  */
-const mostAsking = 100;
+const maxActiveGroups = 100;
 
 /**
  * Acquires one key for the waiters in this process. It groups waiters with compatible options, opens claims for the
@@ -25,8 +25,8 @@ export class WaitQueue {
   readonly #key: string;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
-  readonly #silence: BackendSilence;
-  readonly #done: () => void;
+  readonly #outage: OutageDetector;
+  readonly #onEmpty: () => void;
   /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
   /**
@@ -35,91 +35,91 @@ export class WaitQueue {
    */
   #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
   /** The number of groups that have at least one claim. */
-  #asking = 0;
+  #activeGroups = 0;
   #warning: LongWaitWarning | undefined;
   /** True while another holder blocks the claims. */
-  #contended = false;
+  #isContended = false;
   /** The owner of a current holder, if the last refusal reported one. */
   #holder: string | undefined;
 
   /** `onEmpty` is called once, when the last waiter has left. The queue must not be used after that. */
-  constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, done: () => void) {
+  constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, onEmpty: () => void) {
     this.#key = key;
     this.#holds = holds;
     this.#lookup = lookup;
-    this.#silence = new BackendSilence(key, holds.latency, this.#groups);
-    this.#done = done;
+    this.#outage = new OutageDetector(key, holds.latency, this.#groups);
+    this.#onEmpty = onEmpty;
   }
 
   /** Adds a waiter. Call `openClaims` afterwards to give it a claim. */
   join(waiter: Waiter): WaiterGroup {
     const { request } = waiter;
-    const terms = termsOf(request);
-    const group = this.#groups.get(terms) ?? new WaiterGroup(request, terms);
-    this.#groups.set(terms, group);
-    const explain = () => this.#silence.explain(waiter) ?? this.#holds.notFree(request, this.#holder);
-    waiter.servedBy(explain, () => this.#leave(group, waiter));
+    const groupKey = groupKeyOf(request);
+    const group = this.#groups.get(groupKey) ?? new WaiterGroup(request, groupKey);
+    this.#groups.set(groupKey, group);
+    const createTimeoutError = () => this.#outage.errorFor(waiter) ?? this.#holds.timeoutError(request, this.#holder);
+    waiter.setCallbacks(createTimeoutError, () => this.#leave(group, waiter));
     group.join(waiter, this.#holds.emitter);
     this.#unserved?.push({ waiter, group });
-    this.#silence.watch(group);
+    this.#outage.watch(group);
     return group;
   }
 
   /** Takes over an attempt from the fast path, as if this queue had sent it. */
-  adopt(attempt: FirstAttempt): void {
-    const { waiter, tracked, askedAt, stopListening } = attempt;
+  adopt(attempt: FastPathAttempt): void {
+    const { waiter, tracked, sentAt, unsubscribe } = attempt;
     const group = this.join(waiter);
     if (tracked === undefined) return;
-    stopListening?.();
+    unsubscribe?.();
     const claim = new QueuedClaim(tracked);
-    if (askedAt === undefined) return this.#start(group, claim);
-    this.#silence.asked(claim, askedAt);
+    if (sentAt === undefined) return this.#startClaim(group, claim);
+    this.#outage.recordRequest(claim, sentAt);
     // If the second call was made from inside the attempt, the attempt's promise does not exist yet. Wait a microtask
     // for it, because a claim must not have two attempts in flight.
-    this.#start(group, claim, attempt.answer ?? Promise.resolve().then(() => attempt.answer));
+    this.#startClaim(group, claim, attempt.reply ?? Promise.resolve().then(() => attempt.reply));
   }
 
   /** Opens claims for unserved waiters in arrival order, and stops at the first waiter whose group cannot open one. */
   openClaims(): void {
-    for (let group = this.#nextGroup(); group?.mayOpen === true; group = this.#nextGroup()) {
-      if (group.claims.length === 0 && this.#asking === mostAsking) return;
+    for (let group = this.#nextGroup(); group?.canOpenClaim === true; group = this.#nextGroup()) {
+      if (group.claims.length === 0 && this.#activeGroups === maxActiveGroups) return;
       try {
-        this.#start(group, new QueuedClaim(this.#holds.open(group.request, { join: true })));
+        this.#startClaim(group, new QueuedClaim(this.#holds.open(group.request, { join: true })));
       } catch (error) {
         group.failAll(asLockError(error, this.#key));
       }
     }
   }
 
-  #start(group: WaiterGroup, claim: QueuedClaim, answer?: Promise<Grant | undefined>): void {
+  #startClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): void {
     const { tracked } = claim;
-    if (group.claims.length === 0) this.#asking += 1;
+    if (group.claims.length === 0) this.#activeGroups += 1;
     group.claims.push(claim);
-    if (group.width === 1) {
+    if (group.maxClaims === 1) {
       this.#holds.addSuccessor(group.request, {
         tracked,
-        receiveAnswer: (passed) => {
-          passed.then(
+        receiveReply: (reply) => {
+          reply.then(
             (grant) => {
-              if (grant) void this.#serve(group, claim, passed);
+              if (grant) void this.#runClaim(group, claim, reply);
             },
             // The outcome is unknown. The claim may now hold the lock without being notified, so it must try again.
-            () => this.#serve(group, claim),
+            () => this.#runClaim(group, claim),
           );
         },
         receiveClaim: (request, heldClaim, grant) => {
-          if (termsOf(request) !== group.terms || !this.#isFirst(group)) return false;
-          return this.#give(group, heldClaim, grant);
+          if (groupKeyOf(request) !== group.groupKey || !this.#isFirst(group)) return false;
+          return this.#giveToFirstWaiter(group, heldClaim, grant);
         },
       });
     }
     const { lost } = tracked.claim;
     if (lost) {
-      claim.stopListening = onAbort(lost, () => {
-        if (!claim.stopped) this.#lost(group, claim, lost.reason);
+      claim.unsubscribe = onAbort(lost, () => {
+        if (!claim.isStopped) this.#onSessionLost(group, claim, lost.reason);
       });
     }
-    void this.#serve(group, claim, answer);
+    void this.#runClaim(group, claim, pendingReply);
   }
 
   /**
@@ -127,39 +127,39 @@ export class WaitQueue {
    * for the same claim supersedes the running loop. `pendingReply` belongs to an attempt that is already in flight.
    * Never rejects.
    */
-  async #serve(group: WaiterGroup, claim: QueuedClaim, sent?: Promise<Grant | undefined>): Promise<void> {
-    if (claim.stopped) return;
-    for (const round = claim.interrupt(); claim.round === round; sent = undefined) {
+  async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
+    if (claim.isStopped) return;
+    for (const round = claim.interrupt(); claim.round === round; pendingReply = undefined) {
       try {
-        const grant = await (sent ?? this.#ask(group, claim));
+        const grant = await (pendingReply ?? this.#attempt(group, claim));
         if (claim.round !== round) return;
-        if (grant !== undefined) return this.#granted(group, claim, grant);
-        this.#refused(group, claim);
-        if (!claim.stopped) await claim.waitTurn();
-        const pause = claim.round === round ? claim.poll() : undefined;
-        if (pause !== undefined) await pause;
+        if (grant !== undefined) return this.#onGranted(group, claim, grant);
+        this.#onRefused(group, claim);
+        if (!claim.isStopped) await claim.waitTurn();
+        const pollDelay = claim.round === round ? claim.pollDelay() : undefined;
+        if (pollDelay !== undefined) await pollDelay;
       } catch (error) {
         if (claim.round !== round) return;
         if (isRetryable(error)) this.#reportFailure(group, claim, error);
         else group.failAll(asLockError(error, this.#key));
-        if (!claim.stopped) await claim.backOff();
+        if (!claim.isStopped) await claim.backOff();
       }
     }
   }
 
-  #ask({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
+  #attempt({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
     const now = monotonicNow();
-    this.#silence.asked(claim, now);
+    this.#outage.recordRequest(claim, now);
     // That call may have failed the last waiter, which stops the claim.
-    if (claim.stopped) return undefined;
-    return claim.tracked.tryAcquireAfresh(Math.min(lastDeadline, now + request.backendTimeout));
+    if (claim.isStopped) return undefined;
+    return claim.tracked.tryAcquireFresh(Math.min(lastDeadline, now + request.backendTimeout));
   }
 
-  #refused(group: WaiterGroup, claim: QueuedClaim): void {
-    this.#answered(group, claim);
+  #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
+    this.#recordReply(group, claim);
     this.#holder = claim.tracked.claim.holder;
-    if (!this.#contended) {
-      this.#contended = true;
+    if (!this.#isContended) {
+      this.#isContended = true;
       this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, group.request);
       this.#warning.start();
     }
@@ -167,31 +167,31 @@ export class WaitQueue {
   }
 
   /** Throws if the grant arrived too late. The loop then retries, which restarts the lease. */
-  #granted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
+  #onGranted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
     const { tracked } = claim;
     tracked.checkCertain(grant);
-    this.#answered(group, claim);
+    this.#recordReply(group, claim);
     this.#remove(group, claim);
-    const isTaken = this.#give(group, tracked, grant);
+    const isTaken = this.#giveToFirstWaiter(group, tracked, grant);
     if (!isTaken) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
   }
 
   /** Treats the end of a claim's session as a retryable failure. A new claim replaces it after a backoff. */
-  #lost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
+  #onSessionLost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
-    this.#silence.takeOver(claim, group);
+    this.#outage.transferToGroup(claim, group);
     this.#unserved = undefined;
     this.#abandon(group, claim);
     const message = `the session ended while waiting for "${key}"`;
     const error = new LockBackendError(message, { key, cause, retryable: true });
     this.#reportFailure(group, undefined, error);
-    group.pause(() => this.openClaims());
+    group.backOff(() => this.openClaims());
   }
 
-  #answered(group: WaiterGroup, claim: QueuedClaim): void {
-    group.losses = 0;
-    this.#silence.answered(claim);
-    this.#silence.answered(group);
+  #recordReply(group: WaiterGroup, claim: QueuedClaim): void {
+    group.sessionLosses = 0;
+    this.#outage.clear(claim);
+    this.#outage.clear(group);
   }
 
   /**
@@ -204,15 +204,15 @@ export class WaitQueue {
       if (waiter.deadline <= monotonicNow()) waiter.timeOut();
     }
     // That may have stopped the claim or emptied the group. Without a retry, no reply would ever clear the record.
-    const willRetry = claim ? !claim.stopped : group.waiters.length > 0;
-    if (willRetry) this.#silence.failed(claim ?? group, error);
+    const willRetry = claim ? !claim.isStopped : group.waiters.length > 0;
+    if (willRetry) this.#outage.recordFailure(claim ?? group, error);
     this.#holds.reportFailure(group.request, error);
-    this.#silence.failOverdue();
+    this.#outage.failOverdue();
   }
 
   /** Gives the lock to the first waiter that still wants it. Returns false if no waiter does. */
-  #give({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
-    this.#contended = false;
+  #giveToFirstWaiter({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
+    this.#isContended = false;
     // A waiter that does not take the lock has settled, which removes it from the array.
     for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
       const { request } = first;
@@ -228,18 +228,18 @@ export class WaitQueue {
     // Drop the newest claims, because the older ones are further ahead in the backend's queue.
     while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim);
     if (waiters.length === 0) {
-      this.#silence.answered(group);
-      this.#groups.delete(group.terms);
+      this.#outage.clear(group);
+      this.#groups.delete(group.groupKey);
     }
     // Open a claim for the next waiter now, while this one holds the lock. Otherwise a process that uses the lock
     // continuously would go to the back of the backend's queue after every release.
     if (this.#groups.size > 0) return this.openClaims();
     this.#warning?.stop();
-    this.#done();
+    this.#onEmpty();
   }
 
   #abandon(group: WaiterGroup, claim: QueuedClaim): void {
-    this.#silence.answered(claim);
+    this.#outage.clear(claim);
     this.#remove(group, claim);
     this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
   }
@@ -247,7 +247,7 @@ export class WaitQueue {
   #remove(group: WaiterGroup, claim: QueuedClaim): void {
     claim.stop();
     group.removeClaim(claim);
-    if (group.claims.length === 0) this.#asking -= 1;
+    if (group.claims.length === 0) this.#activeGroups -= 1;
     this.#holds.removeSuccessor(this.#key, claim.tracked);
   }
 

@@ -8,7 +8,7 @@ import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 
 /** Returns a string that is equal for calls that can use the same claims. */
-export function termsOf({ mode, limit, ttl, owner, backendTimeout, alive, localHandoffs }: LockRequest): string {
+export function groupKeyOf({ mode, limit, ttl, owner, backendTimeout, alive, localHandoffs }: LockRequest): string {
   return `${mode} ${limit} ${ttl} ${backendTimeout} ${alive} ${localHandoffs} ${owner}`;
 }
 
@@ -21,66 +21,66 @@ export class WaiterGroup {
   /** The request of the group's first call, from which its claims are created. */
   readonly request: LockRequest;
   /** The `groupKeyOf` value that all requests in the group share. */
-  readonly terms: string;
+  readonly groupKey: string;
   /** Oldest first. */
   readonly waiters: Waiter[] = [];
   /** In the order in which they joined the backend's queue. */
   readonly claims: QueuedClaim[] = [];
   /** The number of claims that can hold the lock at the same time. */
-  readonly width: number;
+  readonly maxClaims: number;
   /** The latest deadline of any waiter that has ever joined the group. */
   lastDeadline = 0;
   /** Set when a claim's session ends: the monotonic time since which the group has had no reply. */
   unansweredSince: number | undefined;
   /** The number of consecutive session losses, which determines the backoff. */
-  losses = 0;
+  sessionLosses = 0;
   /** True if the last attempt found the lock held, so a call that joins now will have to wait. */
-  #refused = false;
+  #wasRefused = false;
   /** The `order` of the last waiter for which `contended` was emitted. */
-  #lastTold = -1;
+  #lastReportedOrder = -1;
   /** Set after a session loss. No claim is opened until it fires. */
-  #pause: DeadlineTimer | undefined;
+  #backoffTimer: DeadlineTimer | undefined;
 
-  constructor(request: LockRequest, terms: string) {
+  constructor(request: LockRequest, groupKey: string) {
     this.request = request;
-    this.terms = terms;
-    this.width = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
+    this.groupKey = groupKey;
+    this.maxClaims = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
   }
 
   /** True if the group may open another claim. */
-  get mayOpen(): boolean {
-    return this.claims.length < this.width && this.#pause === undefined;
+  get canOpenClaim(): boolean {
+    return this.claims.length < this.maxClaims && this.#backoffTimer === undefined;
   }
 
   /** True if the waiter is still waiting and all of the group's claims are needed for earlier waiters. */
-  lacksClaimFor({ waiting, order }: Waiter): boolean {
+  lacksClaimFor({ isWaiting: waiting, order }: Waiter): boolean {
     return waiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
   }
 
   join(waiter: Waiter, emitter: Emitter): void {
     this.waiters.push(waiter);
     this.lastDeadline = Math.max(this.lastDeadline, waiter.deadline);
-    if (this.#refused) waiter.reportContended(emitter);
+    if (this.#wasRefused) waiter.reportContended(emitter);
   }
 
   leave(waiter: Waiter): void {
     removeItem(this.waiters, waiter);
-    if (this.waiters.length === 0) this.#pause?.clear();
+    if (this.waiters.length === 0) this.#backoffTimer?.clear();
   }
 
   removeClaim(claim: QueuedClaim): void {
     removeItem(this.claims, claim);
-    if (this.claims.length === 0) this.#refused = false;
+    if (this.claims.length === 0) this.#wasRefused = false;
   }
 
   /** Emits `contended` once for each waiter. */
   reportContended(emitter: Emitter): void {
-    if (this.#refused) return;
-    this.#refused = true;
+    if (this.#wasRefused) return;
+    this.#wasRefused = true;
     // Skip the waiters that were already reported. Otherwise every acquisition would iterate over thousands of them.
-    const told = this.waiters.findLastIndex(({ order }) => order <= this.#lastTold);
-    for (const waiter of this.waiters.slice(told + 1)) waiter.reportContended(emitter);
-    this.#lastTold = this.waiters.at(-1)?.order ?? this.#lastTold;
+    const lastReportedIndex = this.waiters.findLastIndex(({ order }) => order <= this.#lastReportedOrder);
+    for (const waiter of this.waiters.slice(lastReportedIndex + 1)) waiter.reportContended(emitter);
+    this.#lastReportedOrder = this.waiters.at(-1)?.order ?? this.#lastReportedOrder;
   }
 
   failAll(error: unknown): void {
@@ -88,15 +88,15 @@ export class WaiterGroup {
   }
 
   /** After a session loss, opens no claims for a backoff delay, and then calls `resume`. */
-  pause(resume: () => void): void {
+  backOff(resume: () => void): void {
     // Several claims may have shared the session, so the group may be backing off already.
-    if (this.waiters.length === 0 || this.#pause !== undefined) return;
+    if (this.waiters.length === 0 || this.#backoffTimer !== undefined) return;
     const end = (): void => {
-      this.#pause = undefined;
+      this.#backoffTimer = undefined;
       resume();
     };
-    this.#pause = new DeadlineTimer(end, { background: false });
-    this.#pause.set(monotonicNow() + backoff(this.losses));
-    this.losses += 1;
+    this.#backoffTimer = new DeadlineTimer(end, { background: false });
+    this.#backoffTimer.set(monotonicNow() + backoff(this.sessionLosses));
+    this.sessionLosses += 1;
   }
 }

@@ -13,7 +13,7 @@ import { onAbort } from "../time/on-abort.js";
  * the backend.
  */
 export class Waiter {
-  static #count = 0;
+  static #nextOrder = 0;
   /** A sequence number. Earlier calls have smaller numbers. */
   readonly order: number;
   readonly request: LockRequest;
@@ -26,14 +26,14 @@ export class Waiter {
   /** Resolves with the lock, or with `undefined` if `tryAcquire` or `tryWithLock` found it held. */
   readonly outcome: Promise<LockHandle | undefined>;
   /** Called once, synchronously, when the waiter settles. */
-  left: ((took: boolean) => void) | undefined;
+  onSettled: ((didAcquire: boolean) => void) | undefined;
   /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
   outerHolds: readonly Hold[] = [];
   /** Creates the error for a timeout, which depends on whether the lock was held or the backend failed. */
-  explain: () => LockError;
-  #overdue: LockError | undefined;
+  createTimeoutError: () => LockError;
+  #timeoutError: LockError | undefined;
   #isWaiting = true;
-  #contended = false;
+  #hasReportedContended = false;
   // The hold is created in the caller's async context, so that its renewals and events run there too.
   readonly #context = new AsyncResource("LOCK_WAITER");
   /** `undefined` if the wait has no deadline. */
@@ -41,13 +41,13 @@ export class Waiter {
   // Both are assigned in the executor of `outcome`.
   #resolve!: (lock: LockHandle | undefined) => void;
   #reject!: (reason: unknown) => void;
-  readonly #stopListening: (() => void) | undefined;
+  readonly #unsubscribe: (() => void) | undefined;
 
-  constructor(request: LockRequest, explain: () => LockError) {
-    this.order = Waiter.#count;
-    Waiter.#count += 1;
+  constructor(request: LockRequest, createTimeoutError: () => LockError) {
+    this.order = Waiter.#nextOrder;
+    Waiter.#nextOrder += 1;
     this.request = request;
-    this.explain = explain;
+    this.createTimeoutError = createTimeoutError;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
     this.outcome = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -57,45 +57,45 @@ export class Waiter {
       this.#timer = new DeadlineTimer(() => this.timeOut(), { background: false });
       this.#timer.set(this.deadline);
     }
-    if (request.signal) this.#stopListening = onAbort(request.signal, () => this.fail(request.signal?.reason));
+    if (request.signal) this.#unsubscribe = onAbort(request.signal, () => this.fail(request.signal?.reason));
   }
 
   /** True until the waiter settles. */
-  get waiting(): boolean {
+  get isWaiting(): boolean {
     return this.#isWaiting;
   }
 
   /** The error with which the waiter timed out, if it did. */
-  get overdue(): LockError | undefined {
-    return this.#overdue;
+  get timeoutError(): LockError | undefined {
+    return this.#timeoutError;
   }
 
   /**
    * Sets both callbacks. Use this instead of assigning a function literal to the fields: V8 allocates such a function
    * in the old generation, where it would keep all the objects of the lock alive.
    */
-  servedBy(explain: () => LockError, left: (took: boolean) => void): void {
-    this.explain = explain;
-    this.left = left;
+  setCallbacks(createTimeoutError: () => LockError, onSettled: (didAcquire: boolean) => void): void {
+    this.createTimeoutError = createTimeoutError;
+    this.onSettled = onSettled;
   }
 
   /** Emits `contended`, at most once per waiter. */
   reportContended(emitter: Emitter): void {
-    if (this.#contended) return;
-    this.#contended = true;
-    if (emitter.hears("contended")) emitter.emit("contended", callInfo(this.request));
+    if (this.#hasReportedContended) return;
+    this.#hasReportedContended = true;
+    if (emitter.hasListeners("contended")) emitter.emit("contended", callInfo(this.request));
   }
 
   /**
    * Resolves the call with the handle that `createHandle` returns. If the waiter has settled or its deadline has
    * passed, even if the timer has not fired yet, it returns false without creating a handle.
    */
-  take(grant: () => LockHandle): boolean {
-    if (this.waiting && monotonicNow() >= this.deadline) this.timeOut();
-    if (!this.waiting) return false;
+  take(createHandle: () => LockHandle): boolean {
+    if (this.isWaiting && monotonicNow() >= this.deadline) this.timeOut();
+    if (!this.isWaiting) return false;
     try {
-      const lock = this.#context.runInAsyncScope(grant);
-      return this.#end(this.#resolve, lock, true);
+      const lock = this.#context.runInAsyncScope(createHandle);
+      return this.#settle(this.#resolve, lock, true);
     } catch (error) {
       this.fail(asLockError(error, this.request.key));
       return false;
@@ -104,28 +104,28 @@ export class Waiter {
 
   /** Settles a non-blocking call that found the lock held. */
   refuse(): void {
-    if (this.request.once) this.#end(this.#resolve, undefined);
+    if (this.request.isTryCall) this.#settle(this.#resolve, undefined);
     else this.timeOut();
   }
 
   /** Rejects the call. Does nothing if it has already settled. */
   fail(reason: unknown): void {
-    this.#end(this.#reject, reason);
+    this.#settle(this.#reject, reason);
   }
 
   /** Rejects the call with the error from `createTimeoutError`. */
   timeOut(): void {
-    this.#overdue ??= this.explain();
-    this.fail(this.#overdue);
+    this.#timeoutError ??= this.createTimeoutError();
+    this.fail(this.#timeoutError);
   }
 
-  #end<Value>(settle: (value: Value) => void, value: Value, took = false): boolean {
-    if (!this.waiting) return false;
+  #settle<Value>(settle: (value: Value) => void, value: Value, didAcquire = false): boolean {
+    if (!this.isWaiting) return false;
     this.#isWaiting = false;
     this.#timer?.clear();
-    this.#stopListening?.();
+    this.#unsubscribe?.();
     settle(value);
-    this.left?.(took);
+    this.onSettled?.(didAcquire);
     return true;
   }
 }
