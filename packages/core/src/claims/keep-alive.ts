@@ -116,7 +116,7 @@ export class KeepAlive extends HoldValidity {
     });
   }
 
-  #scheduleRetry({ isOverdue: overdue }: Renewal, error: unknown): void {
+  #scheduleRetry({ isOverdue }: Renewal, error: unknown): void {
     if (this.ended) return;
     this.failure = error;
     const now = monotonicNow();
@@ -125,7 +125,7 @@ export class KeepAlive extends HoldValidity {
     if (now >= this.requested.renewUntil || this.ended) return;
     // A request that timed out has already waited long enough, so retry immediately. Its reply may still arrive, but by
     // then the next renewal must be in flight.
-    const hasWaitedEnough = overdue && this.#backendTimeoutMs >= this.ttl / 3;
+    const hasWaitedEnough = isOverdue && this.#backendTimeoutMs >= this.ttl / 3;
     this.#renewalTimer.set(hasWaitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
   }
 

@@ -10,14 +10,13 @@ import { asLockError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
-import { driftMargin } from "../time/drift-margin.js";
-import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { HoldContext } from "./hold-context.js";
 import { signReceipt } from "./receipt.js";
 
 /**
- * The state of one acquired lock, shared by all its handles: the original caller's and those of reentrant calls. A hold
- * ends in one of three ways: it is released, passed to a waiter in this process, or abandoned because it is lost.
+ * The state of one acquired lock, shared by all its handles: the original caller's and those of reentrant calls. It
+ * emits the lock's events and abandons the claim if the lock is lost. The requests that release or downgrade it are in
+ * release.ts and downgrade.ts.
  */
 export class Hold implements KeepAliveListener {
   readonly key: string;
@@ -45,7 +44,6 @@ export class Hold implements KeepAliveListener {
   readonly #since: number;
   /** `undefined` once the hold has ended. */
   #endListeners: (() => void)[] | undefined = [];
-  /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
   #keepUntil: number | undefined;
   #releaseStartedAt: number | undefined;
   /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
@@ -70,6 +68,11 @@ export class Hold implements KeepAliveListener {
   /** The milliseconds since the hold began. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
+  }
+
+  /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
+  get keepUntil(): number | undefined {
+    return this.#keepUntil;
   }
 
   /**
@@ -98,20 +101,14 @@ export class Hold implements KeepAliveListener {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
-  /**
-   * Releases one handle. The last handle releases the hold, or leaves it on the backend until the latest `end` that any
-   * handle requested. Resolves with false if the hold was lost or the backend did not confirm.
-   */
-  leave(end?: number): Promise<boolean> {
+  /** Records that a handle was released, or that it wants the lock kept until `end`. Returns true if it was the last. */
+  removeHandle(end?: number): boolean {
     if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
     this.shares -= 1;
-    if (this.shares > 0) return Promise.resolve(this.keepAlive.loss() === undefined);
+    if (this.shares > 0) return false;
+    // A revoked hold was only waiting for its handles.
     if (this.#revocationTimer !== undefined) this.#abandon();
-    if (this.keepAlive.loss() !== undefined) return Promise.resolve(false);
-    const until = this.#keepUntil;
-    if (until !== undefined && until > monotonicNow()) return this.#expireAt(until);
-    const shouldHandOff = this.handoff?.canHandOff === true && this.context.successorOf(this.key) !== undefined;
-    return shouldHandOff ? this.#handOff(this.handoff).finally(this.context.releases.begin()) : this.#release();
+    return true;
   }
 
   renewed(took: number): void {
@@ -145,6 +142,31 @@ export class Hold implements KeepAliveListener {
     else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
   }
 
+  /** Stops renewal, and returns the deadline by which the backend must confirm the release. */
+  stopRenewing(): number {
+    const { deadline } = this.keepAlive;
+    this.keepAlive.giveUp();
+    const now = monotonicNow();
+    this.#releaseStartedAt ??= now;
+    return Math.min(deadline, now + this.request.backendTimeout);
+  }
+
+  /**
+   * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
+   * to expire. Returns true if the backend confirmed.
+   */
+  finishRelease(error: unknown, end?: number): boolean {
+    this.#end();
+    const isConfirmed = error === undefined;
+    if (!this.context.emitter.hasListeners(isConfirmed ? "released" : "releaseFailed")) return isConfirmed;
+    const now = monotonicNow();
+    const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
+    if (!isConfirmed) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
+    else if (end === undefined) this.#emit("released", times);
+    else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
+    return isConfirmed;
+  }
+
   /**
    * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
    */
@@ -156,72 +178,6 @@ export class Hold implements KeepAliveListener {
     // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
     if (this.#receiptSigned === undefined) abandon();
     else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
-  }
-
-  /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
-  async #handOff(handoff: LocalHandoff): Promise<boolean> {
-    const token = await keepProcessAlive(handoff.next());
-    if (this.keepAlive.loss() !== undefined) return false;
-    const successor = this.context.successorOf(this.key);
-    const start = this.mode === "exclusive" ? this.keepAlive.startFor(this.request.ttl) : undefined;
-    if (token === undefined || successor === undefined || start === undefined) return this.#release();
-    this.#stopRenewing();
-    const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
-    const isAccepted = successor.receiveClaim(this.request, this.tracked, grant);
-    return isAccepted ? this.#finishRelease(undefined) : this.#release();
-  }
-
-  /**
-   * Releases the claim. If a claim in this process is waiting and the backend supports it, the same request hands the
-   * lock over.
-   */
-  #release(): Promise<boolean> {
-    const onDone = this.context.releases.begin();
-    const until = this.#stopRenewing();
-    const successor = this.mode === "exclusive" ? this.context.successorOf(this.key) : undefined;
-    if (successor === undefined || this.tracked.claim.handOver === undefined) {
-      return this.tracked.release(until, { background: false }, onDone).then((error) => this.#finishRelease(error));
-    }
-    const { confirmed, reply: answer } = this.tracked.handOver(successor.tracked, until, onDone);
-    successor.receiveReply(answer);
-    return confirmed.then((error) => this.#finishRelease(error));
-  }
-
-  /** Leaves the lease on the backend until the monotonic time `end`. */
-  async #expireAt(end: number): Promise<boolean> {
-    const until = this.#stopRenewing();
-    const onDone = this.context.releases.begin();
-    // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
-    await settledWithin(until - monotonicNow(), this.keepAlive.unanswered);
-    const ended = this.#finishRelease(await this.tracked.expire(end, until, this.keepAlive.unanswered, onDone), end);
-    // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.
-    this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.tracked, this.request.backendTimeout);
-    return ended;
-  }
-
-  /** Stops renewal, and returns the deadline by which the backend must confirm the release. */
-  #stopRenewing(): number {
-    const { deadline } = this.keepAlive;
-    this.keepAlive.giveUp();
-    const now = monotonicNow();
-    this.#releaseStartedAt ??= now;
-    return Math.min(deadline, now + this.request.backendTimeout);
-  }
-
-  /**
-   * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
-   * to expire.
-   */
-  #finishRelease(error: unknown, end?: number): boolean {
-    this.#end();
-    if (!this.context.emitter.hasListeners(error === undefined ? "released" : "releaseFailed"))
-      return error === undefined;
-    const now = monotonicNow();
-    const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
-    if (error !== undefined) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
-    else if (end === undefined) this.#emit("released", times);
-    else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
-    return error === undefined;
   }
 
   #emit<Name extends "renewed" | "renewFailed" | "lost" | "released" | "releaseFailed">(

@@ -9,6 +9,7 @@ import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
+import { releaseHandle } from "./release.js";
 
 /**
  * The implementation of `Lock`: one caller's reference to a hold. A hold has several handles only after reentrant
@@ -104,13 +105,14 @@ export class LockHandle implements Lock {
     // Admit any waiting reentrant call first, so that the hold does not end between the two handles.
     this.#onRelease?.();
     if (this.#isWriter) this.hold.writerCount -= 1;
-    const result = this.hold.leave(end);
+    const result = releaseHandle(this.hold, end);
     return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => result) : result;
   }
 
   /** Throws if this handle has been released. The hold cannot tell, because other handles may still keep it alive. */
   #checkNotReleased(): void {
-    if (this.#releaseResult !== undefined && !this.hold.keepAlive.loss())
+    if (this.#releaseResult !== undefined && !this.hold.keepAlive.loss()) {
       throw new LockLostError(this.key, "was given up");
+    }
   }
 }

@@ -85,8 +85,9 @@ export class LockCoordinator {
       return lock;
     } catch (reason) {
       // The error was created in a timer. Capture the stack here so that it shows the caller.
-      if (waiter.timeoutError !== undefined && reason === waiter.timeoutError)
+      if (waiter.timeoutError !== undefined && reason === waiter.timeoutError) {
         Error.captureStackTrace(waiter.timeoutError);
+      }
       if (this.emitter.hasListeners("abandoned")) {
         this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
       }

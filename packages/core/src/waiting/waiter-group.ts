@@ -53,8 +53,8 @@ export class WaiterGroup {
   }
 
   /** True if the waiter is still waiting and all of the group's claims are needed for earlier waiters. */
-  lacksClaimFor({ isWaiting: waiting, order }: Waiter): boolean {
-    return waiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
+  lacksClaimFor({ isWaiting, order }: Waiter): boolean {
+    return isWaiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
   }
 
   join(waiter: Waiter, emitter: Emitter): void {

@@ -1,0 +1,63 @@
+import type { LocalHandoff } from "../claims/local-handoff.js";
+import { monotonicNow } from "../time/clock.js";
+import { settledWithin } from "../time/delay.js";
+import { driftMargin } from "../time/drift-margin.js";
+import { keepProcessAlive } from "../time/keep-process-alive.js";
+import type { Hold } from "./hold.js";
+
+/**
+ * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
+ * leaves the lease to expire, hands the claim to a waiter in this process, or releases it. Resolves with false if the
+ * hold was lost or the backend did not confirm.
+ */
+export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
+  const wasLastHandle = hold.removeHandle(end);
+  if (hold.keepAlive.loss() !== undefined) return Promise.resolve(false);
+  if (!wasLastHandle) return Promise.resolve(true);
+  const { keepUntil, handoff, context } = hold;
+  if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
+  const shouldHandOff = handoff?.canHandOff === true && context.successorOf(hold.key) !== undefined;
+  return shouldHandOff ? handOff(hold, handoff).finally(context.releases.begin()) : release(hold);
+}
+
+/** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
+async function handOff(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
+  const token = await keepProcessAlive(handoff.next());
+  if (hold.keepAlive.loss() !== undefined) return false;
+  const successor = hold.context.successorOf(hold.key);
+  const start = hold.mode === "exclusive" ? hold.keepAlive.startFor(hold.request.ttl) : undefined;
+  if (token === undefined || successor === undefined || start === undefined) return release(hold);
+  hold.stopRenewing();
+  const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
+  const isAccepted = successor.receiveClaim(hold.request, hold.tracked, grant);
+  return isAccepted ? hold.finishRelease(undefined) : release(hold);
+}
+
+/**
+ * Releases the claim. If a claim in this process is waiting and the backend supports it, the same request hands the
+ * lock over.
+ */
+function release(hold: Hold): Promise<boolean> {
+  const onDone = hold.context.releases.begin();
+  const until = hold.stopRenewing();
+  const successor = hold.mode === "exclusive" ? hold.context.successorOf(hold.key) : undefined;
+  if (successor === undefined || hold.tracked.claim.handOver === undefined) {
+    return hold.tracked.release(until, { background: false }, onDone).then((error) => hold.finishRelease(error));
+  }
+  const { confirmed, reply } = hold.tracked.handOver(successor.tracked, until, onDone);
+  successor.receiveReply(reply);
+  return confirmed.then((error) => hold.finishRelease(error));
+}
+
+/** Leaves the lease on the backend until the monotonic time `end`. */
+async function expireAt(hold: Hold, end: number): Promise<boolean> {
+  const until = hold.stopRenewing();
+  const onDone = hold.context.releases.begin();
+  // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
+  await settledWithin(until - monotonicNow(), hold.keepAlive.unanswered);
+  const error = await hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone);
+  const isConfirmed = hold.finishRelease(error, end);
+  // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.
+  hold.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), hold.tracked, hold.request.backendTimeout);
+  return isConfirmed;
+}
