@@ -1,7 +1,7 @@
 import type { Emitter } from "../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
 import type { LockProvider } from "../contract/provider.js";
-import type { Successor } from "./successor.js";
+import type { Successors } from "./successor.js";
 
 /**
  * The part of `HoldRegistry` that a hold needs in order to emit events and release its claim. All holds of one `Locks`
@@ -11,6 +11,5 @@ export interface HoldContext {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly releases: BackgroundReleases;
-  /** Returns the claim in this process to which a holder of the key can pass the lock. */
-  successorOf(key: string): Successor | undefined;
+  readonly successors: Successors;
 }

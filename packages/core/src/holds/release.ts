@@ -16,7 +16,7 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
-  const shouldHandOff = handoff?.canHandOff === true && context.successorOf(hold.key) !== undefined;
+  const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
   return shouldHandOff ? handOff(hold, handoff).finally(context.releases.begin()) : release(hold);
 }
 
@@ -24,7 +24,7 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
 async function handOff(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
   const token = await keepProcessAlive(handoff.next());
   if (hold.keepAlive.loss() !== undefined) return false;
-  const successor = hold.context.successorOf(hold.key);
+  const successor = hold.context.successors.get(hold.key);
   const start = hold.mode === "exclusive" ? hold.keepAlive.startFor(hold.request.ttl) : undefined;
   if (token === undefined || successor === undefined || start === undefined) return release(hold);
   hold.stopRenewing();
@@ -40,7 +40,7 @@ async function handOff(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
 function release(hold: Hold): Promise<boolean> {
   const onDone = hold.context.releases.begin();
   const until = hold.stopRenewing();
-  const successor = hold.mode === "exclusive" ? hold.context.successorOf(hold.key) : undefined;
+  const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
   if (successor === undefined || hold.tracked.claim.handOver === undefined) {
     return hold.tracked.release(until, { background: false }, onDone).then((error) => hold.finishRelease(error));
   }

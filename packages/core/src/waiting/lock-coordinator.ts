@@ -64,7 +64,7 @@ export class LockCoordinator {
     const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
-    const noReplyWarning = this.#holds.latency.isKnown ? undefined : this.#holds.noReplyWarning;
+    const noReplyWarning = this.#holds.claims.latency.isKnown ? undefined : this.#holds.claims.noReplyWarning;
     noReplyWarning?.callStarted();
     if (request.ttl < safeTtl && !this.#hasWarnedOfShortTtl) {
       this.#hasWarnedOfShortTtl = true;
@@ -208,7 +208,7 @@ export class LockCoordinator {
       attempt.unsubscribe?.();
       if (!didAcquire && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
     });
-    const tracked = this.#holds.open(request, { join: true });
+    const tracked = this.#holds.claims.open(request, { join: true });
     // The provider may have called a listener that ended this wait or started another. The claim has not sent anything
     // yet, so it needs no release.
     if (!isOnFastPath()) return;

@@ -34,7 +34,7 @@ export class PlannedTry {
     this.#holds = holds;
     this.#waiter = waiter;
     this.#plan = plan;
-    this.#claim = holds.open(waiter.request, { join: false });
+    this.#claim = holds.claims.open(waiter.request, { join: false });
   }
 
   /** Sends the first request. The result is delivered through the waiter. */
@@ -125,7 +125,7 @@ export class PlannedTry {
     this.#checkWaiting();
     if (this.#claim.claim.lost?.aborted) {
       // The claim's session has ended, and any grant ended with it, so a new claim is safe.
-      const next = this.#holds.open(this.#waiter.request, { join: false });
+      const next = this.#holds.claims.open(this.#waiter.request, { join: false });
       this.#abandon();
       this.#claim = next;
     }
@@ -153,7 +153,7 @@ export class PlannedTry {
   async #backOff(error: unknown, failures: number, until: number): Promise<boolean> {
     const leftMs = until - monotonicNow();
     if (!this.#waiter.isWaiting || !isRetryable(error) || leftMs <= 0) return false;
-    this.#holds.reportFailure(this.#waiter.request, error);
+    this.#holds.claims.reportFailure(this.#waiter.request, error);
     await delay(Math.min(leftMs, backoff(failures)), { background: true });
     return true;
   }

@@ -12,7 +12,7 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
   const deadline = monotonicNow() + request.backendTimeout;
   let isUncertain = false;
   try {
-    const claim = holds.open(request, { join: false });
+    const claim = holds.claims.open(request, { join: false });
     const onSettled = (didAcquire: boolean): void => {
       if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
     };
@@ -22,7 +22,7 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
       const shouldRetry = waiter.isWaiting && isRetryable(error) && !hadNoEffect(error) && monotonicNow() < deadline;
       if (!shouldRetry) throw error;
       isUncertain = true;
-      holds.reportFailure(request, error);
+      holds.claims.reportFailure(request, error);
       return claim.tryAcquireFresh(deadline).catch(() => {
         // Report the first error, because that attempt may have acquired the lock whatever the second error is.
         throw error;

@@ -47,7 +47,7 @@ export class WaitQueue {
     this.#key = key;
     this.#holds = holds;
     this.#lookup = lookup;
-    this.#outage = new OutageDetector(key, holds.latency, this.#groups);
+    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups);
     this.#onEmpty = onEmpty;
   }
 
@@ -84,7 +84,7 @@ export class WaitQueue {
     for (let group = this.#nextGroup(); group?.canOpenClaim === true; group = this.#nextGroup()) {
       if (group.claims.length === 0 && this.#activeGroups === maxActiveGroups) return;
       try {
-        this.#startClaim(group, new QueuedClaim(this.#holds.open(group.request, { join: true })));
+        this.#startClaim(group, new QueuedClaim(this.#holds.claims.open(group.request, { join: true })));
       } catch (error) {
         group.failAll(asLockError(error, this.#key));
       }
@@ -92,34 +92,39 @@ export class WaitQueue {
   }
 
   #startClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): void {
-    const { tracked } = claim;
     if (group.claims.length === 0) this.#activeGroups += 1;
     group.claims.push(claim);
-    if (group.maxClaims === 1) {
-      this.#holds.addSuccessor(group.request, {
-        tracked,
-        receiveReply: (reply) => {
-          reply.then(
-            (grant) => {
-              if (grant) void this.#runClaim(group, claim, reply);
-            },
-            // The outcome is unknown. The claim may now hold the lock without being notified, so it must try again.
-            () => this.#runClaim(group, claim),
-          );
-        },
-        receiveClaim: (request, heldClaim, grant) => {
-          if (groupKeyOf(request) !== group.groupKey || !this.#isFirst(group)) return false;
-          return this.#giveToFirstWaiter(group, heldClaim, grant);
-        },
-      });
-    }
-    const { lost } = tracked.claim;
+    if (group.maxClaims === 1) this.#registerSuccessor(group, claim);
+    const { lost } = claim.tracked.claim;
     if (lost) {
       claim.unsubscribe = onAbort(lost, () => {
         if (!claim.isStopped) this.#onSessionLost(group, claim, lost.reason);
       });
     }
     void this.#runClaim(group, claim, pendingReply);
+  }
+
+  /** Lets a holder in this process pass the lock directly to this claim. */
+  #registerSuccessor(group: WaiterGroup, claim: QueuedClaim): void {
+    this.#holds.successors.set(this.#key, {
+      tracked: claim.tracked,
+      receiveReply: (reply) => {
+        reply.then(
+          (grant) => {
+            if (grant) void this.#runClaim(group, claim, reply);
+          },
+          // The outcome is unknown. The claim may now hold the lock without being notified, so it must try again.
+          () => this.#runClaim(group, claim),
+        );
+      },
+      receiveClaim: (request, heldClaim, grant) => {
+        if (groupKeyOf(request) !== group.groupKey || !this.#isFirst(group)) return false;
+        return this.#giveToFirstWaiter(group, heldClaim, grant);
+      },
+    });
+    if (group.request.localHandoffs === 0) return;
+    // A local waiter exists now, so the holder should reserve the tokens that it will hand off.
+    for (const hold of this.#holds.of(this.#key)) hold.handoff?.reserve();
   }
 
   /**
@@ -206,7 +211,7 @@ export class WaitQueue {
     // That may have stopped the claim or emptied the group. Without a retry, no reply would ever clear the record.
     const willRetry = claim ? !claim.isStopped : group.waiters.length > 0;
     if (willRetry) this.#outage.recordFailure(claim ?? group, error);
-    this.#holds.reportFailure(group.request, error);
+    this.#holds.claims.reportFailure(group.request, error);
     this.#outage.failOverdue();
   }
 
@@ -248,7 +253,7 @@ export class WaitQueue {
     claim.stop();
     group.removeClaim(claim);
     if (group.claims.length === 0) this.#activeGroups -= 1;
-    this.#holds.removeSuccessor(this.#key, claim.tracked);
+    this.#holds.successors.remove(this.#key, claim.tracked);
   }
 
   /** True if no waiter in another group has waited longer than this group's first waiter. */
