@@ -3,9 +3,10 @@ import { asLockError, isRetryable, LockBackendError } from "../errors/errors.js"
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
-import { LongWaitWarning } from "../warnings/long-wait-warning.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
+import { ArrivalOrder } from "./arrival-order.js";
 import { OutageDetector } from "./backend-silence.js";
+import { Contention } from "./contention.js";
 import { type FastPathAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
@@ -17,36 +18,26 @@ import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
 const maxActiveGroups = 100;
 
 /**
- * Acquires one key for the waiters in this process. It groups waiters with compatible options, opens claims for the
- * groups, and runs each claim's retry loop. A waiter only gets a claim once all earlier waiters have one, so a reader
- * cannot overtake a writer in the same process.
+ * Runs the claims that acquire one key for the waiters in this process. It opens claims for each `WaiterGroup` in
+ * `ArrivalOrder`, retries them until they are granted, and gives each grant to a waiter.
  */
 export class WaitQueue {
   readonly #key: string;
   readonly #holds: HoldRegistry;
-  readonly #lookup: StatusLookup;
+  readonly #contention: Contention;
   readonly #outage: OutageDetector;
   readonly #onEmpty: () => void;
   /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
-  /**
-   * The waiters that had no claim when last checked, in arrival order. Some may have got a claim or left since.
-   * `undefined` after a claim was lost, which forces a rebuild from all groups.
-   */
-  #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
+  readonly #arrivals = new ArrivalOrder(this.#groups);
   /** The number of groups that have at least one claim. */
   #activeGroups = 0;
-  #warning: LongWaitWarning | undefined;
-  /** True while another holder blocks the claims. */
-  #isContended = false;
-  /** The owner of a current holder, if the last refusal reported one. */
-  #holder: string | undefined;
 
   /** `onEmpty` is called once, when the last waiter has left. The queue must not be used after that. */
   constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, onEmpty: () => void) {
     this.#key = key;
     this.#holds = holds;
-    this.#lookup = lookup;
+    this.#contention = new Contention(holds, lookup);
     this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups);
     this.#onEmpty = onEmpty;
   }
@@ -57,10 +48,11 @@ export class WaitQueue {
     const groupKey = groupKeyOf(request);
     const group = this.#groups.get(groupKey) ?? new WaiterGroup(request, groupKey);
     this.#groups.set(groupKey, group);
-    const createTimeoutError = () => this.#outage.errorFor(waiter) ?? this.#holds.timeoutError(request, this.#holder);
+    const createTimeoutError = () =>
+      this.#outage.errorFor(waiter) ?? this.#holds.timeoutError(request, this.#contention.holder);
     waiter.setCallbacks(createTimeoutError, () => this.#leave(group, waiter));
     group.join(waiter, this.#holds.emitter);
-    this.#unserved?.push({ waiter, group });
+    this.#arrivals.add(waiter, group);
     this.#outage.watch(group);
     return group;
   }
@@ -81,7 +73,7 @@ export class WaitQueue {
 
   /** Opens claims for unserved waiters in arrival order, and stops at the first waiter whose group cannot open one. */
   openClaims(): void {
-    for (let group = this.#nextGroup(); group?.canOpenClaim === true; group = this.#nextGroup()) {
+    for (let group = this.#arrivals.nextGroup(); group?.canOpenClaim === true; group = this.#arrivals.nextGroup()) {
       if (group.claims.length === 0 && this.#activeGroups === maxActiveGroups) return;
       try {
         this.#startClaim(group, new QueuedClaim(this.#holds.claims.open(group.request, { join: true })));
@@ -118,7 +110,7 @@ export class WaitQueue {
         );
       },
       receiveClaim: (request, heldClaim, grant) => {
-        if (groupKeyOf(request) !== group.groupKey || !this.#isFirst(group)) return false;
+        if (groupKeyOf(request) !== group.groupKey || !this.#arrivals.isFirst(group)) return false;
         return this.#giveToFirstWaiter(group, heldClaim, grant);
       },
     });
@@ -162,12 +154,7 @@ export class WaitQueue {
 
   #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
     this.#recordReply(group, claim);
-    this.#holder = claim.tracked.claim.holder;
-    if (!this.#isContended) {
-      this.#isContended = true;
-      this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, group.request);
-      this.#warning.start();
-    }
+    this.#contention.recordRefusal(group.request, claim.tracked.claim.holder);
     group.reportContended(this.#holds.emitter);
   }
 
@@ -185,7 +172,7 @@ export class WaitQueue {
   #onSessionLost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
     this.#outage.transferToGroup(claim, group);
-    this.#unserved = undefined;
+    this.#arrivals.invalidate();
     this.#abandon(group, claim);
     const message = `the session ended while waiting for "${key}"`;
     const error = new LockBackendError(message, { key, cause, retryable: true });
@@ -217,7 +204,7 @@ export class WaitQueue {
 
   /** Gives the lock to the first waiter that still wants it. Returns false if no waiter does. */
   #giveToFirstWaiter({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
-    this.#isContended = false;
+    this.#contention.recordGrant();
     // A waiter that does not take the lock has settled, which removes it from the array.
     for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
       const { request } = first;
@@ -239,7 +226,7 @@ export class WaitQueue {
     // Open a claim for the next waiter now, while this one holds the lock. Otherwise a process that uses the lock
     // continuously would go to the back of the backend's queue after every release.
     if (this.#groups.size > 0) return this.openClaims();
-    this.#warning?.stop();
+    this.#contention.stop();
     this.#onEmpty();
   }
 
@@ -254,26 +241,5 @@ export class WaitQueue {
     group.removeClaim(claim);
     if (group.claims.length === 0) this.#activeGroups -= 1;
     this.#holds.successors.remove(this.#key, claim.tracked);
-  }
-
-  /** True if no waiter in another group has waited longer than this group's first waiter. */
-  #isFirst({ waiters: [first] }: WaiterGroup): boolean {
-    if (first === undefined) return false;
-    for (const { waiters } of this.#groups.values()) {
-      if ((waiters[0]?.order ?? first.order) < first.order) return false;
-    }
-    return true;
-  }
-
-  /** Returns the group of the first waiter without a claim. */
-  #nextGroup(): WaiterGroup | undefined {
-    this.#unserved ??= [...this.#groups.values()]
-      .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group })))
-      .toSorted((a, b) => a.waiter.order - b.waiter.order);
-    for (let first = this.#unserved[0]; first !== undefined; first = this.#unserved[0]) {
-      if (first.group.lacksClaimFor(first.waiter)) return first.group;
-      this.#unserved.shift();
-    }
-    return undefined;
   }
 }

@@ -1,0 +1,49 @@
+import type { Waiter } from "./waiter.js";
+import type { WaiterGroup } from "./waiter-group.js";
+
+/**
+ * Keeps the waiters for one key in FIFO order across their groups. A waiter only gets a claim once all earlier waiters
+ * have one, so a reader cannot overtake a writer in the same process.
+ */
+export class ArrivalOrder {
+  readonly #groups: ReadonlyMap<string, WaiterGroup>;
+  /**
+   * The waiters that had no claim when last checked, in arrival order. Some may have got a claim or left since.
+   * `undefined` after a claim was lost, which forces a rebuild from all groups.
+   */
+  #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
+
+  constructor(groups: ReadonlyMap<string, WaiterGroup>) {
+    this.#groups = groups;
+  }
+
+  add(waiter: Waiter, group: WaiterGroup): void {
+    this.#unserved?.push({ waiter, group });
+  }
+
+  /** Call this when a claim is lost, because a waiter that was served may now need a new one. */
+  invalidate(): void {
+    this.#unserved = undefined;
+  }
+
+  /** True if no waiter in another group has waited longer than this group's first waiter. */
+  isFirst({ waiters: [first] }: WaiterGroup): boolean {
+    if (first === undefined) return false;
+    for (const { waiters } of this.#groups.values()) {
+      if ((waiters[0]?.order ?? first.order) < first.order) return false;
+    }
+    return true;
+  }
+
+  /** Returns the group of the first waiter without a claim. */
+  nextGroup(): WaiterGroup | undefined {
+    this.#unserved ??= [...this.#groups.values()]
+      .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group })))
+      .toSorted((a, b) => a.waiter.order - b.waiter.order);
+    for (let first = this.#unserved[0]; first !== undefined; first = this.#unserved[0]) {
+      if (first.group.lacksClaimFor(first.waiter)) return first.group;
+      this.#unserved.shift();
+    }
+    return undefined;
+  }
+}
