@@ -47,8 +47,9 @@ export abstract class HoldValidity {
   get signal(): Signal {
     // Created lazily, because most critical sections finish without ever reading the signal.
     this.#controller ??= new AbortController();
-    if (this.#endReason instanceof LockLostError && !this.#controller.signal.aborted)
+    if (this.#endReason instanceof LockLostError && !this.#controller.signal.aborted) {
       this.#controller.abort(this.#endReason);
+    }
     return this.#controller.signal;
   }
 

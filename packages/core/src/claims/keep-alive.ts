@@ -123,8 +123,8 @@ export class KeepAlive extends HoldValidity {
     this.#listener.renewFailed?.(error, this.deadline - now);
     // The listener may have released the lock.
     if (now >= this.requested.renewUntil || this.ended) return;
-    // A request that timed out has already waited long enough, so retry immediately. Its reply may still arrive, but by
-    // then the next renewal must be in flight.
+    // Retry immediately if the request has already waited a third of the ttl. Its reply may still arrive, but by then
+    // the next renewal must be in flight.
     const hasWaitedEnough = isOverdue && this.#backendTimeoutMs >= this.ttl / 3;
     this.#renewalTimer.set(hasWaitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
   }
@@ -181,7 +181,8 @@ export class KeepAlive extends HoldValidity {
   }
 
   #confirm(renewal: Renewal, background: boolean): void {
-    const { ttl, askedAt: sentAt } = renewal;
+    const { ttl } = renewal;
+    const sentAt = renewal.askedAt;
     this.failure = undefined;
     const isNewest = renewal.confirm();
     if (background) {

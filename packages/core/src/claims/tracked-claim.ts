@@ -56,11 +56,10 @@ const inBackground = { background: true };
  */
 export class TrackedClaim {
   readonly claim: Claim;
-  /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
-  releaseFailure: unknown;
   readonly #claimOptions: ClaimOptions;
   readonly #latency: LatencyEstimate;
   readonly #attempts = new UnansweredAttempts();
+  #releaseFailure: unknown;
   #wasGranted = false;
   #isGivenUp = false;
 
@@ -71,12 +70,17 @@ export class TrackedClaim {
     this.#latency = latency;
   }
 
+  /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
+  get releaseFailure(): unknown {
+    return this.#releaseFailure;
+  }
+
   /**
    * True if, after `expire`, the claim still needs a release once its lease has run out. The adapter may keep state for
    * a claim that joined a queue, and a lease whose new expiry was not confirmed may last too long.
    */
   get needsLateRelease(): boolean {
-    return this.#claimOptions.waitTimeout !== 0 || this.releaseFailure !== undefined;
+    return this.#claimOptions.waitTimeout !== 0 || this.#releaseFailure !== undefined;
   }
 
   /**
@@ -88,8 +92,8 @@ export class TrackedClaim {
   }
 
   /** Takes over an attempt that was already sent, and treats it as if `tryAcquire` had sent it. */
-  follow({ answer: reply, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
-    return this.#attempt(() => reply, deadline, asked);
+  follow({ answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
+    return this.#attempt(() => answer, deadline, asked);
   }
 
   /** Tracks one attempt. `call` sends the request that acquires the lock for this claim. */
@@ -219,12 +223,12 @@ export class TrackedClaim {
     const createTimeoutError = () => silenceError(this.#claimOptions.key, sentAt);
     return withDeadline(step, this.#replyDeadline(sentAt, until), createTimeoutError, options).then(
       () => {
-        this.releaseFailure = undefined;
+        this.#releaseFailure = undefined;
         // A claim that never held the lock may release without a request, which would distort the latency estimate.
         if (this.#wasGranted) this.#latency.answered(monotonicNow() - sentAt);
       },
       async (error: unknown) => {
-        this.releaseFailure = error;
+        this.#releaseFailure = error;
         const delayMs = backoff(failures);
         // Resolve with a masked copy, because some thrown values throw again when a promise is resolved with them.
         if (isPermanent(error) || monotonicNow() + delayMs >= until) return masked(error) ?? createTimeoutError();

@@ -101,7 +101,7 @@ export class Hold implements KeepAliveListener {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
-  /** Records that a handle was released, or that it wants the lock kept until `end`. Returns true if it was the last. */
+  /** Removes a handle, which may want the lock kept until `end`. Returns true if it was the last handle. */
   removeHandle(end?: number): boolean {
     if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
     this.shares -= 1;

@@ -5,8 +5,9 @@ import { monotonicNow } from "./clock.js";
 // module loads.
 const machineNow = () => process.uptime() * 1_000;
 const wallNow = Date.now.bind(Date);
-// On Linux, /proc/uptime has a resolution of 10 ms. Other platforms may report whole seconds.
-const resolutionMs = process.platform === "linux" ? 100 : 2_000;
+// On Linux, /proc/uptime has a resolution of 10 ms. Other platforms may report whole seconds. A suspend must
+// last well over that to be detected.
+const minSuspendMs = process.platform === "linux" ? 100 : 2_000;
 
 /**
  * A timestamp on the monotonic clock that can also detect a system suspend. Create one just before you send a request,
@@ -22,7 +23,7 @@ export class Instant {
    * server's clock does not. This is computed on demand, because a polling timer would wake every idle process.
    */
   get suspendedSince(): boolean {
-    return uptimeOffset() - this.#uptimeOffset > resolutionMs;
+    return uptimeOffset() - this.#uptimeOffset > minSuspendMs;
   }
 }
 
@@ -41,7 +42,7 @@ function uptimeOffset(): number {
   checkedAt = now;
   const wall = now - machineNow();
   // On the first call the cached offset is NaN, so this comparison is false.
-  const isCacheValid = Math.abs(wall - cachedOffsets.wall) < resolutionMs / 2;
+  const isCacheValid = Math.abs(wall - cachedOffsets.wall) < minSuspendMs / 2;
   if (!isCacheValid) cachedOffsets = { wall, uptime: uptime() * 1_000 - machineNow() };
   return cachedOffsets.uptime;
 }

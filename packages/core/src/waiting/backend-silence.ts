@@ -23,9 +23,9 @@ export class OutageDetector {
   readonly #key: string;
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
-  /** The claims that are waiting for a reply, oldest first. A group stands in for a claim whose session ended first. */
+  /** The claims that are waiting for a reply, oldest first. If a claim's session ends, its group replaces it. */
   readonly #outstanding: (QueuedClaim | WaiterGroup)[] = [];
-  /** The most recent error since the backend was last up to date with its replies. */
+  /** The most recent error. It is cleared when no reply is outstanding any more. */
   #lastFailure: unknown;
   #timer: DeadlineTimer | undefined;
   /** When the timer fires. No waiter can be overdue before then. */
@@ -127,8 +127,9 @@ export class OutageDetector {
 
   #scheduleCheckForOldest({ waiters: [first], request }: WaiterGroup): void {
     const since = this.#outageSince;
-    if (since !== undefined && first !== undefined)
+    if (since !== undefined && first !== undefined) {
       this.#scheduleCheck(Math.max(since, first.since) + request.backendTimeout);
+    }
   }
 
   #scheduleCheck(dueAt: number): void {

@@ -53,7 +53,7 @@ export class QueuedClaim {
   }
 
   /**
-   * Waits until the backend signals that another attempt may succeed. Call it after a refusal, and call `pollDelay`
+   * Waits until the backend signals that another attempt may succeed. Call it after a refusal, and call `waitForPoll`
    * afterwards.
    */
   waitTurn(): Promise<void> | undefined {
@@ -65,8 +65,8 @@ export class QueuedClaim {
     return claim.waitTurn(this.#wait.signal);
   }
 
-  /** Returns the delay before the next attempt, or `undefined` if `waitTurn` has already waited. */
-  pollDelay(): Promise<void> | undefined {
+  /** Sleeps until the next poll. Returns `undefined` instead of a promise if `waitTurn` has already waited. */
+  waitForPoll(): Promise<void> | undefined {
     this.#polls += 1;
     if (this.#wait instanceof WaitController) {
       this.#wait.recycle();

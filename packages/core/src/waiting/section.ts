@@ -64,8 +64,9 @@ export class Section {
     const isUpgrade = this.hold.mode === "shared" && mode === "exclusive";
     if (!reentrant || (isUpgrade && !isTryCall)) throw new LockReentryError(key, { upgrade: isUpgrade });
     const limitInUse = this.hold.request.limit;
-    if (limitInUse !== limit)
+    if (limitInUse !== limit) {
       throw new LockConfigError("limit", limit, `${limitInUse}, the limit of the enclosing withLock`, key);
+    }
     this.hold.checkAlive(alive);
     return !isUpgrade;
   }

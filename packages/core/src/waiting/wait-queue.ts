@@ -133,7 +133,7 @@ export class WaitQueue {
         if (grant !== undefined) return this.#onGranted(group, claim, grant);
         this.#onRefused(group, claim);
         if (!claim.isStopped) await claim.waitTurn();
-        const pollDelay = claim.round === round ? claim.pollDelay() : undefined;
+        const pollDelay = claim.round === round ? claim.waitForPoll() : undefined;
         if (pollDelay !== undefined) await pollDelay;
       } catch (error) {
         if (claim.round !== round) return;

@@ -28,12 +28,11 @@ export class WaiterGroup {
   readonly claims: QueuedClaim[] = [];
   /** The number of claims that can hold the lock at the same time. */
   readonly maxClaims: number;
-  /** The latest deadline of any waiter that has ever joined the group. */
-  lastDeadline = 0;
   /** Set when a claim's session ends: the monotonic time since which the group has had no reply. */
   unansweredSince: number | undefined;
   /** The number of consecutive session losses, which determines the backoff. */
   sessionLosses = 0;
+  #lastDeadline = 0;
   /** True if the last attempt found the lock held, so a call that joins now will have to wait. */
   #wasRefused = false;
   /** The `order` of the last waiter for which `contended` was emitted. */
@@ -45,6 +44,11 @@ export class WaiterGroup {
     this.request = request;
     this.groupKey = groupKey;
     this.maxClaims = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
+  }
+
+  /** The latest deadline of any waiter that has ever joined the group. */
+  get lastDeadline(): number {
+    return this.#lastDeadline;
   }
 
   /** True if the group may open another claim. */
@@ -59,7 +63,7 @@ export class WaiterGroup {
 
   join(waiter: Waiter, emitter: Emitter): void {
     this.waiters.push(waiter);
-    this.lastDeadline = Math.max(this.lastDeadline, waiter.deadline);
+    this.#lastDeadline = Math.max(this.#lastDeadline, waiter.deadline);
     if (this.#wasRefused) waiter.reportContended(emitter);
   }
 

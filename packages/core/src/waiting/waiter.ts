@@ -29,8 +29,7 @@ export class Waiter {
   onSettled: ((didAcquire: boolean) => void) | undefined;
   /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
   outerHolds: readonly Hold[] = [];
-  /** Creates the error for a timeout, which depends on whether the lock was held or the backend failed. */
-  createTimeoutError: () => LockError;
+  #createTimeoutError: () => LockError;
   #timeoutError: LockError | undefined;
   #isWaiting = true;
   #hasReportedContended = false;
@@ -47,7 +46,7 @@ export class Waiter {
     this.order = Waiter.#nextOrder;
     Waiter.#nextOrder += 1;
     this.request = request;
-    this.createTimeoutError = createTimeoutError;
+    this.#createTimeoutError = createTimeoutError;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
     this.outcome = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -75,8 +74,13 @@ export class Waiter {
    * in the old generation, where it would keep all the objects of the lock alive.
    */
   setCallbacks(createTimeoutError: () => LockError, onSettled: (didAcquire: boolean) => void): void {
-    this.createTimeoutError = createTimeoutError;
+    this.#createTimeoutError = createTimeoutError;
     this.onSettled = onSettled;
+  }
+
+  /** Creates the error for a timeout, which depends on whether the lock was held or the backend failed. */
+  createTimeoutError(): LockError {
+    return this.#createTimeoutError();
   }
 
   /** Emits `contended`, at most once per waiter. */
