@@ -72,7 +72,7 @@ export function withDeadline<Reply, Value = Reply>(
 /** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
 export function silenceError(key: string, since: number): LockBackendError {
   const elapsedMs = Math.round(monotonicNow() - since);
-  const message = `the backend did not answer a request for "${key}" within ${elapsedMs} ms`;
+  const message = `the backend did not answer within ${elapsedMs} ms for key "${key}"`;
   return new LockBackendError(message, { key, retryable: true });
 }
 
