@@ -65,7 +65,7 @@ describe("a hold that is kept alive", () => {
     const lock = await locks.acquire("k", { ttl: 1_000, autoRenew: false });
     await vi.advanceTimersByTimeAsync(800);
     lock.throwIfLost(100);
-    expect(() => lock.throwIfLost(500)).toThrow(/certain for \d+ ms more, 500 were asked for/);
+    expect(() => lock.throwIfLost(500)).toThrow(/guaranteed for another \d+ ms, less than the required 500 ms/);
     expect(lock.signal.aborted).toBe(false);
     lock.throwIfLost();
   });

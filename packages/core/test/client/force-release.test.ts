@@ -109,7 +109,7 @@ test("of two readers of the same locks, only the one with the token is told", as
 
 test("where nothing can take a lock away, the call rejects after the grace, and the holder stays asked", async () => {
   const { operator, lock, fencingToken } = await held("inspect", "revoke");
-  await expect(operator.forceRelease("k", { fencingToken, grace: 0 })).rejects.toThrow(/"web:1" has not given "k" up/);
+  await expect(operator.forceRelease("k", { fencingToken, grace: 0 })).rejects.toThrow(/"web:1" did not release "k"/);
   await vi.advanceTimersByTimeAsync(10_001);
   expect(lock.signal.aborted).toBe(true);
 });

@@ -249,7 +249,7 @@ describe("a bad backend", () => {
     const several = await refusal(() => locks.acquire(["a", "b"] as unknown as string));
     expect(several.message).toContain("acquireAll");
     const turned = await refusal(() => locks.withLock((() => {}) as unknown as string, "a" as unknown as () => void));
-    expect(turned.message).toContain("behind the key");
+    expect(turned.message).toContain("after the key");
   });
 
   test("is one that does not give what is required: both sides are named", async () => {

@@ -140,7 +140,7 @@ describe("a key behind a prefix", () => {
       expect(await (await locks.acquire(half)).release()).toBe(true);
       const error = await refusal(() => locks.acquire(`${half}x`));
       expect(error).toMatchObject({ field: "key" });
-      expect(error.message).toContain("at most 512 bytes in UTF-8, for it comes behind the prefix");
+      expect(error.message).toContain("at most 512 bytes in UTF-8, because it follows the prefix");
       expect((await refusal(() => locks.acquireAll(["a", `${half}x`]))).field).toBe("key");
     }
   });
@@ -175,7 +175,7 @@ test("stripes behind a prefix are refused all together, or none is", async () =>
     const room = 1_024 - 7 - `#${stripes - 1}/${stripes}`.length;
     const error = await refusal(() => striped(locks, "s".repeat(room + 1), stripes));
     expect(error.field).toBe("name");
-    expect(error.message).toContain("it comes behind the prefix");
+    expect(error.message).toContain("it follows the prefix");
     const widest = striped(locks, "s".repeat(room), stripes);
     for (let key = 0; key < 20; key++) await widest.withLock(`k${key}`, () => {});
   }

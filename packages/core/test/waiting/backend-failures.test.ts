@@ -240,7 +240,7 @@ test("a wait that ends for want of an answer says what went wrong last", async (
   await using locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(refused) }), { backendTimeout: 100 });
   await expect(locks.acquire("k")).rejects.toMatchObject({
     code: "LOCK_BACKEND",
-    message: 'the backend gave no answer about "k" for 100 ms: the certificate has expired',
+    message: 'Cannot acquire "k" after trying for 100 ms: the certificate has expired',
     cause: refused,
   });
 });

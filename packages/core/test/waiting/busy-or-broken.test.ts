@@ -60,7 +60,7 @@ test("a wait that ends after the last call failed says what failed, not that the
   expect(before).toBeInstanceOf(LockTimeoutError);
   expect(during).toBeInstanceOf(LockBackendError);
   expect(during).toMatchObject({ key: "k", retryable: true, cause: refused });
-  expect(during?.message).toMatch(/^the backend gave no answer about "k" for 1\d\d ms: .*connect ECONNREFUSED/);
+  expect(during?.message).toMatch(/^Cannot acquire "k" after trying for 1\d\d ms: .*connect ECONNREFUSED/);
   expect(during?.stack).toContain("busy-or-broken.test.ts");
   expect(after).toBeInstanceOf(LockTimeoutError);
   broken = true;
@@ -77,9 +77,13 @@ test("a wait that ends while a call is unanswered says so, with and without earl
   setTimeout(() => (silent = true), 100);
   const first = await failure(locks.acquire("k", { waitTimeout: 300 }));
   expect(first).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-  expect(first.message).toMatch(/^the backend gave no answer about "k" for (?:1[89]\d|200) ms$/);
+  expect(first.message).toMatch(
+    /^Cannot acquire "k": the backend did not answer for (?:1[89]\d|200) ms\. Check the server and the network\.$/,
+  );
   const second = await failure(locks.acquire("j", { waitTimeout: 60 }));
-  expect(second.message).toBe('the backend gave no answer about "j" for 60 ms');
+  expect(second.message).toBe(
+    'Cannot acquire "j": the backend did not answer for 60 ms. Check the server and the network.',
+  );
   silent = false;
   await holder.release();
 });

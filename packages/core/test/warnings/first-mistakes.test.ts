@@ -36,8 +36,8 @@ const refused = async () => {
 };
 
 test.each([
-  ["is silent", never, "the backend has given no answer for 1000 ms: is the server running"],
-  ["refuses", refused, "for 1000 ms (connect ECONNREFUSED 127.0.0.1:6379): is the server running"],
+  ["is silent", never, "The backend has given no answer for 1000 ms. Check that the server is running"],
+  ["refuses", refused, "for 1000 ms (connect ECONNREFUSED 127.0.0.1:6379). Check that the server is running"],
 ])("a backend that %s from the beginning is told after a second, once", async (_, tryAcquire, message) => {
   const { locks, heard } = await open(faulty({ tryAcquire }));
   const calls = ["a", "b"].map((key) => locks.acquire(key, { backendTimeout: 5_000 }));
