@@ -8,91 +8,100 @@ import { withDeadline } from "../time/with-deadline.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
 import { Renewal } from "./renewal.js";
 import { renewalTime } from "./renewal-time.js";
-import type { LeaseTerms } from "./requested-lease.js";
+import type { LeaseOptions } from "./requested-lease.js";
 
-/** The request for a hold, as far as `KeepAlive` needs it. */
-export interface KeepAliveTerms extends LeaseTerms {
-  /** ms that one call to the backend may take; default 10 000. */
+/** The lock options that `KeepAlive` needs. */
+export interface KeepAliveTerms extends LeaseOptions {
+  /** The timeout for one request to the backend, in milliseconds. Default: 10 000. */
   readonly backendTimeout?: number | undefined;
 }
 
-/** Hears what becomes of a hold. */
+/** Receives the renewal and loss events of a hold. Durations are in milliseconds. */
 export interface KeepAliveListener {
-  /** `took`: ms from the request to the answer. */
+  /** A renewal succeeded. `took` is its round-trip time. */
   renewed?(took: number): void;
-  /** One renewal failed. `remaining`: ms for which the hold is still certain. */
+  /** A renewal failed. The lock is still known to be held for `remaining` milliseconds. */
   renewFailed?(error: unknown, remaining: number): void;
-  /** Called once, after `signal` aborted. */
+  /** Called once when the lock is lost, after `signal` has aborted. */
   lost?(reason: LockLostError): void;
 }
 
-const idle = Promise.resolve();
-const none: readonly Promise<unknown>[] = [];
+const emptyQueue = Promise.resolve();
+const noRequests: readonly Promise<unknown>[] = [];
 
-/** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
+/** Renews a hold until it is given up or lost. `HoldValidity` tracks whether the lock is still held. */
 export class KeepAlive extends HoldValidity {
-  /** The calls that may still take effect. Each resolves when its answer came. Nobody may be waiting for it any more. */
-  unanswered: readonly Promise<unknown>[] = none;
+  /**
+   * The requests in flight, including those that have timed out but may still take effect. Each promise resolves when
+   * its request settles.
+   */
+  unanswered: readonly Promise<unknown>[] = noRequests;
   readonly #listener: KeepAliveListener;
-  readonly #backendTimeout: number;
-  /** Made for the first renewal, or for a hold without any: most holds are over before that. */
-  #expiry: DeadlineTimer | undefined;
-  readonly #nextRenewal = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
-  /** Resolves when the next call may be sent. */
-  #turn = idle;
-  #stopListening: (() => void) | undefined;
+  readonly #backendTimeoutMs: number;
+  /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
+  #expiryTimer: DeadlineTimer | undefined;
+  readonly #renewalTimer = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
+  /** The tail of the request queue. It resolves when the next request may be sent. */
+  #queueTail = emptyQueue;
+  readonly #unsubscribe: (() => void) | undefined;
 
-  constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener: KeepAliveListener = {}) {
-    super(claim, start, terms);
+  constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener: KeepAliveListener = {}) {
+    super(claim, start, options);
     this.#listener = listener;
-    this.#backendTimeout = terms.backendTimeout ?? defaultBackendTimeout;
+    this.#backendTimeoutMs = options.backendTimeout ?? defaultBackendTimeout;
     this.#setTimers(start.asked.at, this.ttl);
     const { lost } = claim;
-    if (lost) this.#stopListening = onAbort(lost, () => this.loseAtBackend(lost.reason));
+    if (lost) this.#unsubscribe = onAbort(lost, () => this.loseAtBackend(lost.reason));
   }
 
   /**
-   * Restarts the lease at `ttl` ms, which later renewals keep; default: the ttl as before. Rejects with `LockLostError`
-   * when the hold is gone, and with `LockBackendError` when nobody knows.
+   * Renews the lease now. If `ttl` is given, it applies to this and all later renewals. Rejects with `LockLostError` if
+   * the lock is lost, and with `LockBackendError` if the outcome is unknown.
    */
   async extend(ttl?: number): Promise<void> {
     this.throwIfLost();
-    await this.#forCaller((limit) => this.#renew(this.#begin(ttl ?? this.requested.ttl), limit, false));
+    await this.#runWhileHeld((deadline) => this.#renew(this.#beginRenewal(ttl ?? this.requested.ttl), deadline, false));
   }
 
-  /** Runs a step on the claim between two renewals. Rejects with `LockLostError` when the hold is gone then. */
+  /**
+   * Runs an operation on the claim, such as a downgrade, between two renewals. Rejects with `LockLostError` if the lock
+   * is lost before or after it.
+   */
   change(step: () => Promise<void>): Promise<void> {
-    const silent = () => this.#silenceError("a change");
-    return this.#forCaller((limit) => withDeadline(() => this.#track(step()), limit, silent, { background: false }));
+    const createTimeoutError = () => this.#timeoutError("a change");
+    return this.#runWhileHeld((deadline) =>
+      withDeadline(() => this.#track(step()), deadline, createTimeoutError, { background: false }),
+    );
   }
 
   protected override stopTimers(): void {
-    this.#expiry?.clear();
-    this.#nextRenewal.clear();
-    this.#stopListening?.();
+    this.#expiryTimer?.clear();
+    this.#renewalTimer.clear();
+    this.#unsubscribe?.();
   }
 
   protected override reportLoss(reason: LockLostError): void {
     this.#listener.lost?.(reason);
   }
 
-  /** `span`: ms that the lease lasts from `from` on. */
-  #setTimers(from: number, span: number): void {
-    const next = renewalTime(from, span);
-    const keep = this.requested.autoRenew || !this.leased;
-    const renews = this.claim.renew !== undefined && keep && next < this.requested.renewUntil;
-    if (renews) this.#nextRenewal.set(next);
-    // The renewal sets it before it asks: most holds are over before that.
-    if (renews && next < this.deadline) this.#expiry?.clear();
+  /** Schedules the next renewal, or the expiry check, for a lease that lasts `durationMs` starting at `from`. */
+  #setTimers(from: number, durationMs: number): void {
+    const renewAt = renewalTime(from, durationMs);
+    // A session needs heartbeats even with `autoRenew: false`.
+    const shouldRenew = this.requested.autoRenew || !this.leased;
+    const willRenew = this.claim.renew !== undefined && shouldRenew && renewAt < this.requested.renewUntil;
+    if (willRenew) this.#renewalTimer.set(renewAt);
+    // If a renewal comes first, it starts the expiry timer itself. Most holds end before that, which saves a timer.
+    if (willRenew && renewAt < this.deadline) this.#expiryTimer?.clear();
     else this.#watchExpiry();
   }
 
   #watchExpiry(): void {
-    this.#expiry ??= new DeadlineTimer(() => this.#checkExpiry(), { background: true });
-    this.#expiry.set(this.deadline);
+    this.#expiryTimer ??= new DeadlineTimer(() => this.#checkExpiry(), { background: true });
+    this.#expiryTimer.set(this.deadline);
   }
 
-  /** The deadline came, or has moved since the timer was set. */
+  /** The deadline may have moved since the timer was set. If so, wait for the new deadline. */
   #checkExpiry(): void {
     if (this.loss() === undefined) this.#watchExpiry();
   }
@@ -100,31 +109,32 @@ export class KeepAlive extends HoldValidity {
   #renewInBackground(): void {
     if (this.loss() !== undefined) return;
     this.#watchExpiry();
-    void this.#inTurn(async (limit) => {
+    void this.#enqueue(async (deadline) => {
       if (this.ended) return;
-      const renewal = this.#begin(this.requested.ttl);
-      await this.#renew(renewal, limit, true).catch((error: unknown) => this.#retry(renewal, error));
+      const renewal = this.#beginRenewal(this.requested.ttl);
+      await this.#renew(renewal, deadline, true).catch((error: unknown) => this.#scheduleRetry(renewal, error));
     });
   }
 
-  #retry({ overdue }: Renewal, error: unknown): void {
+  #scheduleRetry({ isOverdue }: Renewal, error: unknown): void {
     if (this.ended) return;
     this.failure = error;
     const now = monotonicNow();
     this.#listener.renewFailed?.(error, this.deadline - now);
-    // The listener may have given it up.
+    // The listener may have released the lock.
     if (now >= this.requested.renewUntil || this.ended) return;
-    // The answer may still come. But when it does, the next one has to be on its way.
-    const waitedEnough = overdue && this.#backendTimeout >= this.ttl / 3;
-    this.#nextRenewal.set(waitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
+    // Retry immediately if the request has already waited a third of the ttl. Its reply may still arrive, but by then
+    // the next renewal must be in flight.
+    const hasWaitedEnough = isOverdue && this.#backendTimeoutMs >= this.ttl / 3;
+    this.#renewalTimer.set(hasWaitedEnough ? now : now + Math.min(1_000, this.ttl / 10));
   }
 
-  /** Makes a call for somebody who needs the hold before and after it. */
-  async #forCaller(call: (limit: number) => Promise<void>): Promise<void> {
+  /** Queues a request on behalf of a caller, and verifies that the lock is held both before and after it. */
+  async #runWhileHeld(call: (deadline: number) => Promise<void>): Promise<void> {
     try {
-      await this.#inTurn((limit) => {
+      await this.#enqueue((deadline) => {
         this.throwIfLost();
-        return call(limit);
+        return call(deadline);
       });
       this.throwIfLost();
     } catch (error) {
@@ -132,65 +142,75 @@ export class KeepAlive extends HoldValidity {
     }
   }
 
-  /** Makes one call at a time, as long as each is answered by its `limit` (monotonic ms). */
-  #inTurn(call: (limit: number) => Promise<void>): Promise<void> {
-    // There has to be time for further requests before the hold ends.
-    const patience = () => Math.min(this.#backendTimeout, Math.max(this.ttl / 3, 5));
-    const done = this.#turn.then(() => call(Math.min(this.deadline, monotonicNow() + patience())));
-    // The caller hears of an error; the next call only has to wait.
-    this.#turn = done.catch(() => {});
+  /** Serializes requests: each starts when the previous one has settled or timed out. `call` receives its deadline. */
+  #enqueue(call: (deadline: number) => Promise<void>): Promise<void> {
+    // Time out after a third of the ttl, to leave time for retries before the lease expires.
+    const timeoutMs = () => Math.min(this.#backendTimeoutMs, Math.max(this.ttl / 3, 5));
+    const done = this.#queueTail.then(() => call(Math.min(this.deadline, monotonicNow() + timeoutMs())));
+    // The caller handles the error through the returned promise. The next request only needs to wait.
+    this.#queueTail = done.catch(() => {});
     return done;
   }
 
-  #begin(ttl: number): Renewal {
+  #beginRenewal(ttl: number): Renewal {
     const renewal = new Renewal(this.lease, ttl, this.claim.ttl);
-    if (!renewal.shortens) return renewal;
-    // The shorter lease may be in force from now on, and its next renewal cannot wait as long as this answer may take.
+    if (!renewal.shortensLease) return renewal;
+    // The shorter lease may take effect at any moment, so its next renewal must not queue behind this request.
     this.requested.setTtl(ttl, renewal.askedAt);
     this.#setTimers(renewal.askedAt, renewal.provenTtl);
-    this.#turn = idle;
+    this.#queueTail = emptyQueue;
     return renewal;
   }
 
-  /** Waits for the answer until `limit` (monotonic ms). A later answer counts all the same. */
-  #renew(renewal: Renewal, limit: number, background: boolean): Promise<void> {
+  /** Sends a renewal and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
+  #renew(renewal: Renewal, deadline: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
-      if (!(await this.#track(renewal.send(this.claim)))) this.loseAtBackend();
-      // A late answer proves nothing for a hold that has ended by now.
-      else if (!this.ended) this.#confirm(renewal, background);
+      const isHeld = await this.#track(renewal.send(this.claim));
+      if (!isHeld) {
+        this.loseAtBackend();
+        return;
+      }
+      // A late reply must not revive a hold that has already ended.
+      if (!this.ended) this.#confirm(renewal, background);
     };
-    const silent = (): Error => {
-      renewal.overdue = true;
-      return this.#silenceError("a renewal");
+    const createTimeoutError = (): Error => {
+      renewal.isOverdue = true;
+      return this.#timeoutError("a renewal");
     };
-    return withDeadline(send, limit, silent, { background });
+    return withDeadline(send, deadline, createTimeoutError, { background });
   }
 
   #confirm(renewal: Renewal, background: boolean): void {
-    const { ttl, askedAt } = renewal;
+    const { ttl } = renewal;
+    const sentAt = renewal.askedAt;
     this.failure = undefined;
     const isNewest = renewal.confirm();
-    // An answer may come after that to a later `extend`.
-    const sets = background ? isNewest && this.requested.autoRenew : askedAt >= this.requested.ttlSince;
-    if (!background && sets) this.requested.setTtl(ttl, askedAt);
-    // A heartbeat keeps a session alive; only `extend` moves the end of a hold that is not to be renewed.
-    if (sets) this.requested.restart(askedAt);
-    // After an overdue one, the next renewal is planned already.
-    if (renewal.overdue) this.#watchExpiry();
-    else this.#setTimers(askedAt, renewal.provenTtl);
-    this.#listener.renewed?.(monotonicNow() - askedAt);
+    if (background) {
+      // With `autoRenew: false` this was a session heartbeat, which must not lengthen the hold.
+      if (isNewest && this.requested.autoRenew) this.requested.restart(sentAt);
+    } else if (sentAt >= this.requested.ttlSince) {
+      // Replies can arrive out of order, so only the latest `extend` sets the ttl.
+      this.requested.setTtl(ttl, sentAt);
+      this.requested.restart(sentAt);
+    }
+    // If this renewal timed out, the next one is already scheduled.
+    if (renewal.isOverdue) this.#watchExpiry();
+    else this.#setTimers(sentAt, renewal.provenTtl);
+    this.#listener.renewed?.(monotonicNow() - sentAt);
   }
 
-  /** Returns the same promise. */
+  /** Lists the request in `unanswered` until it settles. Returns the same promise. */
   #track<Value>(call: Promise<Value>): Promise<Value> {
-    const forget = (): void => void (this.unanswered = this.unanswered.filter((other) => other !== settled));
+    const forget = (): void => {
+      this.unanswered = this.unanswered.filter((pending) => pending !== settled);
+    };
     const settled: Promise<unknown> = call.then(forget, forget);
     this.unanswered = [...this.unanswered, settled];
     return call;
   }
 
-  #silenceError(asked: string): LockBackendError {
-    const message = `the backend did not answer ${asked} of "${this.key}" in time`;
+  #timeoutError(operation: string): LockBackendError {
+    const message = `the backend did not answer ${operation} of "${this.key}" in time`;
     return new LockBackendError(message, { key: this.key, retryable: true });
   }
 }

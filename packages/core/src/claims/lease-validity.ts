@@ -4,152 +4,166 @@ import { driftMargin } from "../time/drift-margin.js";
 import { Instant } from "../time/instant.js";
 
 /**
- * ms after which a request that was never answered is taken for lost on its way: no adapter keeps a silent connection
- * that long.
+ * A request without a reply is assumed to have been dropped after this time, because no adapter keeps an unresponsive
+ * connection open that long.
  */
-const longestDoubt = 10_000;
+const maxInFlightMs = 10_000;
 
-/** The entry of one `Renewal`. */
+/** The record that `LeaseValidity` keeps for one renewal request. */
 export interface LeaseRestart {
+  /** The moment just before the request was sent. */
   readonly asked: Instant;
-  /** ms that were asked for. */
+  /** The requested ttl, in milliseconds. */
   readonly ttl: number;
   /**
-   * ms that the lease certainly lasts if the request takes effect: the shortest ttl of all requests that are on their
-   * way with it.
+   * The lease duration that a successful reply proves, in milliseconds. This is the shortest ttl among this request and
+   * all requests that overlap it.
    */
   readonly provenTtl: number;
 }
 
 /**
- * Returns the monotonic ms up to which a claim is certainly held, after a success of the request that was sent at
- * `asked`.
+ * Returns the monotonic time until which a claim certainly holds its lock, given that the request sent at `sent`
+ * succeeded.
  */
-export function certainUntil(claim: Claim, asked: Instant, ttl: number): number {
-  if (asked.suspendedSince || claim.lost?.aborted) return Number.NEGATIVE_INFINITY;
-  return "certainUntil" in claim ? claim.certainUntil() : leaseEnd(asked.at, claim.ttl ?? ttl);
+export function certainUntil(claim: Claim, sent: Instant, ttl: number): number {
+  if (sent.suspendedSince || claim.lost?.aborted) return Number.NEGATIVE_INFINITY;
+  return "certainUntil" in claim ? claim.certainUntil() : leaseEnd(sent.at, claim.ttl ?? ttl);
+}
+
+/** Returns the monotonic time until which a lease requested at `sentAt` certainly lasts, allowing for clock drift. */
+export function leaseEnd(sentAt: number, ttl: number): number {
+  return sentAt + ttl - driftMargin(ttl);
+}
+
+/** True if the lock is certainly held for at least another half of its ttl. */
+export function isFresh(claim: Claim, sent: Instant, ttl: number): boolean {
+  return certainUntil(claim, sent, ttl) - monotonicNow() >= (claim.ttl ?? ttl) / 2;
 }
 
 /**
- * Returns the monotonic ms up to which a lease certainly lasts that was asked for at `askedAt`: its end, less what the
- * two clocks may drift apart meanwhile.
- */
-export function leaseEnd(askedAt: number, ttl: number): number {
-  return askedAt + ttl - driftMargin(ttl);
-}
-
-/** True if a hold is certain now, and for at least half of its ttl more. */
-export function isFresh(claim: Claim, asked: Instant, ttl: number): boolean {
-  return certainUntil(claim, asked, ttl) - monotonicNow() >= (claim.ttl ?? ttl) / 2;
-}
-
-/**
- * Computes the time up to which a lease is certain, from all requests and acknowledgements, in whatever order the
- * answers come.
+ * Computes how long a lease is certainly valid from the renewals that were sent and acknowledged. Replies may arrive in
+ * any order.
  *
- * An acknowledgement proves the lease from the time at which its request was sent. When several requests are on their
- * way together, nobody knows which one the server sees last. So each of them proves no more than the shortest of them
- * leaves. A `Renewal` makes the calls from `sending` on.
+ * An acknowledgement proves a lease that starts when its request was sent. If several requests overlap, the client
+ * cannot know which the server executes last, so none of them proves more than the shortest would leave. `Renewal`
+ * reports each request to this class, starting with `sending`.
  */
 export class LeaseValidity {
-  /** The newest request that was acknowledged. */
-  #asked: Instant;
+  /** When the newest acknowledged request was sent. */
+  #lastAcknowledged: Instant;
   #end: number;
-  /** Requests without an answer, each with the monotonic ms up to which its answer will prove the lease. */
-  #openRequests: Map<LeaseRestart, number> | undefined;
+  /** Requests in flight, each mapped to the expiry that its reply will prove. */
+  #inFlightMap: Map<LeaseRestart, number> | undefined;
   /**
-   * Requests that may still take effect, but can prove nothing any more: their ttl, and until when (monotonic ms) they
-   * count.
+   * Requests that can no longer prove anything but may still take effect. Maps each ttl to the time until which such a
+   * request may take effect.
    */
-  #doubtfulRequests: Map<number, number> | undefined;
+  #uncertainMap: Map<number, number> | undefined;
 
   /**
-   * For a lease that was started by the request at `asked`. Other attempts to start it may take effect until
-   * `doubtfulUntil` (monotonic ms).
+   * `sent` is when the request that started the lease was sent. Earlier attempts to start it may still take effect
+   * until `doubtfulUntil`.
    */
-  constructor(asked: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
-    this.#asked = asked;
-    this.#end = leaseEnd(asked.at, ttl);
-    if (doubtfulUntil > asked.at) this.#doubts.set(ttl, doubtfulUntil);
+  constructor(sent: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
+    this.#lastAcknowledged = sent;
+    this.#end = leaseEnd(sent.at, ttl);
+    if (doubtfulUntil > sent.at) this.#uncertain.set(ttl, doubtfulUntil);
   }
 
-  // Most leases are over before they are renewed: the maps are made for the first renewal.
-  get #open(): Map<LeaseRestart, number> {
-    return (this.#openRequests ??= new Map());
+  // The maps are created lazily, because most leases are released before their first renewal.
+  get #inFlight(): Map<LeaseRestart, number> {
+    this.#inFlightMap ??= new Map();
+    return this.#inFlightMap;
   }
 
-  get #doubts(): Map<number, number> {
-    return (this.#doubtfulRequests ??= new Map());
+  get #uncertain(): Map<number, number> {
+    this.#uncertainMap ??= new Map();
+    return this.#uncertainMap;
   }
 
-  /** Monotonic ms up to which the lease is certain. */
+  /** The monotonic time until which the lease is certainly valid. */
   get end(): number {
     return this.#end;
   }
 
-  /** True if the machine was suspended since the newest acknowledged request: then `end` proves nothing. */
+  /** True if the machine has been suspended since the newest acknowledged request, which makes `end` meaningless. */
   get suspended(): boolean {
-    return this.#asked.suspendedSince;
-  }
-
-  /** The newest acknowledged request, unless a request without an answer may still change the lease. */
-  get settledBy(): Instant | undefined {
-    return this.#isSettled ? this.#asked : undefined;
-  }
-
-  get #isSettled(): boolean {
-    return !this.#openRequests?.size && !this.#doubtfulRequests?.size;
+    return this.#lastAcknowledged.suspendedSince;
   }
 
   /**
-   * Notes a request that is about to be sent. Call it before the send: from then on a shorter lease may be in force,
-   * whatever was proven before.
+   * When the newest acknowledged request was sent, or `undefined` if a request with an unknown outcome may still change
+   * the lease.
+   */
+  get settledBy(): Instant | undefined {
+    return this.#isSettled ? this.#lastAcknowledged : undefined;
+  }
+
+  get #isSettled(): boolean {
+    return !this.#inFlightMap?.size && !this.#uncertainMap?.size;
+  }
+
+  /**
+   * Records a renewal. Call this before you send it: once it is sent, a shorter ttl may take effect regardless of what
+   * earlier replies proved.
    */
   sending(ttl: number): LeaseRestart {
     const asked = new Instant();
-    const latest = leaseEnd(asked.at, ttl);
+    const maxEnd = leaseEnd(asked.at, ttl);
     const restart: LeaseRestart = {
       asked,
       ttl,
-      provenTtl: this.#isSettled ? ttl : this.#limitOthers(asked.at, ttl, latest),
+      provenTtl: this.#isSettled ? ttl : this.#capInFlight(asked.at, ttl, maxEnd),
     };
-    this.#end = Math.min(this.#end, latest);
-    this.#open.set(restart, leaseEnd(asked.at, restart.provenTtl));
+    this.#end = Math.min(this.#end, maxEnd);
+    this.#inFlight.set(restart, leaseEnd(asked.at, restart.provenTtl));
     return restart;
   }
 
-  /** Notes that the server confirmed the request. Returns true unless a newer request was confirmed before it. */
+  /** Records that the server confirmed the request. Returns false if a newer request was confirmed first. */
   confirmed(restart: LeaseRestart): boolean {
-    this.#end = Math.max(this.#end, this.#open.get(restart) ?? this.#end);
-    this.#open.delete(restart);
-    if (restart.asked.at < this.#asked.at) return false;
-    this.#asked = restart.asked;
+    this.#end = Math.max(this.#end, this.#inFlight.get(restart) ?? this.#end);
+    this.#inFlight.delete(restart);
+    if (restart.asked.at < this.#lastAcknowledged.at) return false;
+    this.#lastAcknowledged = restart.asked;
     return true;
   }
 
-  /** Notes that there will be no answer: the request may take effect or not. */
+  /** Records that no reply will arrive, so the outcome of the request is unknown. */
   unanswered(restart: LeaseRestart): void {
-    if (!this.#open.delete(restart)) return;
+    if (!this.#inFlight.has(restart)) return;
+    this.#inFlight.delete(restart);
     const { asked, ttl } = restart;
-    const until = asked.at + Math.max(ttl, longestDoubt);
-    this.#doubts.set(ttl, Math.max(this.#doubts.get(ttl) ?? until, until));
+    const until = asked.at + Math.max(ttl, maxInFlightMs);
+    this.#uncertain.set(ttl, Math.max(this.#uncertain.get(ttl) ?? until, until));
   }
 
-  /** Notes that the request certainly had no effect, and will have none. */
+  /** Records that the request had no effect and never will. */
   hadNoEffect(restart: LeaseRestart): void {
-    this.#open.delete(restart);
+    this.#inFlight.delete(restart);
   }
 
-  /** None of the other requests proves more than `latest` (monotonic ms) any more. Returns the shortest ttl of all of them. */
-  #limitOthers(now: number, ttl: number, latest: number): number {
-    this.#review(now);
-    for (const [other, end] of this.#open) this.#open.set(other, Math.min(end, latest));
-    return Math.min(ttl, ...this.#doubts.keys(), ...[...this.#open.keys()].map((other) => other.ttl));
+  /**
+   * Caps the expiry that the other in-flight requests can prove at `maxEnd`. Returns the shortest ttl among the new
+   * request and all requests that may still take effect.
+   */
+  #capInFlight(now: number, ttl: number, maxEnd: number): number {
+    this.#prune(now);
+    for (const [request, end] of this.#inFlight) this.#inFlight.set(request, Math.min(end, maxEnd));
+    return Math.min(ttl, ...this.#uncertain.keys(), ...[...this.#inFlight.keys()].map((request) => request.ttl));
   }
 
-  /** Keeps the maps small: a request whose answer could prove nothing more becomes a doubt, and a doubt ends. */
-  #review(now: number): void {
-    for (const [restart, end] of this.#open) if (end <= now) this.unanswered(restart);
-    for (const [ttl, until] of this.#doubts) if (until <= now) this.#doubts.delete(ttl);
+  /**
+   * Keeps the maps small. A request whose reply could no longer prove anything becomes uncertain, and an uncertain
+   * request is dropped once it can no longer take effect.
+   */
+  #prune(now: number): void {
+    for (const [restart, end] of this.#inFlight) {
+      if (end <= now) this.unanswered(restart);
+    }
+    for (const [ttl, until] of this.#uncertain) {
+      if (until <= now) this.#uncertain.delete(ttl);
+    }
   }
 }

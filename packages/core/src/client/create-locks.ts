@@ -5,26 +5,40 @@ import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
 import { listenToRoutes } from "../combinators/route-spelling.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
-import { locksFields } from "../contract/misplaced-option.js";
+import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
 import { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { answerThreads } from "../warnings/threads.js";
-import { askBackend } from "./ask-backend.js";
-import { countOpen } from "./open-locks.js";
+import { callBackend } from "./ask-backend.js";
+import { trackOpenLocks } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
 
 /**
- * Opens the locks of a backend. `where` is a URL, an entry, a configuration or the path of its file, or a provider,
- * which the caller closes. Without `where`, the backend is that of `DLOCK_URL`, of `DLOCK_CONFIG`, or of the nearest
- * `dlock.config.{json,js,mjs,ts}`, up to the folder of `package.json`.
+ * Creates the `Locks` for a backend. Create one per process and share it, because each has its own connections.
  *
- * Rejects with `LockConfigError`. Rejects with `LockBackendError` only with `connect: true`: otherwise the first call
- * that needs a server finds out that it is down.
+ * `where` can be a URL, a backend entry, a configuration object, the path of a configuration file, or a provider. If
+ * you pass a provider, you must close it yourself.
+ *
+ * Without `where`, dlock uses `DLOCK_URL`, then `DLOCK_CONFIG`, and then the nearest
+ * `dlock.config.{json,jsonc,js,mjs,ts}` in or above the working directory. It uses a file above the nearest
+ * `package.json` only if no other user could have written it.
+ *
+ * Rejects with `LockConfigError` if the configuration is invalid. With `connect: true`, it rejects with
+ * `LockBackendError` if the backend is unreachable. Otherwise it connects on first use.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ *
+ * const locks = await createLocks("redis://localhost:6379", { prefix: "shop:" });
+ * await locks.withLock("order:42", () => console.log("Only one process runs this at a time."));
+ * await locks.close();
+ * ```
  */
 export async function createLocks(where?: BackendSource, options: LocksOptions = {}): Promise<Locks> {
-  checkFields("options", options, locksFields);
+  checkFields("options", options, locksOptionNames);
   const defaults = checkDefaults(options);
   const prefix = options.prefix === undefined || options.prefix === "" ? "" : checkKey(options.prefix, "prefix");
   const connect = checkOneOf("connect", options.connect ?? false, [true, false]);
@@ -33,17 +47,17 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const { provider, close } = await openBackend(where, context);
   try {
     checkRequirements(provider.guarantees, options.require ?? {});
-    if (connect) await askBackend(async () => provider.connect?.(), defaults.backendTimeout);
+    if (connect) await callBackend(async () => provider.connect?.(), defaults.backendTimeout);
   } catch (error) {
-    await close().catch(() => {}); // the first error says more
+    await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
   answerThreads();
-  const closed = countOpen(where, emitter);
-  const stopListening = listenToRoutes(provider, context);
+  const onClosed = trackOpenLocks(where, emitter);
+  const unsubscribe = listenToRoutes(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
-    closed();
-    stopListening();
+    onClosed();
+    unsubscribe();
     return close();
   });
 }

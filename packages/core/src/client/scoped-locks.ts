@@ -5,7 +5,7 @@ import type { LockSet } from "../api/lock-set.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions, CloseOptions, TryOptions } from "../api/options.js";
-import { showAs } from "../api/show-as.js";
+import { setInspectOutput } from "../api/show-as.js";
 import { withJson } from "../api/with-json.js";
 import { awaitConfirmation } from "../claims/await-confirmation.js";
 import { checkDuration, checkFields } from "../contract/check.js";
@@ -24,13 +24,13 @@ import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
-import { askBackend } from "./ask-backend.js";
+import { callBackend } from "./ask-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
-import { holdersOfWholeKey, prefixTwice } from "./whole-key.js";
+import { holdersOfFullKey, doublePrefixNotice } from "./whole-key.js";
 
-/** The longest time, in ms, that `close` waits for releases, even if `backendTimeout` is longer. */
-const closeTimeout = 10_000;
+/** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
+const maxCloseWaitMs = 10_000;
 
 interface Scope {
   readonly coordinator: LockCoordinator;
@@ -38,27 +38,32 @@ interface Scope {
   readonly prefix: string;
 }
 
-/** The `Locks` that a user gets: all keys start with one prefix. */
+/**
+ * The implementation of `Locks`. It validates arguments, applies the prefix and the defaults, and delegates to the
+ * `LockCoordinator`.
+ */
 export class ScopedLocks implements Locks {
   static {
-    showAs(this.prototype, () => "Locks {}");
+    setInspectOutput(this.prototype, () => "Locks {}");
   }
 
-  /** Tells those who listen to these locks. Does nothing for locks of another copy of the package, or of a test. */
+  /**
+   * Emits a warning on `locks`. Does nothing if `locks` is a test double or comes from another copy of this package.
+   */
   static warn(locks: Locks, notice: ProviderNotice): void {
     if (#coordinator in locks) locks.#coordinator.emitter.warn(notice);
   }
 
-  /** Emits `tickEnded`, for the same locks as `warn`. */
+  /** Emits `tickEnded` on `locks`, with the same exceptions as `warn`. */
   static endTick(
     locks: Locks,
     key: string,
     owner: string | undefined,
-    ending: Omit<LockEvents["tickEnded"], "key" | "owner">,
+    details: Omit<LockEvents["tickEnded"], "key" | "owner">,
   ): void {
-    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hears("tickEnded")) return;
-    const call = { key: locks.#wholeKey(key), owner: owner ?? locks.#defaults.owner };
-    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...ending });
+    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hasListeners("tickEnded")) return;
+    const call = { key: locks.#fullKey(key), owner: owner ?? locks.#defaults.owner };
+    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...details });
   }
 
   /** Returns the internals that recipes need, or `undefined` for any other implementation of `Locks`. */
@@ -70,7 +75,7 @@ export class ScopedLocks implements Locks {
   readonly #coordinator: LockCoordinator;
   readonly #defaults: Defaults;
   readonly #prefix: string;
-  /** Closes what was opened for these locks. Left out for locks that `prefixed` made. */
+  /** Closes the backend that `createLocks` opened. `undefined` in the views that `prefixed` returns. */
   readonly #closeProvider: (() => Promise<void>) | undefined;
   #closing: Promise<void> | undefined;
 
@@ -96,7 +101,8 @@ export class ScopedLocks implements Locks {
   ): Promise<{ result: Result } | undefined> {
     const { options, task } = parseSectionArguments("tryWithLock", key, rest);
     const lock = await this.#coordinator.acquire(this.#request(key, options, true));
-    return lock && { result: await runAndRelease(lock, task) };
+    if (lock === undefined) return undefined;
+    return { result: await runAndRelease(lock, task) };
   }
 
   acquire(key: string, options?: AcquireOptions): Promise<Lock> {
@@ -111,22 +117,25 @@ export class ScopedLocks implements Locks {
     checkFields("options", options, acquireFields);
     const { waitTimeout = this.#defaults.waitTimeout } = options;
     if (Array.isArray(keys) && keys.length === 0) {
-      // Without a key, no request would notice bad options, closed locks or an aborted signal.
+      // With no keys, nothing else would detect invalid options, a closed `Locks` or an aborted signal.
       const { signal } = checkLockRequest("", options, this.#defaults, false);
       this.#coordinator.checkOpen();
       if (signal?.aborted) throw signal.reason;
     }
-    // Checks all keys before it asks for the first lock: whoever waits for that may be waiting for one that this section has.
+    // Check every key for re-entry before acquiring any. Otherwise this call could deadlock on an early key whose
+    // holder is waiting for a later key that the enclosing section holds.
     if (Array.isArray(keys)) {
-      for (const key of keys) if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
+      for (const key of keys) {
+        if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
+      }
     }
     const withTimeout = { ...options, waitTimeout };
-    const check = (all: readonly string[]) =>
+    const checkKeys = (sortedKeys: readonly string[]) =>
       checkCapacity(
         this.#coordinator.provider,
-        all.map((key) => this.#wholeKey(key)),
+        sortedKeys.map((key) => this.#fullKey(key)),
       );
-    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, check);
+    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, checkKeys);
   }
 
   prefixed(prefix: string): Locks {
@@ -135,17 +144,20 @@ export class ScopedLocks implements Locks {
 
   async inspect(key: string): Promise<LockStatus> {
     const { provider } = this.#coordinator;
-    const wholeKey = this.#wholeKey(key);
-    this.#coordinator.checkOpen(wholeKey);
+    const fullKey = this.#fullKey(key);
+    this.#coordinator.checkOpen(fullKey);
     const call = provider.inspect?.bind(provider);
-    if (!call) throw new LockConfigError("inspect", key, "a backend whose provider can inspect", wholeKey);
-    // The caller may go on to `forceRelease` with a token of the answer.
-    const look = async () => statusWithJson(await call(wholeKey, { keepTokens: true }));
-    const status = await askBackend(look, this.#defaults.backendTimeout, wholeKey);
+    if (!call) {
+      const message = `Cannot inspect "${fullKey}": this backend's provider does not implement inspect.`;
+      throw new LockConfigError("inspect", key, "a backend that supports inspect", fullKey, undefined, message);
+    }
+    // Request stable tokens, because the caller may pass one of them to `forceRelease`.
+    const readStatus = async () => statusWithJson(await call(fullKey, { keepTokens: true }));
+    const status = await callBackend(readStatus, this.#defaults.backendTimeout, fullKey);
     if (status.holders.length > 0) return status;
-    // This serves a warning only, so its failure must not cost the result.
-    const listed = await this.#holdersOfWholeKey(key).catch(() => []);
-    if (listed.length > 0) this.#coordinator.emitter.warn(prefixTwice("inspect", this.#prefix, key));
+    // This request only serves a warning, so its failure must not fail the call.
+    const listed = await this.#holdersOfFullKey(key).catch(() => []);
+    if (listed.length > 0) this.#coordinator.emitter.warn(doublePrefixNotice("inspect", this.#prefix, key));
     return status;
   }
 
@@ -153,14 +165,17 @@ export class ScopedLocks implements Locks {
     const { provider } = this.#coordinator;
     checkText("pattern", pattern);
     this.#coordinator.checkOpen();
-    if (!provider.list) throw new LockConfigError("list", pattern, "a backend whose provider can list its locks");
+    if (!provider.list) {
+      const message = "Cannot list locks: this backend's provider does not implement list.";
+      throw new LockConfigError("list", pattern, "a backend that supports list", undefined, undefined, message);
+    }
     try {
       for await (const found of provider.list(this.#prefix + pattern)) {
         const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
-        // A star in the prefix is no wildcard.
-        const isOurs =
+        // Filter again, because the provider treats a `*` in the prefix as a wildcard.
+        const isMatch =
           status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isOurs && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
+        if (isMatch && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);
@@ -169,16 +184,17 @@ export class ScopedLocks implements Locks {
 
   async forceRelease(key: string, options: ForceReleaseOptions): Promise<ForceReleaseResult> {
     const { backendTimeout } = this.#defaults;
-    const result = await forceRelease(this.#coordinator, this.#wholeKey(key), options, backendTimeout);
+    const result = await forceRelease(this.#coordinator, this.#fullKey(key), options, backendTimeout);
     if (result.ended.length > 0) return result;
-    const holders = await this.#holdersOfWholeKey(key);
+    const holders = await this.#holdersOfFullKey(key);
     if (holders.length === 0) return result;
-    // A token identifies its hold. With `any`, the caller may mean a key that begins with the prefix once more.
+    // The key may come from `list` and already include the prefix. A token identifies its hold, so it is safe to retry
+    // with the key as given. With `any` that would be a guess, because the caller may really mean the doubled prefix.
     if (options.any === undefined) {
       const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
       return { ended: listed.ended, certain: listed.certain && result.certain };
     }
-    this.#coordinator.emitter.warn(prefixTwice("forceRelease", this.#prefix, key));
+    this.#coordinator.emitter.warn(doublePrefixNotice("forceRelease", this.#prefix, key));
     return { ended: [], certain: false };
   }
 
@@ -195,29 +211,29 @@ export class ScopedLocks implements Locks {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // It cuts no grace short that somebody else has given.
+    // If `close` is already running, do not shorten its grace period.
     await (this.#closing ?? this.close());
   }
 
   async #close(grace: number, closeProvider: () => Promise<void>): Promise<void> {
-    await this.#coordinator.close(grace, Math.min(this.#defaults.backendTimeout, closeTimeout));
+    await this.#coordinator.close(grace, Math.min(this.#defaults.backendTimeout, maxCloseWaitMs));
     await keepProcessAlive(closeProvider());
   }
 
   #acquire(key: string, options?: AcquireOptions, held?: readonly LockHandle[]): Promise<LockHandle> {
-    // Only a single try is refused.
+    // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
     return this.#coordinator.acquire(this.#request(key, options), held) as Promise<LockHandle>;
   }
 
-  #request(key: string, options: AcquireOptions = {}, once = false): LockRequest {
-    return checkLockRequest(this.#wholeKey(key), options, this.#defaults, once);
+  #request(key: string, options: AcquireOptions = {}, isTryCall = false): LockRequest {
+    return checkLockRequest(this.#fullKey(key), options, this.#defaults, isTryCall);
   }
 
-  #holdersOfWholeKey(key: string): Promise<LockStatus["holders"]> {
-    return holdersOfWholeKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
+  #holdersOfFullKey(key: string): Promise<LockStatus["holders"]> {
+    return holdersOfFullKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
   }
 
-  #wholeKey(key: unknown): string {
+  #fullKey(key: unknown): string {
     return prefixedKey(this.#prefix, key);
   }
 }
@@ -228,9 +244,9 @@ function statusWithJson(status: LockStatus): LockStatus {
 
 async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
-    // Others of this process may have kept it from running since the lock was granted.
-    const over = lock.hold.keepAlive.loss();
-    if (over) throw new LockLostError(lock.key, "was lost before its task began", { cause: over });
+    // Other code in this process may have blocked the event loop since the lock was granted.
+    const earlyLoss = lock.hold.keepAlive.loss();
+    if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
     const result = await runInSection(lock, () => task(lock));
     const cause = lock.hold.keepAlive.loss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });

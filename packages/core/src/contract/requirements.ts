@@ -3,8 +3,8 @@ import { checkFields, checkOneOf } from "./check.js";
 import { type Guarantees, guaranteeValues } from "./guarantees.js";
 
 /**
- * The guarantees that a user needs: one value for each entry, or several of which any will do. Of `modes`, all are
- * needed.
+ * The guarantees that an application needs. Give one value per guarantee, or an array of values of which any is
+ * acceptable. For `modes`, all listed values are required.
  */
 export type Requirements = {
   readonly [Guarantee in keyof Guarantees]?: Guarantee extends "modes"
@@ -12,76 +12,80 @@ export type Requirements = {
     : Guarantees[Guarantee] | readonly Guarantees[Guarantee][] | undefined;
 };
 
-/** One guarantee that is weaker than required. */
+/** A guarantee that is weaker than required. */
 export interface Shortfall {
   readonly guarantee: keyof Guarantees;
   /** @deprecated Use `guarantee`. */
   readonly entry: keyof Guarantees;
+  /** The value that the application requires. */
   readonly required: string;
+  /** The value that the backend provides. */
   readonly given: string;
 }
 
-const names = Object.keys(guaranteeValues) as (keyof Guarantees)[]; // typed as strings by the library
+const names = Object.keys(guaranteeValues) as (keyof Guarantees)[];
 
 /**
- * The values of these guarantees are not stronger or weaker: `alive` has to be one of those that are required, `modes` has
- * to have all of them.
+ * These guarantees have no order from weak to strong. `alive` must match one of the required values, and `modes` must
+ * include all of them.
  */
 const unordered: readonly (keyof Guarantees)[] = ["alive", "modes"];
 
 /**
- * Lists where the guarantees fall short; empty when they suffice. Throws `LockConfigError` for guarantees and values that
- * do not exist.
+ * Returns the guarantees that do not meet the requirements. Throws `LockConfigError` if a requirement names an unknown
+ * guarantee or value.
  */
 export function shortfalls(guarantees: Guarantees, required: Requirements): readonly Shortfall[] {
   checkFields("require", required, names);
   return names.flatMap((guarantee) => {
-    const wanted = required[guarantee];
-    if (wanted === undefined) return [];
+    const requirement = required[guarantee];
+    if (requirement === undefined) return [];
     const strongestFirst: readonly unknown[] = guaranteeValues[guarantee];
-    const accepted = [wanted].flat();
-    if (accepted.length === 0 && guarantee !== "modes") checkOneOf(`require.${guarantee}`, wanted, strongestFirst);
-    for (const one of accepted) checkOneOf(`require.${guarantee}`, one, strongestFirst);
-    const given: readonly unknown[] = [guarantees[guarantee]].flat();
-    const least = Math.max(...accepted.map((one) => strongestFirst.indexOf(one)));
-    const sufficing: readonly unknown[] = unordered.includes(guarantee) ? accepted : strongestFirst.slice(0, least + 1);
-    const met =
+    const accepted = [requirement].flat();
+    if (accepted.length === 0 && guarantee !== "modes") checkOneOf(`require.${guarantee}`, requirement, strongestFirst);
+    for (const value of accepted) checkOneOf(`require.${guarantee}`, value, strongestFirst);
+    const provided: readonly unknown[] = [guarantees[guarantee]].flat();
+    const weakestIndex = Math.max(...accepted.map((value) => strongestFirst.indexOf(value)));
+    const sufficient: readonly unknown[] = unordered.includes(guarantee)
+      ? accepted
+      : strongestFirst.slice(0, weakestIndex + 1);
+    const isMet =
       guarantee === "modes"
-        ? accepted.every((one) => given.includes(one))
-        : sufficing.some((one) => given.includes(one));
-    if (met) return [];
-    const named = unordered.includes(guarantee) ? accepted : [strongestFirst[least]];
+        ? accepted.every((value) => provided.includes(value))
+        : sufficient.some((value) => provided.includes(value));
+    if (isMet) return [];
+    const named = unordered.includes(guarantee) ? accepted : [strongestFirst[weakestIndex]];
     return [
       {
         guarantee,
         entry: guarantee,
         required: named.join(guarantee === "modes" ? " and " : " or "),
-        given: given.join(", "),
+        given: provided.join(", "),
       },
     ];
   });
 }
 
-/** Throws `LockConfigError` that names both sides when the backend guarantees less than is required. */
+/** Throws a `LockConfigError` that names the required and the actual value if the backend guarantees too little. */
 export function checkRequirements(guarantees: Guarantees, required: Requirements): void {
-  const [short] = shortfalls(guarantees, required);
-  if (short !== undefined) throw new UnmetRequirement(short);
+  const [shortfall] = shortfalls(guarantees, required);
+  if (shortfall !== undefined) throw new UnmetRequirement(shortfall);
 }
 
 class UnmetRequirement extends LockConfigError {
-  readonly #short: Shortfall;
+  readonly #shortfall: Shortfall;
 
-  constructor(short: Shortfall, place = "") {
-    super(`${place}require.${short.guarantee}`, short.required, short.given);
-    this.#short = short;
-    const where = place.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
-    this.message = `${where}requires ${short.guarantee} ${short.required}; this backend guarantees ${short.given}`;
-    // The stack begins with the message.
+  constructor(shortfall: Shortfall, path = "") {
+    super(`${path}require.${shortfall.guarantee}`, shortfall.required, shortfall.given);
+    this.#shortfall = shortfall;
+    const prefix = path.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
+    this.message = `${prefix}requires ${shortfall.guarantee} ${shortfall.required}; this backend guarantees ${shortfall.given}`;
+    // Capture the stack again, because it starts with the message that was just replaced.
     Error.captureStackTrace(this, UnmetRequirement);
   }
 
-  override within(place: string): LockConfigError {
-    const inner = this.field.slice(0, -`require.${this.#short.guarantee}`.length);
-    return new UnmetRequirement(this.#short, `${place}${place.endsWith(" ") ? "" : "."}${inner}`);
+  override within(path: string): LockConfigError {
+    const inner = this.field.slice(0, -`require.${this.#shortfall.guarantee}`.length);
+    return new UnmetRequirement(this.#shortfall, `${path}${path.endsWith(" ") ? "" : "."}${inner}`);
   }
 }

@@ -4,47 +4,52 @@ import type { LatencyEstimate } from "../time/latency-estimate.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 
-/** ms; a server that is there needs less, also for its first connection. */
-const patience = 1_000;
+/** A running server replies sooner than this, even on the first connection. */
+const warnAfterMs = 1_000;
 
-/** Warns once if a call gets no answer and there has never been one: then the address is wrong, or the server does not run. */
-export class FirstAnswer {
+/**
+ * Warns once if a call is pending and the backend has never replied. That usually means that the address is wrong or
+ * the server is not running.
+ */
+export class NoReplyWarning {
   readonly #emitter: Emitter;
   readonly #latency: LatencyEstimate;
   readonly #timer = new DeadlineTimer(() => this.#warn(), { background: true });
-  #waiting = 0;
-  #failure: unknown;
-  #warned = false;
+  #pendingCalls = 0;
+  #lastFailure: unknown;
+  #hasWarned = false;
 
   constructor(emitter: Emitter, latency: LatencyEstimate) {
     this.#emitter = emitter;
     this.#latency = latency;
   }
 
-  /** A call begins. */
-  expect(): void {
-    if (this.#waiting++ === 0 && !this.#latency.isKnown && !this.#warned) this.#timer.set(monotonicNow() + patience);
+  callStarted(): void {
+    const isFirstCall = this.#pendingCalls === 0;
+    this.#pendingCalls += 1;
+    if (isFirstCall && !this.#latency.isKnown && !this.#hasWarned) this.#timer.set(monotonicNow() + warnAfterMs);
   }
 
-  /** A call has ended. */
-  settle(): void {
-    if (--this.#waiting === 0) this.#timer.clear();
+  callEnded(): void {
+    this.#pendingCalls -= 1;
+    if (this.#pendingCalls === 0) this.#timer.clear();
   }
 
-  /** An attempt failed, and will be made again. */
-  failed(error: unknown): void {
-    this.#failure = error;
+  /** Remembers the error of a failed attempt, to quote it in the warning. */
+  recordFailure(error: unknown): void {
+    this.#lastFailure = error;
   }
 
   #warn(): void {
     if (this.#latency.isKnown) return;
-    this.#warned = true;
-    const why = this.#failure === undefined ? "" : ` (${messageOf(this.#failure)})`;
-    const remedy = "is the server running, and is its address right? The call goes on asking until its backendTimeout";
+    this.#hasWarned = true;
+    const why = this.#lastFailure === undefined ? "" : ` (${messageOf(this.#lastFailure)})`;
+    const remedy =
+      "Check that the server is running and that its address is correct. The call keeps retrying until its backendTimeout.";
     this.#emitter.warn({
       code: "NO_ANSWER",
-      message: `the backend has given no answer for ${patience} ms${why}: ${remedy}`,
-      error: this.#failure,
+      message: `The backend has given no answer for ${warnAfterMs} ms${why}. ${remedy}`,
+      error: this.#lastFailure,
     });
   }
 }

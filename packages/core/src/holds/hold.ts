@@ -3,22 +3,20 @@ import type { LockRequest } from "../api/lock-request.js";
 import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
 import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
-import { type LockMode, notLeased } from "../contract/claim-request.js";
+import { type LockMode, leaseRequiredError } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { removeItem } from "../collections/remove-item.js";
-import { asLockError, LockLostError } from "../errors/errors.js";
+import { asLockError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
-import { driftMargin } from "../time/drift-margin.js";
-import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { HoldContext } from "./hold-context.js";
 import { signReceipt } from "./receipt.js";
-import { discardTicket, sendTransfer } from "./ticket-transfer.js";
 
 /**
- * One hold, which several sections may share. Members that `Lock` has too do what is said there. It ends in one of three
- * ways: it is released, passed on to a waiter of this process, or abandoned because it is lost.
+ * The state of one acquired lock, shared by all its handles: the original caller's and those of reentrant calls. It
+ * emits the lock's events and abandons the claim if the lock is lost. The requests that release or downgrade it are in
+ * release.ts and downgrade.ts.
  */
 export class Hold implements KeepAliveListener {
   readonly key: string;
@@ -26,31 +24,32 @@ export class Hold implements KeepAliveListener {
   readonly fencingToken: FencingToken;
   readonly context: HoldContext;
   readonly keepAlive: KeepAlive;
-  /** true: a caller has to release it. A section does that itself. */
+  /**
+   * True if the application must call `release` itself, and false inside `withLock`. Other copies of this package read
+   * this field (see process-holds.ts), so it keeps its name.
+   */
   isLent = true;
   readonly request: LockRequest;
   readonly tracked: TrackedClaim;
-  /** `"shared"` as soon as a downgrade may have taken effect. */
+  /** Becomes `"shared"` as soon as a downgrade is sent, because it may take effect from then on. */
   mode: LockMode;
-  /** `"shared"` when the backend has confirmed that. */
-  certainMode: LockMode;
-  /** The number of handles that rely on it: the lock that was asked for, and those that re-entered. */
+  /** Becomes `"shared"` only when the backend has confirmed the downgrade. */
+  confirmedMode: LockMode;
+  /** The number of handles that have not been released. */
   shares = 0;
-  /** The number of handles that were requested as exclusive, and of such calls that wait to re-enter. */
-  writers = 0;
-  /** Set for a lock that waiters of this process may pass on among themselves. */
+  /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
+  writerCount = 0;
+  /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
-  /** `undefined`: it has ended. */
+  /** `undefined` once the hold has ended. */
   #endListeners: (() => void)[] | undefined = [];
-  /** The latest monotonic ms up to which a handle asked to leave it at the backend; `undefined`: none did. */
-  #leftUntil: number | undefined;
-  /** Monotonic ms at which its release began. */
-  #releaseSince: number | undefined;
-  /** Set while a hold that was revoked waits for its sections to end. */
-  #lastChance: DeadlineTimer | undefined;
-  /** Resolves when whoever revoked the hold was told that its signal has aborted, or cannot be told. */
-  #signing: Promise<void> | undefined;
+  #keepUntil: number | undefined;
+  #releaseStartedAt: number | undefined;
+  /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
+  #revocationTimer: DeadlineTimer | undefined;
+  /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
+  #receiptSigned: Promise<void> | undefined;
 
   constructor(context: HoldContext, request: LockRequest, tracked: TrackedClaim, grant: LocalGrant) {
     this.context = context;
@@ -58,80 +57,58 @@ export class Hold implements KeepAliveListener {
     this.owner = request.owner;
     this.fencingToken = grant.token;
     this.request = request;
-    this.mode = this.certainMode = request.mode;
+    this.mode = request.mode;
+    this.confirmedMode = request.mode;
     this.handoff = grant.handoff;
     this.tracked = tracked;
     this.#since = grant.since ?? grant.asked.at;
     this.keepAlive = new KeepAlive(tracked.claim, grant, request, this);
   }
 
-  /** ms since the hold was asked for. */
+  /** The milliseconds since the hold began. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
   }
 
-  /** True if the hold is exclusive, and no longer has to be. A writer that left with `expireIn` still keeps all others out. */
-  get hasOnlyReaders(): boolean {
-    const keepsOthersOut = this.#leftUntil !== undefined && this.#leftUntil > monotonicNow();
-    return this.mode === "exclusive" && this.writers === 0 && this.shares > 0 && !keepsOthersOut;
+  /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
+  get keepUntil(): number | undefined {
+    return this.#keepUntil;
   }
 
-  /** Throws `LockConfigError` if the caller needs a hold that outlives its process, and this one does not. */
+  /**
+   * True if the hold is exclusive but only readers still use it. A writer that called `expireIn` counts until its time
+   * has passed.
+   */
+  get hasOnlyReaders(): boolean {
+    const keepsOthersOut = this.#keepUntil !== undefined && this.#keepUntil > monotonicNow();
+    return this.mode === "exclusive" && this.writerCount === 0 && this.shares > 0 && !keepsOthersOut;
+  }
+
+  /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
   checkAlive(alive: LockRequest["alive"]): void {
     if (alive === undefined || this.keepAlive.leased) return;
-    throw notLeased(this.context.provider.guarantees, this.key);
+    throw leaseRequiredError(this.context.provider.guarantees, this.key);
   }
 
-  /** Calls back once when the hold has ended, given up or lost; at once if it has. */
+  /** Calls the listener once when the hold is released or abandoned, or immediately if that has already happened. */
   onEnd(listener: () => void): void {
     if (this.#endListeners === undefined) listener();
     else this.#endListeners.push(listener);
   }
 
-  /** Takes a listener of `onEnd` away. */
+  /** Removes a listener that `onEnd` added. */
   offEnd(listener: () => void): void {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
-  /**
-   * Counts one handle less. The last one gives the hold up, or leaves it at the backend until the latest `end`
-   * (monotonic ms) that any handle asked for. Resolves with false when the hold was lost, or when the backend did not
-   * confirm the end.
-   */
-  leave(end?: number): Promise<boolean> {
-    if (end !== undefined) this.#leftUntil = Math.max(this.#leftUntil ?? end, end);
+  /** Removes a handle, which may want the lock kept until `end`. Returns true if it was the last handle. */
+  removeHandle(end?: number): boolean {
+    if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
     this.shares -= 1;
-    if (this.shares > 0) return Promise.resolve(this.keepAlive.loss() === undefined);
-    if (this.#lastChance !== undefined) this.#abandon();
-    if (this.keepAlive.loss() !== undefined) return Promise.resolve(false);
-    const until = this.#leftUntil;
-    if (until !== undefined && until > monotonicNow()) return this.#releaseAt(until);
-    const passesClaim = this.handoff?.promising === true && this.context.successorOf(this.key) !== undefined;
-    return passesClaim ? this.#passClaimOn(this.handoff).finally(this.context.releases.begin()) : this.#release();
-  }
-
-  /** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
-  async transferToTicket(ticketId: string, ttlMs: number): Promise<void> {
-    const { key, request, tracked, context } = this;
-    this.shares -= 1;
-    const deadline = this.#stopRenewing();
-    const expiresAt = monotonicNow() + ttlMs;
-    const onDone = context.releases.begin();
-    // With the holder's own label, waiters would warn about a dead holder once that process has exited.
-    const transfer = { toTicket: ticketId, owner: `ticket from ${this.owner}`, ttl: ttlMs };
-    try {
-      const token = await sendTransfer(tracked.claim, key, transfer, deadline);
-      if (token === undefined) throw new LockLostError(key, "was lost before its ticket was created");
-      this.#released(undefined, expiresAt);
-      onDone();
-    } catch (error) {
-      this.#released(error);
-      void discardTicket(context.provider, request, ticketId).then(onDone);
-      throw error;
-    } finally {
-      // After a success this only clears the adapter's state: the claim can no longer affect the lock.
-      context.releases.abandon(tracked, request.backendTimeout);
-    }
+    if (this.shares > 0) return false;
+    // A revoked hold was only waiting for its handles.
+    if (this.#revocationTimer !== undefined) this.#abandon();
+    return true;
   }
 
   renewed(took: number): void {
@@ -142,101 +119,75 @@ export class Hold implements KeepAliveListener {
     this.#emit("renewFailed", { error, remaining });
   }
 
-  /** A hold that was revoked keeps others out while its sections end, but one that hangs must not keep a session's lock for ever. */
+  /**
+   * A revoked hold keeps others out while its critical sections finish. That grace is limited to half a ttl, because a
+   * task that hangs would otherwise keep a session-based lock forever.
+   */
   lost(reason: LockLostError): void {
     if (reason.revoked) {
-      this.#signing = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
+      this.#receiptSigned = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
     }
     if (reason.revoked && this.shares > 0) {
-      this.#lastChance = new DeadlineTimer(() => this.#abandon(), { background: true });
-      this.#lastChance.set(monotonicNow() + this.keepAlive.ttl / 2);
-    } else this.#abandon();
+      this.#revocationTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
+      this.#revocationTimer.set(monotonicNow() + this.keepAlive.ttl / 2);
+    } else {
+      this.#abandon();
+    }
     this.#emit("lost", { heldFor: this.heldFor, reason });
   }
 
-  /** Ends the hold as lost, because the locks were closed. One that nobody relies on any more is being given up. */
-  cutOff(): void {
-    if (this.#lastChance !== undefined) this.#abandon();
+  /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
+  loseOnClose(): void {
+    if (this.#revocationTimer !== undefined) this.#abandon();
     else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
   }
 
-  /** The hold may not have ended: its release leaves nothing behind, and does no harm to the next holder. */
-  #abandon(): void {
-    this.#lastChance?.clear();
-    this.#lastChance = undefined;
-    this.#end();
-    const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
-    // The operator stops waiting for the receipt soon after the hold is gone.
-    if (this.#signing === undefined) abandon();
-    else void this.#signing.then(abandon).finally(this.context.releases.begin());
-  }
-
-  /** Leaves the claim to the next waiter of this process. Releases it if that is not possible. */
-  async #passClaimOn(handoff: LocalHandoff): Promise<boolean> {
-    const token = await keepProcessAlive(handoff.next());
-    if (this.keepAlive.loss() !== undefined) return false;
-    const successor = this.context.successorOf(this.key);
-    const start = this.mode === "exclusive" ? this.keepAlive.startFor(this.request.ttl) : undefined;
-    if (token === undefined || successor === undefined || start === undefined) return this.#release();
-    this.#stopRenewing();
-    const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
-    return successor.receiveClaim(this.request, this.tracked, grant) ? this.#released(undefined) : this.#release();
-  }
-
-  /** Passes the lock on in the same request, where the backend can do that and a claim of this process waits. */
-  #release(): Promise<boolean> {
-    const done = this.context.releases.begin();
-    const until = this.#stopRenewing();
-    const successor = this.mode === "exclusive" ? this.context.successorOf(this.key) : undefined;
-    if (successor === undefined || this.tracked.claim.handOver === undefined) {
-      return this.tracked.release(until, { background: false }, done).then((error) => this.#released(error));
-    }
-    const { confirmed, answer } = this.tracked.passOn(successor.tracked, until, done);
-    successor.receiveAnswer(answer);
-    return confirmed.then((error) => this.#released(error));
-  }
-
-  /** Leaves the lease at the backend until `end` (monotonic ms). */
-  async #releaseAt(end: number): Promise<boolean> {
-    const until = this.#stopRenewing();
-    const done = this.context.releases.begin();
-    // A renewal that takes effect after this would lengthen the lease again.
-    await settledWithin(until - monotonicNow(), this.keepAlive.unanswered);
-    const ended = this.#released(await this.tracked.expire(end, until, this.keepAlive.unanswered, done), end);
-    // The release removes what this process keeps of the claim, and the lease, if anything made it longer after all.
-    this.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), this.tracked, this.request.backendTimeout);
-    return ended;
-  }
-
-  /** Returns the monotonic ms until which the backend has to confirm the end of the hold. */
-  #stopRenewing(): number {
+  /** Stops renewal, and returns the deadline by which the backend must confirm the release. */
+  stopRenewing(): number {
     const { deadline } = this.keepAlive;
     this.keepAlive.giveUp();
     const now = monotonicNow();
-    this.#releaseSince ??= now;
+    this.#releaseStartedAt ??= now;
     return Math.min(deadline, now + this.request.backendTimeout);
   }
 
-  /** `error`: why the backend did not confirm the release. `end`: monotonic ms at which it takes effect, if not at once. */
-  #released(error: unknown, end?: number): boolean {
+  /**
+   * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
+   * to expire. Returns true if the backend confirmed.
+   */
+  finishRelease(error: unknown, end?: number): boolean {
     this.#end();
-    if (!this.context.emitter.hears(error === undefined ? "released" : "releaseFailed")) return error === undefined;
+    const isConfirmed = error === undefined;
+    if (!this.context.emitter.hasListeners(isConfirmed ? "released" : "releaseFailed")) return isConfirmed;
     const now = monotonicNow();
-    const times = { heldFor: now - this.#since, took: now - (this.#releaseSince ?? now) };
-    if (error !== undefined) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
+    const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
+    if (!isConfirmed) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
     else if (end === undefined) this.#emit("released", times);
     else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
-    return error === undefined;
+    return isConfirmed;
+  }
+
+  /**
+   * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
+   */
+  #abandon(): void {
+    this.#revocationTimer?.clear();
+    this.#revocationTimer = undefined;
+    this.#end();
+    const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
+    // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
+    if (this.#receiptSigned === undefined) abandon();
+    else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
   }
 
   #emit<Name extends "renewed" | "renewFailed" | "lost" | "released" | "releaseFailed">(
     name: Name,
-    more: Omit<LockEvents[Name], keyof HoldInfo>,
+    details: Omit<LockEvents[Name], keyof HoldInfo>,
   ): void {
     const { emitter } = this.context;
-    if (!emitter.hears(name)) return;
+    if (!emitter.hasListeners(name)) return;
     const { key, owner, mode, fencingToken } = this;
-    emitter.emit(name, { key, owner, mode, fencingToken, ...more } as LockEvents[Name]);
+    emitter.emit(name, { key, owner, mode, fencingToken, ...details } as LockEvents[Name]);
   }
 
   #end(): void {

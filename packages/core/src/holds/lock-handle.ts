@@ -1,5 +1,5 @@
 import type { Lock } from "../api/lock.js";
-import { showAs } from "../api/show-as.js";
+import { setInspectOutput } from "../api/show-as.js";
 import { awaitConfirmation } from "../claims/await-confirmation.js";
 import { checkDuration, checkEnd, checkTtl } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
@@ -9,26 +9,33 @@ import { LockConfigError, LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
+import { releaseHandle, releaseToTicket } from "./release.js";
 import { checkTicketSupport } from "./ticket-transfer.js";
 
-/** The lock that a caller gets: a share in a hold, which as a rule nobody else shares. */
+/**
+ * The implementation of `Lock`: one caller's reference to a hold. A hold has several handles only after reentrant
+ * calls.
+ */
 export class LockHandle implements Lock {
   static {
-    showAs(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
+    setInspectOutput(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
   }
 
   readonly hold: Hold;
-  readonly #left: (() => void) | undefined;
+  readonly #onRelease: (() => void) | undefined;
   readonly #isWriter: boolean;
-  #released: Promise<boolean> | undefined;
+  #releaseResult: Promise<boolean> | undefined;
 
-  /** `left` is called when the handle is given up, before the hold ends. `mode` is the one that the caller requested. */
-  constructor(hold: Hold, left?: () => void, mode: LockMode = hold.request.mode) {
+  /**
+   * `onRelease` is called when this handle is released, before the hold ends. `mode` is the mode that the caller
+   * requested.
+   */
+  constructor(hold: Hold, onRelease?: () => void, mode: LockMode = hold.request.mode) {
     this.hold = hold;
-    this.#left = left;
+    this.#onRelease = onRelease;
     this.#isWriter = mode === "exclusive";
     hold.shares += 1;
-    if (this.#isWriter) hold.writers += 1;
+    if (this.#isWriter) hold.writerCount += 1;
   }
 
   get key(): string {
@@ -51,13 +58,13 @@ export class LockHandle implements Lock {
     return this.hold.keepAlive.signal;
   }
 
-  /** True if the handle was given up, or the hold is known to be lost. */
+  /** True if this handle has been released or the hold is known to be lost. */
   get ended(): boolean {
-    return this.#released !== undefined || this.hold.keepAlive.ended;
+    return this.#releaseResult !== undefined || this.hold.keepAlive.ended;
   }
 
   throwIfLost(marginMs = 0): void {
-    this.#checkKept();
+    this.#checkNotReleased();
     this.hold.keepAlive.throwIfLost(checkDuration("marginMs", marginMs, 0, this.key));
   }
 
@@ -66,23 +73,25 @@ export class LockHandle implements Lock {
   }
 
   async extend(ttl?: number): Promise<void> {
-    this.#checkKept();
+    this.#checkNotReleased();
     await this.hold.keepAlive.extend(ttl === undefined ? undefined : checkTtl(ttl, this.key));
   }
 
   async downgrade(): Promise<void> {
-    this.#checkKept();
+    this.#checkNotReleased();
     await downgrade(this.hold);
   }
 
   async expireIn(ms: number): Promise<boolean> {
     const end = monotonicNow() + checkEnd("ms", ms, this.key);
     this.hold.checkAlive("lease");
-    return (this.#released ??= this.#release(end));
+    this.#releaseResult ??= this.#release(end);
+    return this.#releaseResult;
   }
 
   release(): Promise<boolean> {
-    return (this.#released ??= this.#release());
+    this.#releaseResult ??= this.#release();
+    return this.#releaseResult;
   }
 
   /** Implements `createTicket`. Every check comes before the lock is given up. */
@@ -90,14 +99,14 @@ export class LockHandle implements Lock {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
-    const isReentered = hold.shares > 1 || this.#left !== undefined;
+    const isReentered = hold.shares > 1 || this.#onRelease !== undefined;
     if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {
       const accepted = "an exclusive lock without a limit, which no nested call has re-entered";
       const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;
       throw new LockConfigError("lock", key, accepted, key, undefined, message);
     }
-    const transferred = hold.transferToTicket(ticketId, ttlMs);
-    this.#released = transferred.then(
+    const transferred = releaseToTicket(hold, ticketId, ttlMs);
+    this.#releaseResult = transferred.then(
       () => true,
       () => false,
     );
@@ -113,15 +122,17 @@ export class LockHandle implements Lock {
   }
 
   #release(end?: number): Promise<boolean> {
-    // A call that waits to share the hold enters first, so that the hold does not end in between.
-    this.#left?.();
-    if (this.#isWriter) this.hold.writers -= 1;
-    const leaving = this.hold.leave(end);
-    return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => leaving) : leaving;
+    // Admit any waiting reentrant call first, so that the hold does not end between the two handles.
+    this.#onRelease?.();
+    if (this.#isWriter) this.hold.writerCount -= 1;
+    const result = releaseHandle(this.hold, end);
+    return this.hold.hasOnlyReaders ? downgradeForReaders(this.hold).then(() => result) : result;
   }
 
-  /** Throws if this handle was given up: others may keep the hold that it shared. */
-  #checkKept(): void {
-    if (this.#released !== undefined && !this.hold.keepAlive.loss()) throw new LockLostError(this.key, "was given up");
+  /** Throws if this handle has been released. The hold cannot tell, because other handles may still keep it alive. */
+  #checkNotReleased(): void {
+    if (this.#releaseResult !== undefined && !this.hold.keepAlive.loss()) {
+      throw new LockLostError(this.key, "was given up");
+    }
   }
 }

@@ -4,16 +4,16 @@ import { awaitConfirmation } from "../claims/await-confirmation.js";
 import type { Signal } from "../contract/signal.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** The lock set that a caller gets. */
+/** The implementation of `LockSet`. */
 export class LockSetHandle implements LockSet {
   readonly locks: readonly Lock[];
   readonly #lost = new AbortController();
-  readonly #stops: readonly (() => void)[];
-  #released: Promise<boolean> | undefined;
+  readonly #unsubscribers: readonly (() => void)[];
+  #releaseResult: Promise<boolean> | undefined;
 
   constructor(locks: readonly Lock[]) {
     this.locks = locks;
-    this.#stops = locks.map(({ signal }) => onAbort(signal, () => this.#lost.abort(signal.reason)));
+    this.#unsubscribers = locks.map(({ signal }) => onAbort(signal, () => this.#lost.abort(signal.reason)));
   }
 
   get signal(): Signal {
@@ -25,7 +25,8 @@ export class LockSetHandle implements LockSet {
   }
 
   release(): Promise<boolean> {
-    return (this.#released ??= this.#release());
+    this.#releaseResult ??= this.#release();
+    return this.#releaseResult;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -33,14 +34,14 @@ export class LockSetHandle implements LockSet {
   }
 
   async #release(): Promise<boolean> {
-    for (const stop of this.#stops) stop();
+    for (const unsubscribe of this.#unsubscribers) unsubscribe();
     return (await releaseAll(this.locks)).every(Boolean);
   }
 }
 
 /**
- * Releases the last lock first: a caller who takes the locks in order must not be woken for one while the later ones
- * are still held.
+ * Releases the locks in reverse order. Otherwise a waiter that takes the same keys in order would be woken for the
+ * first lock while the later ones are still held.
  */
 export function releaseAll(locks: readonly Lock[]): Promise<readonly boolean[]> {
   return Promise.all(locks.toReversed().map((lock) => lock.release()));

@@ -5,16 +5,17 @@ import { monotonicNow } from "../time/clock.js";
 import { PlainSignal } from "../time/plain-signal.js";
 import { invoke, withDeadline } from "../time/with-deadline.js";
 
-/** How the steps of a claim differ from the usual ones. */
+/** Options for backends that need more than sequential steps. */
 interface StepOptions {
   /**
-   * True if no step waits for the answer to another one. A release that may have overtaken an attempt is then sent again
-   * after it. For a backend that refuses a late request by itself. Default: false.
+   * If true, a step does not wait for the reply to the previous step. A release that may have overtaken an attempt is
+   * sent again after that attempt. Use this only if the backend itself rejects requests that arrive after their
+   * deadline. Default: false.
    */
   readonly pipelined?: boolean;
   /**
-   * The next step after an attempt that was rejected, also at its deadline. For a backend where such an attempt may leave
-   * something that becomes a hold by itself, as a place in a queue does.
+   * A cleanup step that runs after an attempt fails or times out. Use it if a failed attempt can leave something behind
+   * that later turns into a hold, such as a queue entry.
    */
   readonly withdraw?: () => Promise<void>;
 }
@@ -22,21 +23,21 @@ interface StepOptions {
 const inForeground = { background: false };
 
 /**
- * Runs the steps of one claim one after the other, and so keeps the rules of `Claim` about time: an attempt settles by its deadline, a
- * late one leaves no hold, and a release overtakes no attempt.
+ * Runs the operations of one claim in sequence, and so implements the timing rules of `Claim` for an adapter: an
+ * attempt settles by its deadline, a late attempt leaves no hold behind, and a release never overtakes an attempt.
  */
 export class ClaimSteps {
-  readonly #late: () => Error;
+  readonly #createTimeoutError: () => Error;
   readonly #options: StepOptions;
   readonly #released = new PlainSignal();
-  /** Resolves when all steps so far have settled; `undefined`: they have. */
-  #underWay: Promise<unknown> | undefined;
-  /** The token of the last hold that was taken in time. */
+  /** Resolves when all steps so far have settled. `undefined` if no step is pending. */
+  #pending: Promise<unknown> | undefined;
+  /** The token of the last hold that was acquired before its deadline. */
   #token: FencingToken | undefined;
 
-  /** `backend` names it in errors, such as "the database". A function returns the whole error for an attempt that is late. */
+  /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
-    this.#late =
+    this.#createTimeoutError =
       typeof backend === "string"
         ? () => new LockBackendError(`${backend} did not answer in time`, { retryable: true })
         : backend;
@@ -48,14 +49,15 @@ export class ClaimSteps {
     return this.#released.signal;
   }
 
-  /** True while a step is under way. */
+  /** True while a step is pending. */
   get isBusy(): boolean {
-    return this.#underWay !== undefined;
+    return this.#pending !== undefined;
   }
 
   /**
-   * Resolves as `take` does, or with `undefined` if the claim was released. Rejects with `LockBackendError` at `deadline` (monotonic ms).
-   * If `take` resolves later with a new token, `undo` ends that hold before the next step begins.
+   * Runs `take` as the next step and resolves with its result, or with `undefined` if the claim has been released.
+   * Rejects with `LockBackendError` at `deadline`, a time on the monotonic clock. If `take` returns a new token after
+   * the deadline, `undo` ends that hold before the next step starts.
    */
   tryAcquire(
     deadline: number,
@@ -66,35 +68,41 @@ export class ClaimSteps {
       if (this.#released.aborted) return Promise.resolve(undefined);
       return undo === undefined ? take() : this.#takeInTime(deadline, take, undo);
     };
-    const answer = withDeadline(() => this.run(attempt), deadline, this.#late, inForeground, {
+    const reply = withDeadline(() => this.run(attempt), deadline, this.#createTimeoutError, inForeground, {
       answered: (token) => (this.#released.aborted ? undefined : token),
       failed: () => {},
     });
     const { withdraw } = this.#options;
-    // What it fails to remove is left to the release.
-    if (withdraw !== undefined) this.run(() => answer.catch(withdraw)).catch(() => {});
-    return answer;
+    // If the cleanup fails, the release removes whatever is left.
+    if (withdraw !== undefined) this.run(() => reply.catch(withdraw)).catch(() => {});
+    return reply;
   }
 
-  /** Runs `free` after the steps that are under way; if they are pipelined, at once too. No attempt begins from now on. */
+  /**
+   * Runs `free` after the pending steps, and prevents further attempts. In pipelined mode, `free` also runs
+   * immediately.
+   */
   release<Value>(free: () => Promise<Value>): Promise<Value> {
     this.#released.abort("the claim was released");
     if (!this.#options.pipelined) return this.run(free);
-    const overtaken = this.#underWay;
+    const earlierSteps = this.#pending;
     const first = invoke(free);
-    return overtaken === undefined ? first : Promise.allSettled([first, overtaken]).then(free);
+    return earlierSteps === undefined ? first : Promise.allSettled([first, earlierSteps]).then(free);
   }
 
-  /** Runs a step when those before it have settled; if they are pipelined, at once. */
+  /** Runs a step after the previous steps have settled, or immediately in pipelined mode. */
   run<Value>(step: () => Promise<Value>): Promise<Value> {
-    const before = this.#underWay;
-    const done = this.#options.pipelined ? invoke(step) : Promise.resolve(before).then(step);
-    // Its caller hears of a failure; the next step only has to wait.
-    const settled = (): void => {
-      if (this.#underWay === all) this.#underWay = undefined;
+    const earlierSteps = this.#pending;
+    const done = this.#options.pipelined ? invoke(step) : Promise.resolve(earlierSteps).then(step);
+    // The caller handles a failure through the returned promise. The next step only needs to wait.
+    const onSettled = (): void => {
+      if (this.#pending === allSteps) this.#pending = undefined;
     };
-    const all = (before === undefined ? done : Promise.allSettled([before, done])).then(settled, settled);
-    this.#underWay = all;
+    const allSteps = (earlierSteps === undefined ? done : Promise.allSettled([earlierSteps, done])).then(
+      onSettled,
+      onSettled,
+    );
+    this.#pending = allSteps;
     return done;
   }
 
@@ -104,10 +112,13 @@ export class ClaimSteps {
     undo: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
     const token = await take();
-    // A hold that the claim had before stays.
+    // Never undo a hold that the claim already had before this attempt.
     if (token === undefined || token === this.#token) return token;
-    if (monotonicNow() < deadline) return (this.#token = token);
+    if (monotonicNow() < deadline) {
+      this.#token = token;
+      return token;
+    }
     await undo(token);
-    throw this.#late();
+    throw this.#createTimeoutError();
   }
 }

@@ -5,20 +5,20 @@ import type { Claim } from "../contract/claim.js";
 
 type Restart = LeaseRestart & { readonly span: number };
 
-/** The names that a class derived from `KeepAlive` saw in its `lease` in earlier releases. */
-interface ReleasedNames {
+/** The former method names of `lease`, which subclasses of `KeepAlive` written for earlier releases may call. */
+interface LegacyLeaseMethods {
   ask(ttl: number): Restart;
   prove(restart: Restart): boolean;
   doubt(restart: Restart): void;
   forget(restart: Restart): void;
 }
 
-/** Renews one hold until it is given up or lost, and knows at every instant whether it is certain. */
+/** Renews a hold until it is given up or lost, and reports at any moment whether the lock is certainly still held. */
 export class KeepAlive extends RenamedKeepAlive {
-  declare protected readonly lease: LeaseValidity & ReleasedNames;
+  declare protected readonly lease: LeaseValidity & LegacyLeaseMethods;
 
-  constructor(claim: Claim, start: HoldStart, terms: KeepAliveTerms, listener?: KeepAliveListener) {
-    super(claim, start, terms, listener);
+  constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener?: KeepAliveListener) {
+    super(claim, start, options, listener);
     const { lease } = this;
     lease.ask = (ttl) => {
       const restart = lease.sending(ttl);

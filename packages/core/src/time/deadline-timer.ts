@@ -1,63 +1,67 @@
 import { monotonicNow } from "./clock.js";
 import { beginCall, endCall } from "./keep-process-alive.js";
 
-/** The longest time that Node's timers take. */
-const longest = 2 ** 31 - 1;
+/** The maximum delay that `setTimeout` accepts. */
+const maxTimeoutMs = 2 ** 31 - 1;
 
-/** How a timer affects the process. */
+/** Controls whether a timer keeps the process alive. */
 export interface TimerOptions {
-  /** true: the timer does not keep the process alive. */
+  /** If true, the process may exit while the timer is pending. */
   readonly background: boolean;
 }
 
-/** A timer that fires at a monotonic time, however far away, and never before it. It can be set again. */
+/**
+ * A reusable timer that fires at a time on the monotonic clock. Unlike `setTimeout`, it never fires early and has no
+ * maximum delay.
+ */
 export class DeadlineTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Monotonic ms at which the callback is due. */
-  #at = 0;
-  /** Monotonic ms at which Node's timer looks at the time again. */
-  #armedFor = 0;
+  /** When the callback is due. */
+  #dueAt = 0;
+  /** The deadline for which the underlying timer was started. It may be earlier than `#dueAt`. */
+  #armedUntil = 0;
   readonly #callback: () => void;
-  readonly #background: boolean;
+  readonly #isBackground: boolean;
 
   constructor(callback: () => void, options: TimerOptions) {
     this.#callback = callback;
-    this.#background = options.background;
+    this.#isBackground = options.background;
   }
 
-  /** Sets the time (monotonic ms) in place of an earlier one; `Infinity`: never. */
+  /** Schedules the callback for the monotonic time `at`, replacing any previous schedule. `Infinity` cancels it. */
   set(at: number): void {
-    this.#at = at;
-    // A timer that fires too early is cheaper than another one.
-    if (this.#timer !== undefined && this.#armedFor <= at && at !== Number.POSITIVE_INFINITY) return;
+    this.#dueAt = at;
+    // Keep a timer that fires too early: `#fire` reschedules it, which is cheaper than replacing it now.
+    if (this.#timer !== undefined && this.#armedUntil <= at && at !== Number.POSITIVE_INFINITY) return;
     this.clear();
     if (at === Number.POSITIVE_INFINITY) return;
-    this.#armedFor = at;
-    const wait = Math.min(longest, Math.max(0, Math.ceil(at - monotonicNow())));
-    // An argument instead of a closure: every call sets timers.
-    this.#timer = setTimeout(DeadlineTimer.#fire, wait, this);
-    // One that keeps the process alive by itself costs four times as much: Node makes and drops a list of timers for it.
+    this.#armedUntil = at;
+    const delayMs = Math.min(maxTimeoutMs, Math.max(0, Math.ceil(at - monotonicNow())));
+    // Pass `this` as an argument to avoid allocating a closure, because every lock call sets timers.
+    this.#timer = setTimeout(DeadlineTimer.#fire, delayMs, this);
+    // A referenced timer costs four times as much, because Node creates and discards a timer list for it. `beginCall`
+    // keeps the process alive instead.
     this.#timer.unref?.();
-    if (!this.#background) beginCall();
+    if (!this.#isBackground) beginCall();
   }
 
   clear(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);
-    this.#disarmed();
+    this.#markDisarmed();
   }
 
-  #disarmed(): void {
+  #markDisarmed(): void {
     this.#timer = undefined;
-    if (!this.#background) endCall();
+    if (!this.#isBackground) endCall();
   }
 
   static #fire(this: void, timer: DeadlineTimer): void {
-    // Some fake timers do not stop a real one that is cleared while they are installed.
+    // Some fake timer libraries fail to cancel a real timer that is cleared while they are installed.
     if (timer.#timer === undefined) return;
-    // Node's timers may fire a fraction of a millisecond early, and longer waits are made in steps.
-    timer.#disarmed();
-    if (monotonicNow() < timer.#at) timer.set(timer.#at);
+    timer.#markDisarmed();
+    // Node may fire a fraction of a millisecond early, and very long delays take several timers.
+    if (monotonicNow() < timer.#dueAt) timer.set(timer.#dueAt);
     else timer.#callback();
   }
 }

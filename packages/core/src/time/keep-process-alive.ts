@@ -1,23 +1,28 @@
 import { setInterval } from "node:timers";
 
-// Bound at load, and not the global one: under fake timers, and after them, the process has to live on as well.
+// Capture the real function at load time. The process must stay alive while fake timers are installed and after they
+// are removed.
 const startInterval = setInterval;
-const longest = 2 ** 31 - 1;
-let calls = 0;
-let anchor: { ref(): unknown; unref(): unknown } | undefined;
+const maxIntervalMs = 2 ** 31 - 1;
+let pendingCalls = 0;
+let keepAliveTimer: { ref(): unknown; unref(): unknown } | undefined;
 
-/** Keeps the process alive until `endCall`. Open connections and held locks alone do not keep it alive. */
+/**
+ * Keeps the process alive until the matching `endCall`. Open connections and held locks do not do that on their own.
+ */
 export function beginCall(): void {
-  anchor ??= startInterval(() => {}, longest);
-  if (calls++ === 0) anchor.ref();
+  keepAliveTimer ??= startInterval(() => {}, maxIntervalMs);
+  if (pendingCalls === 0) keepAliveTimer.ref();
+  pendingCalls += 1;
 }
 
-/** Ends what one `beginCall` began. */
+/** Lets the process exit once every `beginCall` has been matched. */
 export function endCall(): void {
-  if (--calls === 0) anchor?.unref();
+  pendingCalls -= 1;
+  if (pendingCalls === 0) keepAliveTimer?.unref();
 }
 
-/** Settles as the promise does, and keeps the process alive until then. */
+/** Keeps the process alive until the promise settles, and passes its result through. */
 export async function keepProcessAlive<Value>(call: Promise<Value>): Promise<Value> {
   beginCall();
   try {

@@ -1,81 +1,85 @@
-// Not the global one, which jsdom lacks.
+// Imported because jsdom has no global `setImmediate`.
 import { setImmediate } from "node:timers";
 import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 
-/** ms by which a timer may be late although the event loop was not blocked. */
-const punctual = 20;
+/** A timer that fires later than this indicates that the event loop was blocked. */
+const maxTimerLagMs = 20;
 
 /**
- * Calls back now that `deadline` (monotonic ms) has passed. After a blocked event loop, the answers that have arrived meanwhile are read before
- * that.
+ * Runs the handler of an expired `deadline`. If the event loop was blocked, it first lets Node read the replies that
+ * arrived in the meantime, so that they are not mistaken for timeouts.
  */
 export function afterAnswers(deadline: number, callback: () => void): void {
-  if (monotonicNow() > deadline + punctual) setImmediate(callback);
+  if (monotonicNow() > deadline + maxTimerLagMs) setImmediate(callback);
   else callback();
 }
 
-/** Calls back after the answers that are there already. */
-const soon = Promise.resolve();
+/** A callback on this promise runs after the callbacks of promises that have already settled. */
+const resolved = Promise.resolve();
 
-/** Hears how a call ended, also when that is after its deadline. Must not throw. */
-interface AnswerListener<Answer, Value> {
-  /** Returns the value for the caller. */
-  answered(answer: Answer): Value;
+/** Observes how a call settles, even if that happens after its deadline. The methods must not throw. */
+interface ReplyListener<Reply, Value> {
+  /** Maps the reply to the value that `withDeadline` resolves with. */
+  answered(reply: Reply): Value;
   failed(error: unknown): void;
 }
 
 /**
- * Settles as the call does, but rejects with `late()` when the call has not settled at `deadline` (monotonic ms).
- * Rejects also when the call throws. `listener` may change the answer.
+ * Runs `call` and settles with its result, or rejects with `createTimeoutError()` if it is still pending at `deadline`
+ * (a time on the monotonic clock). A synchronous throw becomes a rejection. `listener` can observe the result and
+ * transform the reply.
  */
-export function withDeadline<Answer, Value = Answer>(
-  call: () => Promise<Answer>,
+export function withDeadline<Reply, Value = Reply>(
+  call: () => Promise<Reply>,
   deadline: number,
-  late: () => Error,
+  createTimeoutError: () => Error,
   options: TimerOptions,
-  listener?: AnswerListener<Answer, Value>,
+  listener?: ReplyListener<Reply, Value>,
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
-    let over = false;
+    let isSettled = false;
     let timer: DeadlineTimer | undefined;
-    const end = () => {
-      over = true;
+    const markSettled = () => {
+      isSettled = true;
       timer?.clear();
     };
     invoke(call).then(
-      (answer) => {
-        end();
-        // Without a listener, both types are the same.
-        resolve(listener === undefined ? (answer as unknown as Value) : listener.answered(answer));
+      (reply) => {
+        markSettled();
+        // Without a listener, `Value` is the same type as `Reply`.
+        resolve(listener === undefined ? (reply as unknown as Value) : listener.answered(reply));
       },
       (error: unknown) => {
-        end();
+        markSettled();
         listener?.failed(error);
         reject(error);
       },
     );
-    // A lock in memory has answered by then, and needs no timer.
-    void soon.then(() => {
-      if (over) return;
-      const fail = () => void (over || reject(late()));
+    // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
+    void resolved.then(() => {
+      if (isSettled) return;
+      const fail = () => {
+        if (!isSettled) reject(createTimeoutError());
+      };
       timer = new DeadlineTimer(() => afterAnswers(deadline, fail), options);
       timer.set(deadline);
     });
   });
 }
 
-/** Makes the error for a backend that has not answered since `since` (monotonic ms). */
+/** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
 export function silenceError(key: string, since: number): LockBackendError {
-  const waited = Math.round(monotonicNow() - since);
-  return new LockBackendError(`the backend did not answer for ${waited} ms about "${key}"`, { key, retryable: true });
+  const elapsedMs = Math.round(monotonicNow() - since);
+  const message = `the backend did not answer within ${elapsedMs} ms for key "${key}"`;
+  return new LockBackendError(message, { key, retryable: true });
 }
 
-/** Calls the function, and turns what it throws into a rejection. */
+/** Calls the function and converts a synchronous throw into a rejection. */
 export function invoke<Value>(call: () => Promise<Value>): Promise<Value> {
   try {
-    // A provider of a third party may return something else than a promise.
+    // A third-party provider may return a value that is not a promise.
     return Promise.resolve(call());
   } catch (error) {
     return Promise.reject(error as Error);

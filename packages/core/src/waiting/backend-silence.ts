@@ -9,22 +9,29 @@ import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
 const never = Number.POSITIVE_INFINITY;
-/** The number of groups with claims, and of claims in each, that tell whether the backend is silent. Thousands of calls may time out, and each of them asks. */
-const mostWitnesses = 100;
+/**
+ * Limits how many groups, and how many claims per group, are sampled for outstanding replies. Thousands of calls may
+ * time out together, and each of them runs this scan.
+ */
+const maxSamples = 100;
 
-/** Knows since when the backend owes an answer about a key, and ends the waits whose `backendTimeout` passes without one. */
-export class BackendSilence {
+/**
+ * Detects a backend outage for one key. It tracks how long the backend has gone without a successful reply, and fails
+ * each waiter whose `backendTimeout` passes during that time. All times are on the monotonic clock.
+ */
+export class OutageDetector {
   readonly #key: string;
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
-  /** The claims without an answer, and the groups whose claim was lost without one. Who waits longest comes first. */
-  readonly #open: (QueuedClaim | WaiterGroup)[] = [];
-  #failure: unknown;
+  /** The claims that are waiting for a reply, oldest first. If a claim's session ends, its group replaces it. */
+  readonly #outstanding: (QueuedClaim | WaiterGroup)[] = [];
+  /** The most recent error. It is cleared when no reply is outstanding any more. */
+  #lastFailure: unknown;
   #timer: DeadlineTimer | undefined;
-  /** Monotonic ms for which the timer is set: no wait is overdue before it. */
-  #due = never;
-  /** The shortest `backendTimeout` of all that ever waited. */
-  #shortestTimeout = never;
+  /** When the timer fires. No waiter can be overdue before then. */
+  #dueAt = never;
+  /** The shortest `backendTimeout` of any waiter so far. */
+  #minTimeoutMs = never;
 
   constructor(key: string, latency: LatencyEstimate, groups: ReadonlyMap<string, WaiterGroup>) {
     this.#key = key;
@@ -32,117 +39,128 @@ export class BackendSilence {
     this.#groups = groups;
   }
 
-  /** Monotonic ms; `undefined`: every question has an answer. */
-  get #since(): number | undefined {
-    return this.#open[0]?.unansweredSince;
+  /** The start of the oldest request without a reply, or `undefined` if no reply is outstanding. */
+  get #outageSince(): number | undefined {
+    return this.#outstanding[0]?.unansweredSince;
   }
 
-  /** The claim asks a question at `now` (monotonic ms). */
-  asked(claim: QueuedClaim, now: number): void {
-    const isFirst = this.#open.length === 0;
+  /** Records that the claim sends a request at `now`. */
+  recordRequest(claim: QueuedClaim, now: number): void {
+    const isFirst = this.#outstanding.length === 0;
     this.#add(claim, now);
-    // The first question has a deadline of its own, after which it fails.
-    if (!isFirst && this.#due === never) this.failOverdue();
+    // A single outstanding request needs no timer here, because it fails at its own deadline.
+    if (!isFirst && this.#dueAt === never) this.failOverdue();
   }
 
-  failed(asker: QueuedClaim | WaiterGroup, error: unknown): void {
-    this.#add(asker, monotonicNow());
-    this.#failure = error;
+  recordFailure(requester: QueuedClaim | WaiterGroup, error: unknown): void {
+    this.#add(requester, monotonicNow());
+    this.#lastFailure = error;
   }
 
-  /** The group goes on asking in the place of a claim that has no answer yet. */
-  takeOver(claim: QueuedClaim, group: WaiterGroup): void {
+  /**
+   * Moves a claim's outstanding request to its group, so that the outage keeps counting while the claim is replaced.
+   */
+  transferToGroup(claim: QueuedClaim, group: WaiterGroup): void {
     if (claim.unansweredSince === undefined || group.unansweredSince !== undefined) return;
     group.unansweredSince = claim.unansweredSince;
     claim.unansweredSince = undefined;
-    this.#open[this.#open.indexOf(claim)] = group;
+    this.#outstanding[this.#outstanding.indexOf(claim)] = group;
   }
 
-  /** The asker has an answer, or will not ask again. */
-  answered(asker: QueuedClaim | WaiterGroup): void {
-    if (asker.unansweredSince === undefined) return;
-    asker.unansweredSince = undefined;
-    removeItem(this.#open, asker);
-    if (this.#open.length > 0) return;
-    this.#failure = undefined;
+  /** Clears the record of a claim or group, because it got a reply or will not retry. */
+  clear(requester: QueuedClaim | WaiterGroup): void {
+    if (requester.unansweredSince === undefined) return;
+    requester.unansweredSince = undefined;
+    removeItem(this.#outstanding, requester);
+    if (this.#outstanding.length > 0) return;
+    this.#lastFailure = undefined;
     this.#timer?.clear();
-    this.#due = never;
+    this.#dueAt = never;
   }
 
-  /** Sees to it that the oldest waiter of the group fails when it has waited for `backendTimeout` without an answer. */
+  /** Ensures that the group's oldest waiter fails once it has gone `backendTimeout` without a reply. */
   watch(group: WaiterGroup): void {
-    const since = this.#since;
-    this.#shortestTimeout = Math.min(this.#shortestTimeout, group.request.backendTimeout);
-    // Without a timer the other groups are not watched yet, and one of them may be due before this one.
-    if (since !== undefined && this.#due === never) this.#lookAt(since + this.#shortestTimeout);
-    else this.#lookAtOldest(group);
+    const since = this.#outageSince;
+    this.#minTimeoutMs = Math.min(this.#minTimeoutMs, group.request.backendTimeout);
+    // If no timer is running, the other groups are not being watched either, and one of them may be due sooner.
+    if (since !== undefined && this.#dueAt === never) this.#scheduleCheck(since + this.#minTimeoutMs);
+    else this.#scheduleCheckForOldest(group);
   }
 
-  /** Ends every wait whose `backendTimeout` has passed without an answer. */
+  /** Fails every waiter whose `backendTimeout` has passed without a reply. */
   failOverdue(): void {
-    const since = this.#since;
+    const since = this.#outageSince;
     if (since === undefined) return;
-    // There may be thousands of groups, and as many questions: the groups are looked at only when a wait can be overdue.
-    const earliest = this.#due === never ? since + this.#shortestTimeout : this.#due;
-    if (monotonicNow() < earliest) return this.#lookAt(earliest);
-    this.#due = never;
+    // There may be thousands of groups and as many requests, so only scan the groups when a waiter can be overdue.
+    const earliest = this.#dueAt === never ? since + this.#minTimeoutMs : this.#dueAt;
+    if (monotonicNow() < earliest) return this.#scheduleCheck(earliest);
+    this.#dueAt = never;
     for (const group of this.#groups.values()) {
       const { waiters, request } = group;
-      // The oldest comes first; whoever fails has left.
+      // Waiters are ordered oldest first, and failing a waiter removes it from the array.
       for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
         if (monotonicNow() < Math.max(since, first.since) + request.backendTimeout) break;
-        first.fail(this.#error(request.backendTimeout));
+        first.fail(this.#outageError(request.backendTimeout));
       }
-      this.#lookAtOldest(group);
+      this.#scheduleCheckForOldest(group);
     }
   }
 
   /**
-   * Returns the error for a call that has waited in vain, if the backend is to blame. A question that has not waited
-   * longer than usual for its answer is no failure.
+   * Returns the error for a waiter that timed out, if the backend was at fault. Returns `undefined` if it was not; a
+   * request that has been pending for no longer than usual does not count as a failure.
    */
-  explain(waiter: Waiter): LockBackendError | undefined {
-    const length = waiter.deadline - Math.max(this.#since ?? this.#turnsSilentSince(), waiter.since);
-    // Nothing is open, or it was asked after the end, because this process was slow to ask.
-    if (!(length > 0)) return undefined;
-    return this.#failure !== undefined || this.#latency.isOverdue(length) ? this.#error(length) : undefined;
+  errorFor(waiter: Waiter): LockBackendError | undefined {
+    const outageMs = waiter.deadline - Math.max(this.#outageSince ?? this.#oldestTurnRequestAt(), waiter.since);
+    // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
+    if (!(outageMs > 0)) return undefined;
+    return this.#lastFailure !== undefined || this.#latency.isOverdue(outageMs)
+      ? this.#outageError(outageMs)
+      : undefined;
   }
 
-  #add(asker: QueuedClaim | WaiterGroup, now: number): void {
-    if (asker.unansweredSince !== undefined) return;
-    asker.unansweredSince = now;
-    this.#open.push(asker);
+  #add(requester: QueuedClaim | WaiterGroup, now: number): void {
+    if (requester.unansweredSince !== undefined) return;
+    requester.unansweredSince = now;
+    this.#outstanding.push(requester);
   }
 
-  #lookAtOldest({ waiters: [first], request }: WaiterGroup): void {
-    const since = this.#since;
-    if (since !== undefined && first !== undefined) this.#lookAt(Math.max(since, first.since) + request.backendTimeout);
+  #scheduleCheckForOldest({ waiters: [first], request }: WaiterGroup): void {
+    const since = this.#outageSince;
+    if (since !== undefined && first !== undefined) {
+      this.#scheduleCheck(Math.max(since, first.since) + request.backendTimeout);
+    }
   }
 
-  #lookAt(due: number): void {
-    if (due >= this.#due) return;
-    this.#due = due;
-    this.#timer ??= new DeadlineTimer(() => afterAnswers(this.#due, () => this.failOverdue()), { background: false });
-    this.#timer.set(due);
+  #scheduleCheck(dueAt: number): void {
+    if (dueAt >= this.#dueAt) return;
+    this.#dueAt = dueAt;
+    this.#timer ??= new DeadlineTimer(() => afterAnswers(this.#dueAt, () => this.failOverdue()), { background: false });
+    this.#timer.set(dueAt);
   }
 
-  /** Since when (monotonic ms) a claim that waits for its turn has had no answer to a question; `Infinity`: none. */
-  #turnsSilentSince(): number {
+  /**
+   * Returns the start of the oldest request that a claim's `waitTurn` has outstanding, or `Infinity` if none has one.
+   */
+  #oldestTurnRequestAt(): number {
     let since = never;
-    let witnesses = 0;
+    let sampledGroups = 0;
     for (const { claims } of this.#groups.values()) {
-      for (const { tracked } of claims.slice(0, mostWitnesses)) {
+      for (const { tracked } of claims.slice(0, maxSamples)) {
         since = Math.min(since, tracked.claim.silentSince ?? never);
       }
-      if (claims.length > 0 && ++witnesses === mostWitnesses) break;
+      if (claims.length > 0) sampledGroups += 1;
+      if (sampledGroups === maxSamples) break;
     }
     return since;
   }
 
-  /** Makes the error for a silence of `length` ms. */
-  #error(length: number): LockBackendError {
-    const why = this.#failure === undefined ? "" : `: ${asLockError(this.#failure, this.#key).message}`;
-    const message = `the backend gave no answer about "${this.#key}" for ${Math.round(length)} ms${why}`;
-    return new LockBackendError(message, { key: this.#key, cause: this.#failure, retryable: true });
+  #outageError(outageMs: number): LockBackendError {
+    const durationMs = Math.round(outageMs);
+    const message =
+      this.#lastFailure === undefined
+        ? `Cannot acquire "${this.#key}": the backend did not answer for ${durationMs} ms. Check the server and the network.`
+        : `Cannot acquire "${this.#key}" after trying for ${durationMs} ms: ${asLockError(this.#lastFailure, this.#key).message}`;
+    return new LockBackendError(message, { key: this.#key, cause: this.#lastFailure, retryable: true });
   }
 }

@@ -16,27 +16,32 @@ import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { safeTtl, shortTtl } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
-import type { FirstAttempt } from "./queued-claim.js";
+import type { FastPathAttempt } from "./queued-claim.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
 
 /**
- * Brings calls, waiters and holds of one provider together. It calls the other parts of this folder; none of them calls
- * it.
+ * The entry point for all acquisitions on one provider. It creates a `Waiter` for each call, picks the path that serves
+ * it (see `#start`), and shuts everything down on `close`. It calls the other classes in this folder, and none of them
+ * calls it.
  */
 export class LockCoordinator {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
-  readonly #queues = new TransientMap<string, WaitQueue | FirstAttempt>();
-  /** By their order. */
+  /** For each key with waiters: its queue, or the single attempt on the fast path. */
+  readonly #queues = new TransientMap<string, WaitQueue | FastPathAttempt>();
+  /** All pending calls, keyed by `Waiter.order`. */
   readonly #waiters = new TransientMap<number, Waiter>();
-  /** The async context of all requests for waiters: a queue outlives the call that opened it, and serves others. */
-  readonly #outside = new AsyncResource("LOCK_QUEUE");
-  #closed = false;
-  #hasShortTtl = false;
+  /**
+   * The async context in which queues send requests. It cannot be the caller's, because a queue outlives the call that
+   * created it and serves other calls.
+   */
+  readonly #queueContext = new AsyncResource("LOCK_QUEUE");
+  #isClosed = false;
+  #hasWarnedOfShortTtl = false;
 
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
@@ -46,171 +51,191 @@ export class LockCoordinator {
   }
 
   /**
-   * Waits for the lock, or for a share in the hold of the section around the call. With `waitTimeout` 0 it makes one
-   * attempt, which leaves no place in a queue. Resolves with `undefined` for a request with `once` only. `held`: the
-   * locks that cannot end before this call does, beside those of the sections around it.
+   * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it makes a single
+   * attempt and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
+   *
+   * `held` lists the locks, apart from those of enclosing sections, that will not be released until this call finishes.
    */
   async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
-    // For a single try, the hold of its own section is one like any other.
-    const section = request.once && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
+    // A non-reentrant try cannot deadlock, so it treats the hold of its own section like any other holder's.
+    const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
-    const waiter = new Waiter(request, () => this.#holds.notFree(request));
+    const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
-    const firstAnswer = this.#holds.latency.isKnown ? undefined : this.#holds.firstAnswer;
-    firstAnswer?.expect();
-    if (request.ttl < safeTtl && !this.#hasShortTtl) {
-      this.#hasShortTtl = true;
+    const noReplyWarning = this.#holds.claims.latency.isKnown ? undefined : this.#holds.claims.noReplyWarning;
+    noReplyWarning?.callStarted();
+    if (request.ttl < safeTtl && !this.#hasWarnedOfShortTtl) {
+      this.#hasWarnedOfShortTtl = true;
       this.emitter.warn(shortTtl(request.key, request.ttl));
     }
     try {
       try {
-        if (waiter.waiting) this.#start(waiter, section, held);
+        if (waiter.isWaiting) this.#start(waiter, section, held);
       } catch (error) {
-        // The timers of the waiter end with it.
+        // Fail the waiter instead of throwing, so that its timers are cleared.
         waiter.fail(asLockError(error, request.key));
       }
       const lock = await waiter.outcome;
-      if (lock && this.emitter.hears("acquired")) {
+      if (lock && this.emitter.hasListeners("acquired")) {
         const waited = monotonicNow() - waiter.since;
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
       }
       return lock;
     } catch (reason) {
-      // The error was made in a timer: here the stack names the caller.
-      if (waiter.overdue !== undefined && reason === waiter.overdue) Error.captureStackTrace(waiter.overdue);
-      if (this.emitter.hears("abandoned")) {
+      // The error was created in a timer. Capture the stack here so that it shows the caller.
+      if (waiter.timeoutError !== undefined && reason === waiter.timeoutError) {
+        Error.captureStackTrace(waiter.timeoutError);
+      }
+      if (this.emitter.hasListeners("abandoned")) {
         this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
       }
       throw reason;
     } finally {
       endCall();
-      firstAnswer?.settle();
+      noReplyWarning?.callEnded();
       this.#waiters.delete(waiter.order);
     }
   }
 
-  /** Throws as `acquire` would for a call that the section around it does not admit. */
+  /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */
   checkReentry(request: LockRequest): void {
     enclosingSection(this.#holds, request.key)?.admits(request);
   }
 
   /** Throws `LockClosedError` after `close`. */
   checkOpen(key?: string): void {
-    if (this.#closed) throw new LockClosedError(key);
+    if (this.#isClosed) throw new LockClosedError(key);
   }
 
   /**
-   * Ends every wait, and the holds as `endHolds` does. Then waits up to `timeout` ms for releases on their way. A hold whose end a silent backend does not confirm ends by its ttl.
+   * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
+   * the backend does not confirm a release, that lock expires after its ttl.
    */
-  async close(grace: number, timeout: number): Promise<void> {
-    this.#closed = true;
+  async close(graceMs: number, timeoutMs: number): Promise<void> {
+    this.#isClosed = true;
     this.#lookup.close();
     this.#holds.releases.close();
-    // A single try may have the lock already, and others were refused for that: if it failed now, nobody would do the work.
-    this.#refuse((waiter) => grace === 0 || waiter.request.waitTimeout > 0);
-    await this.endHolds(grace);
-    await this.#holds.releases.finished(timeout);
+    // Let non-blocking attempts finish during the grace period. One may already have the lock, and other processes may
+    // have skipped the work because of that. Failing it now would leave the work undone.
+    this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
+    await this.endHolds(graceMs);
+    await this.#holds.releases.drain(timeoutMs);
   }
 
-  /** Tells a holder of this process that its hold was revoked: it need not wait for its next renewal. */
-  revokeOwn(key: string, fencingToken: FencingToken): void {
+  /** Notifies a holder in this process of a revocation, so that it does not have to wait for its next renewal. */
+  revokeLocalHold(key: string, fencingToken: FencingToken): void {
     this.#holds
       .of(key)
       .find((hold) => hold.fencingToken === fencingToken)
       ?.keepAlive.loseByForce();
   }
 
-  /** Gives single tries and holds `grace` ms. Then it refuses the tries that remain, and ends the holds as lost. */
-  async endHolds(grace: number): Promise<void> {
-    const end = monotonicNow() + grace;
-    const tries = this.#waiting().map(({ outcome }) => outcome);
-    if (tries.length > 0) await settledWithin(grace, tries);
-    this.#refuse(() => true);
+  /**
+   * Gives non-blocking attempts and holders `graceMs` to finish. Then rejects the remaining attempts and ends the
+   * remaining holds as lost.
+   */
+  async endHolds(graceMs: number): Promise<void> {
+    const deadline = monotonicNow() + graceMs;
+    const tries = this.#pendingWaiters().map(({ outcome }) => outcome);
+    if (tries.length > 0) await settledWithin(graceMs, tries);
+    this.#rejectWaiters(() => true);
     await settledWithin(
-      Math.max(0, end - monotonicNow()),
+      Math.max(0, deadline - monotonicNow()),
       this.#holds.all().map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
     );
-    for (const hold of this.#holds.all()) hold.cutOff();
+    for (const hold of this.#holds.all()) hold.loseOnClose();
   }
 
-  /** Who came first comes first. */
-  #waiting(): readonly Waiter[] {
-    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.waiting ? waiter : []));
+  /** Returns the waiters in arrival order. */
+  #pendingWaiters(): readonly Waiter[] {
+    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.isWaiting ? waiter : []));
   }
 
-  #refuse(isRefused: (waiter: Waiter) => boolean): void {
-    for (const waiter of this.#waiting()) if (isRefused(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+  #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
+    for (const waiter of this.#pendingWaiters()) {
+      if (shouldReject(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+    }
   }
 
+  /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
     const { key, waitTimeout, plan } = waiter.request;
     if (section !== undefined) return section.join(waiter);
     if (plan !== undefined) return new PlannedTry(this.#holds, waiter, plan).start();
-    if (waitTimeout === 0) return void tryOnce(this.#holds, waiter);
+    if (waitTimeout === 0) {
+      void tryOnce(this.#holds, waiter);
+      return;
+    }
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
-      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#waiting());
-      // Looking at the locks around it may have shown that one of them, whose signal the call has, is lost.
-      if (!waiter.waiting) return;
+      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
+      // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, it has
+      // just been aborted.
+      if (!waiter.isWaiting) return;
     }
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {
-      return this.#outside.runInAsyncScope(() => this.#askAlone(waiter));
+      return this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(waiter));
     }
     const queue = this.#queueOf(key);
     queue.join(waiter);
-    this.#outside.runInAsyncScope(() => queue.openClaims());
+    this.#queueContext.runInAsyncScope(() => queue.openClaims());
   }
 
   /**
-   * Asks for a lock that nobody else in this process holds or wants. A free lock needs no more. In any other case, and as
-   * soon as a second call comes, a queue goes on with the attempt.
+   * The fast path for a key that no other call in this process holds or wants. It sends the first attempt without
+   * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
+   * call arrives, a queue adopts the attempt.
    */
-  #askAlone(waiter: Waiter): void {
+  #acquireUncontended(waiter: Waiter): void {
     const { request } = waiter;
     const { key, backendTimeout } = request;
-    const attempt: FirstAttempt = { waiter };
-    const isAlone = (): boolean => this.#queues.get(key) === attempt;
-    const enqueue = (): void => void (isAlone() && this.#queueOf(key));
-    this.#queues.set(key, attempt);
-    const explain = (): LockError => {
-      // The queue knows whether the backend is to blame, and gives the waiter its own function.
-      enqueue();
-      return waiter.explain();
+    const attempt: FastPathAttempt = { waiter };
+    const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
+    const fallBackToQueue = (): void => {
+      if (isOnFastPath()) this.#queueOf(key);
     };
-    waiter.servedBy(explain, (took) => {
+    this.#queues.set(key, attempt);
+    const createTimeoutError = (): LockError => {
+      // Only the queue can tell contention from an outage. Adopting the waiter replaces this function with the queue's.
+      fallBackToQueue();
+      return waiter.createTimeoutError();
+    };
+    waiter.setCallbacks(createTimeoutError, (didAcquire) => {
       this.#queues.delete(key);
-      attempt.stopListening?.();
-      if (!took && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
+      attempt.unsubscribe?.();
+      if (!didAcquire && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
     });
-    const tracked = this.#holds.open(request, { join: true });
-    // A claim that was only made has had no effect.
-    if (!isAlone()) return;
+    const tracked = this.#holds.claims.open(request, { join: true });
+    // The provider may have called a listener that ended this wait or started another. The claim has not sent anything
+    // yet, so it needs no release.
+    if (!isOnFastPath()) return;
     attempt.tracked = tracked;
     const { lost } = tracked.claim;
-    if (lost) attempt.stopListening = onAbort(lost, enqueue);
-    if (!isAlone()) return;
-    attempt.askedAt = monotonicNow();
-    attempt.answer = tracked.tryAcquireAfresh(Math.min(waiter.deadline, attempt.askedAt + backendTimeout));
-    attempt.answer.then((grant) => {
-      if (grant === undefined || !isAlone() || monotonicNow() >= waiter.deadline) return enqueue();
+    if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
+    if (!isOnFastPath()) return;
+    attempt.sentAt = monotonicNow();
+    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, attempt.sentAt + backendTimeout));
+    attempt.reply.then((grant) => {
+      if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();
       try {
         tracked.checkCertain(grant);
         waiter.take(() => this.#holds.grant(request, tracked, grant));
       } catch {
-        enqueue();
+        fallBackToQueue();
       }
-    }, enqueue);
+    }, fallBackToQueue);
   }
 
+  /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
   #queueOf(key: string): WaitQueue {
-    const known = this.#queues.get(key);
-    if (known instanceof WaitQueue) return known;
+    const existing = this.#queues.get(key);
+    if (existing instanceof WaitQueue) return existing;
     const queue = new WaitQueue(key, this.#holds, this.#lookup, () => this.#queues.delete(key));
     this.#queues.set(key, queue);
-    if (known !== undefined) this.#outside.runInAsyncScope(() => queue.adopt(known));
+    if (existing !== undefined) this.#queueContext.runInAsyncScope(() => queue.adopt(existing));
     return queue;
   }
 }

@@ -1,22 +1,21 @@
-/** The number of waits that one controller serves: some providers leave their listeners behind, and Node warns at eleven. */
-const mostWaits = 10;
-/** The number of controllers that are kept for later. */
-const mostFree = 100;
+/** Limits reuse, because some providers never remove their listeners and Node warns at eleven. */
+const maxUses = 10;
+const maxPoolSize = 100;
 
-const free: WaitController[] = [];
+const pool: WaitController[] = [];
 
-/** Ends a wait for the turn. Serves several waits, one after the other: making one costs more than the rest of a short wait. */
+/** A pooled `AbortController` for `waitTurn`. Creating a controller costs more than the rest of a short wait. */
 export class WaitController extends AbortController {
-  #waits = 0;
+  #uses = 0;
 
-  /** Returns a controller for one wait. */
+  /** Takes a controller from the pool, or creates one. */
   static take(): WaitController {
-    return free.pop() ?? new WaitController();
+    return pool.pop() ?? new WaitController();
   }
 
-  /** The wait has ended by itself: the controller may serve another one. */
-  giveBack(): void {
-    this.#waits += 1;
-    if (this.#waits < mostWaits && free.length < mostFree) free.push(this);
+  /** Returns the controller to the pool. Call this only if the wait ended without being aborted. */
+  recycle(): void {
+    this.#uses += 1;
+    if (this.#uses < maxUses && pool.length < maxPoolSize) pool.push(this);
   }
 }

@@ -3,200 +3,213 @@ import { asLockError, isRetryable, LockBackendError } from "../errors/errors.js"
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
-import { LongWaitWarning } from "../warnings/long-wait-warning.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
-import { BackendSilence } from "./backend-silence.js";
-import { type FirstAttempt, QueuedClaim } from "./queued-claim.js";
+import { ArrivalOrder } from "./arrival-order.js";
+import { OutageDetector } from "./backend-silence.js";
+import { Contention } from "./contention.js";
+import { type FastPathAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
-import { termsOf, WaiterGroup } from "./waiter-group.js";
+import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
 
 /**
- * The number of groups that have claims at a time. Thousands of callers with an `owner` each must not be as many claims:
- * on some backends each of them reads the whole queue, or asks again and again.
+ * Limits how many groups have claims at the same time. Thousands of callers with distinct `owner` values must not
+ * create as many claims, because on some backends every claim reads the whole queue or polls.
  */
-const mostAsking = 100;
+const maxActiveGroups = 100;
 
 /**
- * The waiters of this process for one key, in groups with the same options. The queue opens claims for the groups, asks
- * with them, and decides what each answer means. A waiter gets a claim at the backend only when nobody who came before it is without
- * one: so no reader overtakes a writer of the same process.
+ * Runs the claims that acquire one key for the waiters in this process. It opens claims for each `WaiterGroup` in
+ * `ArrivalOrder`, retries them until they are granted, and gives each grant to a waiter.
  */
 export class WaitQueue {
   readonly #key: string;
   readonly #holds: HoldRegistry;
-  readonly #lookup: StatusLookup;
-  readonly #silence: BackendSilence;
-  readonly #done: () => void;
-  /** By the terms of their calls. */
+  readonly #contention: Contention;
+  readonly #outage: OutageDetector;
+  readonly #onEmpty: () => void;
+  /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
-  /**
-   * Those who had no claim when they were looked at last, in the order in which they came. Some have one by now, or have
-   * left. `undefined`: somebody has lost a claim, and all have to be looked at.
-   */
-  #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
-  /** The number of groups that have claims. */
-  #asking = 0;
-  #warning: LongWaitWarning | undefined;
-  /** True while the claims wait for a holder. */
-  #contended = false;
-  /** The owner of a holder, if the last refusal told it. */
-  #holder: string | undefined;
+  readonly #arrivals = new ArrivalOrder(this.#groups);
+  /** The number of groups that have at least one claim. */
+  #activeGroups = 0;
 
-  /** `done` is called once, when nobody waits any more. The queue is of no use then. */
-  constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, done: () => void) {
+  /** `onEmpty` is called once, when the last waiter has left. The queue must not be used after that. */
+  constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, onEmpty: () => void) {
     this.#key = key;
     this.#holds = holds;
-    this.#lookup = lookup;
-    this.#silence = new BackendSilence(key, holds.latency, this.#groups);
-    this.#done = done;
+    this.#contention = new Contention(holds, lookup);
+    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups);
+    this.#onEmpty = onEmpty;
   }
 
-  /** Adds a waiter. It gets a claim by the next call of `openClaims`. */
+  /** Adds a waiter. Call `openClaims` afterwards to give it a claim. */
   join(waiter: Waiter): WaiterGroup {
     const { request } = waiter;
-    const terms = termsOf(request);
-    const group = this.#groups.get(terms) ?? new WaiterGroup(request, terms);
-    this.#groups.set(terms, group);
-    const explain = () => this.#silence.explain(waiter) ?? this.#holds.notFree(request, this.#holder);
-    waiter.servedBy(explain, () => this.#leave(group, waiter));
+    const groupKey = groupKeyOf(request);
+    const group = this.#groups.get(groupKey) ?? new WaiterGroup(request, groupKey);
+    this.#groups.set(groupKey, group);
+    const createTimeoutError = () =>
+      this.#outage.errorFor(waiter) ?? this.#holds.timeoutError(request, this.#contention.holder);
+    waiter.setCallbacks(createTimeoutError, () => this.#leave(group, waiter));
     group.join(waiter, this.#holds.emitter);
-    this.#unserved?.push({ waiter, group });
-    this.#silence.watch(group);
+    this.#arrivals.add(waiter, group);
+    this.#outage.watch(group);
     return group;
   }
 
-  /** Goes on with an attempt as if this queue had sent it. */
-  adopt(attempt: FirstAttempt): void {
-    const { waiter, tracked, askedAt, stopListening } = attempt;
+  /** Takes over an attempt from the fast path, as if this queue had sent it. */
+  adopt(attempt: FastPathAttempt): void {
+    const { waiter, tracked, sentAt, unsubscribe } = attempt;
     const group = this.join(waiter);
     if (tracked === undefined) return;
-    stopListening?.();
+    unsubscribe?.();
     const claim = new QueuedClaim(tracked);
-    if (askedAt === undefined) return this.#start(group, claim);
-    this.#silence.asked(claim, askedAt);
-    // A call from inside the attempt comes before its promise exists. The claim must not ask twice at a time.
-    this.#start(group, claim, attempt.answer ?? Promise.resolve().then(() => attempt.answer));
+    if (sentAt === undefined) return this.#startClaim(group, claim);
+    this.#outage.recordRequest(claim, sentAt);
+    // If the second call was made from inside the attempt, the attempt's promise does not exist yet. Wait a microtask
+    // for it, because a claim must not have two attempts in flight.
+    this.#startClaim(group, claim, attempt.reply ?? Promise.resolve().then(() => attempt.reply));
   }
 
-  /** Opens claims for the waiters without one, as far as their groups may have more. */
+  /** Opens claims for unserved waiters in arrival order, and stops at the first waiter whose group cannot open one. */
   openClaims(): void {
-    for (let group = this.#nextGroup(); group?.mayOpen === true; group = this.#nextGroup()) {
-      if (group.claims.length === 0 && this.#asking === mostAsking) return;
+    for (let group = this.#arrivals.nextGroup(); group?.canOpenClaim === true; group = this.#arrivals.nextGroup()) {
+      if (group.claims.length === 0 && this.#activeGroups === maxActiveGroups) return;
       try {
-        this.#start(group, new QueuedClaim(this.#holds.open(group.request, { join: true })));
+        this.#startClaim(group, new QueuedClaim(this.#holds.claims.open(group.request, { join: true })));
       } catch (error) {
         group.failAll(asLockError(error, this.#key));
       }
     }
   }
 
-  #start(group: WaiterGroup, claim: QueuedClaim, answer?: Promise<Grant | undefined>): void {
-    const { tracked } = claim;
-    if (group.claims.push(claim) === 1) this.#asking += 1;
-    if (group.width === 1) {
-      this.#holds.addSuccessor(group.request, {
-        tracked,
-        receiveAnswer: (passed) =>
-          void passed.then(
-            (grant) => grant && this.#serve(group, claim, passed),
-            // The claim may hold the lock, and nobody would tell it.
-            () => this.#serve(group, claim),
-          ),
-        receiveClaim: (request, other, grant) =>
-          termsOf(request) === group.terms && this.#isFirst(group) && this.#give(group, other, grant),
+  #startClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): void {
+    if (group.claims.length === 0) this.#activeGroups += 1;
+    group.claims.push(claim);
+    if (group.maxClaims === 1) this.#registerSuccessor(group, claim);
+    const { lost } = claim.tracked.claim;
+    if (lost) {
+      claim.unsubscribe = onAbort(lost, () => {
+        if (!claim.isStopped) this.#onSessionLost(group, claim, lost.reason);
       });
     }
-    const { lost } = tracked.claim;
-    if (lost) claim.stopListening = onAbort(lost, () => claim.stopped || this.#lost(group, claim, lost.reason));
-    void this.#serve(group, claim, answer);
+    void this.#runClaim(group, claim, pendingReply);
+  }
+
+  /** Lets a holder in this process pass the lock directly to this claim. */
+  #registerSuccessor(group: WaiterGroup, claim: QueuedClaim): void {
+    this.#holds.successors.set(this.#key, {
+      tracked: claim.tracked,
+      receiveReply: (reply) => {
+        reply.then(
+          (grant) => {
+            if (grant) void this.#runClaim(group, claim, reply);
+          },
+          // The outcome is unknown. The claim may now hold the lock without being notified, so it must try again.
+          () => this.#runClaim(group, claim),
+        );
+      },
+      receiveClaim: (request, heldClaim, grant) => {
+        if (groupKeyOf(request) !== group.groupKey || !this.#arrivals.isFirst(group)) return false;
+        return this.#giveToFirstWaiter(group, heldClaim, grant);
+      },
+    });
+    if (group.request.localHandoffs === 0) return;
+    // A local waiter exists now, so the holder should reserve the tokens that it will hand off.
+    for (const hold of this.#holds.of(this.#key)) hold.handoff?.reserve();
   }
 
   /**
-   * Asks for the lock and waits for the turn, until the claim holds the lock or is stopped. A further call for the same
-   * claim takes the place of this one. `sent`: the answer to an attempt that is on its way. Never rejects.
+   * The retry loop of one claim: it attempts and waits until the claim gets the lock or is stopped. Calling this again
+   * for the same claim supersedes the running loop. `pendingReply` belongs to an attempt that is already in flight.
+   * Never rejects.
    */
-  async #serve(group: WaiterGroup, claim: QueuedClaim, sent?: Promise<Grant | undefined>): Promise<void> {
-    if (claim.stopped) return;
-    for (const round = claim.interrupt(); claim.round === round; sent = undefined) {
+  async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
+    if (claim.isStopped) return;
+    for (const round = claim.interrupt(); claim.round === round; pendingReply = undefined) {
       try {
-        const grant = await (sent ?? this.#ask(group, claim));
+        const grant = await (pendingReply ?? this.#attempt(group, claim));
         if (claim.round !== round) return;
-        if (grant !== undefined) return this.#granted(group, claim, grant);
-        this.#refused(group, claim);
-        if (!claim.stopped) await claim.waitTurn();
-        const pause = claim.round === round ? claim.poll() : undefined;
-        if (pause !== undefined) await pause;
+        if (grant !== undefined) return this.#onGranted(group, claim, grant);
+        this.#onRefused(group, claim);
+        if (!claim.isStopped) await claim.waitTurn();
+        const pollDelay = claim.round === round ? claim.waitForPoll() : undefined;
+        if (pollDelay !== undefined) await pollDelay;
       } catch (error) {
         if (claim.round !== round) return;
         if (isRetryable(error)) this.#reportFailure(group, claim, error);
         else group.failAll(asLockError(error, this.#key));
-        if (!claim.stopped) await claim.backOff();
+        if (!claim.isStopped) await claim.backOff();
       }
     }
   }
 
-  #ask({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
+  #attempt({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
     const now = monotonicNow();
-    this.#silence.asked(claim, now);
-    // That may have ended the last wait.
-    if (claim.stopped) return undefined;
-    return claim.tracked.tryAcquireAfresh(Math.min(lastDeadline, now + request.backendTimeout));
+    this.#outage.recordRequest(claim, now);
+    // That call may have failed the last waiter, which stops the claim.
+    if (claim.isStopped) return undefined;
+    return claim.tracked.tryAcquireFresh(Math.min(lastDeadline, now + request.backendTimeout));
   }
 
-  #refused(group: WaiterGroup, claim: QueuedClaim): void {
-    this.#answered(group, claim);
-    this.#holder = claim.tracked.claim.holder;
-    if (!this.#contended) {
-      this.#contended = true;
-      this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, group.request);
-      this.#warning.start();
-    }
+  #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
+    this.#recordReply(group, claim);
+    this.#contention.recordRefusal(group.request, claim.tracked.claim.holder);
     group.reportContended(this.#holds.emitter);
   }
 
-  /** Throws for a grant that came too late: another attempt starts the lease anew. */
-  #granted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
+  /** Throws if the grant arrived too late. The loop then retries, which restarts the lease. */
+  #onGranted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
     const { tracked } = claim;
     tracked.checkCertain(grant);
-    this.#answered(group, claim);
+    this.#recordReply(group, claim);
     this.#remove(group, claim);
-    if (!this.#give(group, tracked, grant)) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
+    const isTaken = this.#giveToFirstWaiter(group, tracked, grant);
+    if (!isTaken) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
   }
 
-  /** The session of the claim ended. That is a failure like any other, after which a new claim takes the place of this one. */
-  #lost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
+  /** Treats the end of a claim's session as a retryable failure. A new claim replaces it after a backoff. */
+  #onSessionLost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
-    this.#silence.takeOver(claim, group);
-    this.#unserved = undefined;
+    this.#outage.transferToGroup(claim, group);
+    this.#arrivals.invalidate();
     this.#abandon(group, claim);
-    const error = new LockBackendError(`the session that waited for "${key}" ended`, { key, cause, retryable: true });
+    const message = `the session ended while waiting for "${key}"`;
+    const error = new LockBackendError(message, { key, cause, retryable: true });
     this.#reportFailure(group, undefined, error);
-    group.pause(() => this.openClaims());
+    group.backOff(() => this.openClaims());
   }
 
-  #answered(group: WaiterGroup, claim: QueuedClaim): void {
-    group.losses = 0;
-    this.#silence.answered(claim);
-    this.#silence.answered(group);
+  #recordReply(group: WaiterGroup, claim: QueuedClaim): void {
+    group.sessionLosses = 0;
+    this.#outage.clear(claim);
+    this.#outage.clear(group);
   }
 
-  /** `claim`: the one that asks again; `undefined`: the group opens another one. */
+  /**
+   * Records a retryable error. `claim` is `undefined` if its session ended: the group then retries with a new claim.
+   */
   #reportFailure(group: WaiterGroup, claim: QueuedClaim | undefined, error: unknown): void {
-    // A call that ends because nobody waits longer for its answer has not failed.
-    for (const waiter of group.waiters.slice()) if (waiter.deadline <= monotonicNow()) waiter.timeOut();
-    // Who left with the last of them asks no more, and would seem to wait for an answer for ever.
-    if (claim ? !claim.stopped : group.waiters.length > 0) this.#silence.failed(claim ?? group, error);
-    this.#holds.reportFailure(group.request, error);
-    this.#silence.failOverdue();
+    // The request may have failed only because it reached a waiter's deadline. Time those waiters out before the error
+    // is recorded, or they would blame the backend.
+    for (const waiter of group.waiters.slice()) {
+      if (waiter.deadline <= monotonicNow()) waiter.timeOut();
+    }
+    // That may have stopped the claim or emptied the group. Without a retry, no reply would ever clear the record.
+    const willRetry = claim ? !claim.isStopped : group.waiters.length > 0;
+    if (willRetry) this.#outage.recordFailure(claim ?? group, error);
+    this.#holds.claims.reportFailure(group.request, error);
+    this.#outage.failOverdue();
   }
 
-  /** Gives the lock to the first waiter that still wants it. Returns false if nobody does. */
-  #give({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
-    this.#contended = false;
-    // Whoever does not take it has left.
+  /** Gives the lock to the first waiter that still wants it. Returns false if no waiter does. */
+  #giveToFirstWaiter({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
+    this.#contention.recordGrant();
+    // A waiter that does not take the lock has settled, which removes it from the array.
     for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
       const { request } = first;
-      if (first.take(() => this.#holds.grant(request, claim, grant))) return true;
+      const isTaken = first.take(() => this.#holds.grant(request, claim, grant));
+      if (isTaken) return true;
     }
     return false;
   }
@@ -204,20 +217,21 @@ export class WaitQueue {
   #leave(group: WaiterGroup, waiter: Waiter): void {
     const { waiters, claims } = group;
     group.leave(waiter);
-    // The youngest claim goes: the earlier places are worth more.
-    while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim); // there is one: see the condition
+    // Drop the newest claims, because the older ones are further ahead in the backend's queue.
+    while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim);
     if (waiters.length === 0) {
-      this.#silence.answered(group);
-      this.#groups.delete(group.terms);
+      this.#outage.clear(group);
+      this.#groups.delete(group.groupKey);
     }
-    // The next one gets a claim while this one has the lock: a process that uses it all the time would else go to the end of the queue each time.
+    // Open a claim for the next waiter now, while this one holds the lock. Otherwise a process that uses the lock
+    // continuously would go to the back of the backend's queue after every release.
     if (this.#groups.size > 0) return this.openClaims();
-    this.#warning?.stop();
-    this.#done();
+    this.#contention.stop();
+    this.#onEmpty();
   }
 
   #abandon(group: WaiterGroup, claim: QueuedClaim): void {
-    this.#silence.answered(claim);
+    this.#outage.clear(claim);
     this.#remove(group, claim);
     this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
   }
@@ -225,26 +239,7 @@ export class WaitQueue {
   #remove(group: WaiterGroup, claim: QueuedClaim): void {
     claim.stop();
     group.removeClaim(claim);
-    if (group.claims.length === 0) this.#asking -= 1;
-    this.#holds.removeSuccessor(this.#key, claim.tracked);
-  }
-
-  /** True if nobody in the other groups has waited longer than the first waiter of this one. */
-  #isFirst({ waiters: [first] }: WaiterGroup): boolean {
-    if (first === undefined) return false;
-    for (const { waiters } of this.#groups.values()) if ((waiters[0]?.order ?? first.order) < first.order) return false;
-    return true;
-  }
-
-  /** Returns the group of the first waiter without a claim. */
-  #nextGroup(): WaiterGroup | undefined {
-    this.#unserved ??= [...this.#groups.values()]
-      .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group })))
-      .toSorted((one, other) => one.waiter.order - other.waiter.order);
-    for (let first = this.#unserved[0]; first !== undefined; first = this.#unserved[0]) {
-      if (first.group.lacksClaimFor(first.waiter)) return first.group;
-      this.#unserved.shift();
-    }
-    return undefined;
+    if (group.claims.length === 0) this.#activeGroups -= 1;
+    this.#holds.successors.remove(this.#key, claim.tracked);
   }
 }

@@ -7,96 +7,100 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 
-/** Returns the same text for calls that may use the same claims. */
-export function termsOf({ mode, limit, ttl, owner, backendTimeout, alive, localHandoffs }: LockRequest): string {
+/** Returns a string that is equal for calls that can use the same claims. */
+export function groupKeyOf({ mode, limit, ttl, owner, backendTimeout, alive, localHandoffs }: LockRequest): string {
   return `${mode} ${limit} ${ttl} ${backendTimeout} ${alive} ${localHandoffs} ${owner}`;
 }
 
 /**
- * The waiters of this process for one key that differ in their deadlines and signals only, first come first served. At
- * most as many claims wait at the backend for them as can hold the lock together. When a waiter gives up, the next one
- * inherits the place of its claim.
+ * A FIFO queue of this process's waiters for one key whose options are compatible. The waiters share claims: the group
+ * has at most as many claims at the backend as can hold the lock at the same time. When a waiter gives up, the next
+ * waiter inherits its claim, and with it the position in the backend's queue.
  */
 export class WaiterGroup {
-  /** One of the calls. */
+  /** The request of the group's first call, from which its claims are created. */
   readonly request: LockRequest;
-  /** What `termsOf` says of every request here. */
-  readonly terms: string;
-  /** Who waits longest comes first. */
+  /** The `groupKeyOf` value that all requests in the group share. */
+  readonly groupKey: string;
+  /** Oldest first. */
   readonly waiters: Waiter[] = [];
-  /** In the order of their places. */
+  /** In the order in which they joined the backend's queue. */
   readonly claims: QueuedClaim[] = [];
-  /** The number of claims that can hold the lock together. */
-  readonly width: number;
-  /** The latest deadline (monotonic ms) of all that ever waited here. */
-  lastDeadline = 0;
-  /** Monotonic ms since when sessions of claims ended without an answer in between. */
+  /** The number of claims that can hold the lock at the same time. */
+  readonly maxClaims: number;
+  /** Set when a claim's session ends: the monotonic time since which the group has had no reply. */
   unansweredSince: number | undefined;
-  /** The number of sessions in a row that ended. */
-  losses = 0;
-  /** True if the last answer was "not free": a call that joins now has to wait. */
-  #refused = false;
-  /** The order of the last waiter that was told that the lock is not free. */
-  #lastTold = -1;
-  /** Set after the loss of a session: no claim is opened before it fires. */
-  #pause: DeadlineTimer | undefined;
+  /** The number of consecutive session losses, which determines the backoff. */
+  sessionLosses = 0;
+  #lastDeadline = 0;
+  /** True if the last attempt found the lock held, so a call that joins now will have to wait. */
+  #wasRefused = false;
+  /** The `order` of the last waiter for which `contended` was emitted. */
+  #lastReportedOrder = -1;
+  /** Set after a session loss. No claim is opened until it fires. */
+  #backoffTimer: DeadlineTimer | undefined;
 
-  constructor(request: LockRequest, terms: string) {
+  constructor(request: LockRequest, groupKey: string) {
     this.request = request;
-    this.terms = terms;
-    this.width = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
+    this.groupKey = groupKey;
+    this.maxClaims = request.mode === "shared" ? Number.POSITIVE_INFINITY : request.limit;
   }
 
-  /** True if another claim may wait for the group. */
-  get mayOpen(): boolean {
-    return this.claims.length < this.width && this.#pause === undefined;
+  /** The latest deadline of any waiter that has ever joined the group. */
+  get lastDeadline(): number {
+    return this.#lastDeadline;
   }
 
-  /** True if the waiter is here, and there are too few claims to serve it. */
-  lacksClaimFor({ waiting, order }: Waiter): boolean {
-    return waiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
+  /** True if the group may open another claim. */
+  get canOpenClaim(): boolean {
+    return this.claims.length < this.maxClaims && this.#backoffTimer === undefined;
+  }
+
+  /** True if the waiter is still waiting and all of the group's claims are needed for earlier waiters. */
+  lacksClaimFor({ isWaiting, order }: Waiter): boolean {
+    return isWaiting && (this.waiters[this.claims.length]?.order ?? Number.POSITIVE_INFINITY) <= order;
   }
 
   join(waiter: Waiter, emitter: Emitter): void {
     this.waiters.push(waiter);
-    this.lastDeadline = Math.max(this.lastDeadline, waiter.deadline);
-    if (this.#refused) waiter.reportContended(emitter);
+    this.#lastDeadline = Math.max(this.#lastDeadline, waiter.deadline);
+    if (this.#wasRefused) waiter.reportContended(emitter);
   }
 
   leave(waiter: Waiter): void {
     removeItem(this.waiters, waiter);
-    if (this.waiters.length === 0) this.#pause?.clear();
+    if (this.waiters.length === 0) this.#backoffTimer?.clear();
   }
 
   removeClaim(claim: QueuedClaim): void {
     removeItem(this.claims, claim);
-    if (this.claims.length === 0) this.#refused = false;
+    if (this.claims.length === 0) this.#wasRefused = false;
   }
 
-  /** Reports for each waiter, once, that the lock is not free. */
+  /** Emits `contended` once for each waiter. */
   reportContended(emitter: Emitter): void {
-    if (this.#refused) return;
-    this.#refused = true;
-    // Most have been told before: a thousand waiters must not be looked at for each lock that one of them gets.
-    const told = this.waiters.findLastIndex(({ order }) => order <= this.#lastTold);
-    for (const waiter of this.waiters.slice(told + 1)) waiter.reportContended(emitter);
-    this.#lastTold = this.waiters.at(-1)?.order ?? this.#lastTold;
+    if (this.#wasRefused) return;
+    this.#wasRefused = true;
+    // Skip the waiters that were already reported. Otherwise every acquisition would iterate over thousands of them.
+    const lastReportedIndex = this.waiters.findLastIndex(({ order }) => order <= this.#lastReportedOrder);
+    for (const waiter of this.waiters.slice(lastReportedIndex + 1)) waiter.reportContended(emitter);
+    this.#lastReportedOrder = this.waiters.at(-1)?.order ?? this.#lastReportedOrder;
   }
 
-  /** Ends all waits with an error. */
   failAll(error: unknown): void {
     for (const waiter of this.waiters.slice()) waiter.fail(error);
   }
 
-  /** Lets no claim be opened for a while, because a session has ended. Then calls `resume`. */
-  pause(resume: () => void): void {
-    // Several claims may have had the same session.
-    if (this.waiters.length === 0 || this.#pause !== undefined) return;
+  /** After a session loss, opens no claims for a backoff delay, and then calls `resume`. */
+  backOff(resume: () => void): void {
+    // Several claims may have shared the session, so the group may be backing off already.
+    if (this.waiters.length === 0 || this.#backoffTimer !== undefined) return;
     const end = (): void => {
-      this.#pause = undefined;
+      this.#backoffTimer = undefined;
       resume();
     };
-    this.#pause = new DeadlineTimer(end, { background: false });
-    this.#pause.set(monotonicNow() + backoff(this.losses++));
+    this.#backoffTimer = new DeadlineTimer(end, { background: false });
+    this.#backoffTimer.set(monotonicNow() + backoff(this.sessionLosses));
+    this.sessionLosses += 1;
   }
 }
