@@ -9,7 +9,7 @@ import { report } from "./terminal/output.js";
 import { protectStandardStreams, setWriteMode } from "./terminal/standard-streams.js";
 
 async function perform({ json }: BackendOptions, action: () => Promise<Exit>): Promise<void> {
-  // If Node should run out of work before the action has settled, that is no success.
+  // If the event loop drains before the action settles, Node exits early. That must not count as success.
   process.exitCode = exitStatus.failed;
   try {
     const exit = await action();
@@ -20,19 +20,22 @@ async function perform({ json }: BackendOptions, action: () => Promise<Exit>): P
   }
 }
 
-/** Waits for the messages that are being written. Pid 1 cannot die by its own signal, and exits with `process.exitCode`. */
+/**
+ * Flushes stderr, then sends the signal to this process. PID 1 is not killed by its own signal, so it exits with
+ * `process.exitCode` instead.
+ */
 function dieBy(signal: NodeJS.Signals): void {
   process.stderr.write("", () => process.removeAllListeners(signal).kill(process.pid, signal));
 }
 
 protectStandardStreams();
-// As in `dlock list | head`.
+// The reader may close the pipe early, as in `dlock list | head`.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   setWriteMode("blocking");
   if (error.code !== "EPIPE") report(error, false);
   process.exit(error.code === "EPIPE" ? statusOf("SIGPIPE") : exitStatus.failed);
 });
-// The lock has to be released also when nobody reads the messages.
+// A closed stderr must not crash dlock, which still has to release the lock.
 process.stderr.on("error", () => {});
 
 const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {

@@ -4,8 +4,20 @@ import { type Lock, LockConfigError } from "@dlock/core";
 const current = new AsyncLocalStorage<Lock>();
 
 /**
- * Returns the lock of the innermost `@WithLock` or `@Once` method that this call is in, for its `signal` and
- * `fencingToken`. Throws `LockConfigError` outside of such a method.
+ * Returns the lock of the innermost enclosing `@WithLock` or `@Once` method, so that you can use its `signal` and
+ * `fencingToken`. Throws `LockConfigError` outside such a method.
+ *
+ * @example
+ * ```ts
+ * import { currentLock, WithLock } from "@dlock/nestjs";
+ *
+ * class StockService {
+ *   @WithLock("stock")
+ *   async restock(): Promise<void> {
+ *     console.log(currentLock().fencingToken);
+ *   }
+ * }
+ * ```
  */
 export function currentLock(): Lock {
   const lock = current.getStore();
@@ -13,7 +25,7 @@ export function currentLock(): Lock {
   return lock;
 }
 
-/** Runs the method so that `currentLock` returns this lock. */
+/** Runs the method in an async context in which `currentLock` returns `lock`. */
 export function runWithLock<Result>(lock: Lock, method: () => Result): Result {
   return current.run(lock, method);
 }

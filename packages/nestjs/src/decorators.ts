@@ -6,7 +6,7 @@ import { addJob } from "./jobs.js";
 import { MethodRunner } from "./method-runner.js";
 import { takeRunNow } from "./run-now.js";
 
-/** The key of a lock, or a function that makes it of the first arguments of the method. */
+/** A lock key, or a function that derives the key from the method's leading arguments. */
 export type MethodKey<Args extends unknown[]> = string | ((...args: Args) => string);
 
 type Decorator<Args extends unknown[], Result> = <Method extends (...args: [...Args, ...never[]]) => Result>(
@@ -15,12 +15,29 @@ type Decorator<Args extends unknown[], Result> = <Method extends (...args: [...A
   descriptor: TypedPropertyDescriptor<Method>,
 ) => void;
 
-/** The property into which Nest injects the runner. Nest's error names it if the application lacks the module. */
+/**
+ * The property into which Nest injects the runner. It is named after the module, because Nest's error shows this name
+ * if the module was not imported.
+ */
 const property = "DlockModule";
 
 /**
- * Runs an async method of a provider or controller as `locks.withLock` runs a task: it waits for the lock, and rejects
- * with the same errors.
+ * Runs an async method of a provider or controller under a lock. Like `locks.withLock`, it waits for the lock, and
+ * rejects with the same errors.
+ *
+ * @example
+ * ```ts
+ * import { WithLock } from "@dlock/nestjs";
+ * import { Injectable } from "@nestjs/common";
+ *
+ * @Injectable()
+ * class OrderService {
+ *   @WithLock((id: string) => `order:${id}`, { waitTimeout: 5_000 })
+ *   async ship(id: string): Promise<void> {
+ *     console.log("Shipping", id);
+ *   }
+ * }
+ * ```
  */
 export function WithLock<Args extends unknown[] = []>(
   key: MethodKey<Args>,
@@ -31,10 +48,27 @@ export function WithLock<Args extends unknown[] = []>(
 }
 
 /**
- * Runs a method in one copy of the application at each tick, as `once` does. In the other copies, and during a
- * shutdown, the method resolves with `undefined` and does nothing. The period is that of `@Cron` or `@Interval`, above
- * or below this decorator, unless the options have `every`. Without a period, or with options that `once` refuses, the
- * application fails to start. `runNow` runs the method between two ticks.
+ * Runs a scheduled method in only one instance of the application per tick, like `once`. In the other instances, and
+ * during shutdown, the method does nothing and resolves with `undefined`. Use `runNow` to run it between ticks.
+ *
+ * Unless the options set `every` or `next`, the period comes from the method's `@Cron` or `@Interval`, in either
+ * decorator order. The application fails to start if there is no period or the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { Once } from "@dlock/nestjs";
+ * import { Injectable } from "@nestjs/common";
+ * import { Cron } from "@nestjs/schedule";
+ *
+ * @Injectable()
+ * class ReportService {
+ *   @Cron("0 3 * * *")
+ *   @Once("report")
+ *   async send(): Promise<void> {
+ *     console.log("Sending the report");
+ *   }
+ * }
+ * ```
  */
 export function Once<Args extends unknown[] = []>(
   key: MethodKey<Args>,
@@ -67,12 +101,14 @@ function decorator<Args extends unknown[]>(
         const accepted = "a method of an object that Nest has made, called after its constructor";
         throw new LockConfigError(label, `${target.constructor.name}.${String(name)}`, accepted);
       }
-      // Decorators above this one may have wrapped the method again. The scheduler reads the outermost function.
+      // Decorators above this one may have wrapped the method again, and the scheduler reads its metadata from the
+      // outermost function.
       const outermost = (this?.[name] ?? guarded) as object;
       const body = (): unknown => Reflect.apply(original as () => unknown, this, args);
       return run(runner, typeof key === "function" ? key(...args) : key, outermost, body);
     }
-    // Decorators below this one, such as @Cron and @Post, have left their metadata at the function itself.
+    // Decorators below this one, such as @Cron and @Post, stored their metadata on the original function. Copy it to
+    // the wrapper, or Nest would not find it.
     for (const entry of Reflect.getMetadataKeys(original)) {
       Reflect.defineMetadata(entry, Reflect.getMetadata(entry, original), guarded);
     }

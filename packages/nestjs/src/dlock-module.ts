@@ -6,29 +6,49 @@ import { DlockHealthIndicator } from "./health-indicator.js";
 import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
 
-/** The options of `createLocks`, and two more. */
+/** The options of `DlockModule`: those of `createLocks`, plus `backend` and `grace`. */
 export interface DlockOptions extends LocksOptions {
   /** The first argument of `createLocks`, usually a URL. Default: `DLOCK_URL`, or the configuration file. */
   readonly backend?: BackendSource | undefined;
-  /** ms that a shutdown waits for running jobs and sections, before their locks end; default 20 000. */
+  /**
+   * How long a shutdown waits for running jobs and critical sections before it ends their locks, in milliseconds.
+   * Default: 20,000.
+   */
   readonly grace?: number | undefined;
 }
 
-/** A factory of the options, with the providers that it needs. */
+/** The argument of `DlockModule.forRootAsync`. */
 export interface DlockAsyncOptions {
+  /** The modules that export the providers in `inject`. */
   readonly imports?: DynamicModule["imports"];
+  /** The providers to pass to `useFactory`. */
   readonly inject?: FactoryProvider["inject"];
+  /** Returns the module's options. */
   readonly useFactory: (...injected: never[]) => DlockOptions | Promise<DlockOptions>;
 }
 
 const optionsToken = Symbol("DlockOptions");
 
-/** Gives the whole application one `Locks`, and closes them in its shutdown. Import it once, in the root module. */
+/**
+ * A global module that provides one `Locks` instance to the whole application, and closes it on shutdown. Import it
+ * once, in the root module.
+ *
+ * @example
+ * ```ts
+ * import { DlockModule } from "@dlock/nestjs";
+ * import { Module } from "@nestjs/common";
+ *
+ * @Module({ imports: [DlockModule.forRoot({ backend: "redis://localhost" })] })
+ * class AppModule {}
+ * ```
+ */
 export class DlockModule {
+  /** Configures the module with options that are known up front. */
   static forRoot(options: DlockOptions = {}): DynamicModule {
     return DlockModule.forRootAsync({ useFactory: () => options });
   }
 
+  /** Configures the module with options from a factory, which can inject providers such as `ConfigService`. */
   static forRootAsync({ imports = [], inject = [], useFactory }: DlockAsyncOptions): DynamicModule {
     if (typeof useFactory !== "function") {
       throw new LockConfigError("useFactory", useFactory, "a function that returns the options");
@@ -64,9 +84,9 @@ export class DlockModule {
   }
 }
 
-/** Throws `LockConfigError`. `createLocks` checks the other options. */
+/** Validates the module's own options, and throws `LockConfigError`. `createLocks` validates the rest. */
 function checkOptions(options: DlockOptions): DlockOptions {
-  // The value is not shown: it may be a URL with a password.
+  // Show only the value's type, because it may be a URL with a password.
   if (typeof options !== "object" || options === null) {
     throw new LockConfigError("options", typeof options, "an object, such as { backend: url }");
   }

@@ -1,12 +1,15 @@
 import type { ModulesContainer } from "@nestjs/core";
 
-/** The class of a provider. A factory has no prototype. */
+/** A provider's class or factory function. A factory may have no prototype. */
 interface ProviderClass {
   readonly name: string;
   readonly prototype?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** Returns the instances of a class of another package, which cannot be imported because it may not be installed. */
+/**
+ * Returns the instances of the providers whose class matches. This finds classes of optional packages, which cannot be
+ * imported because they may not be installed.
+ */
 export function findProviders(modules: ModulesContainer, fits: (type: ProviderClass) => boolean): unknown[] {
   return [...modules.values()]
     .flatMap(({ providers }) => [...providers.values()])

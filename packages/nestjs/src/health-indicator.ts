@@ -3,12 +3,12 @@ import type { ModulesContainer } from "@nestjs/core";
 import { findProviders } from "./find-providers.js";
 import type { Locks } from "./locks.js";
 
-/** The result of a check, in the form that Terminus expects. */
+/** The result of a health check, in the format that Terminus expects. */
 export type LockHealth = Record<string, { status: "up" } | { status: "down"; code: string }>;
 
 /** The options of `pingCheck`. */
 export interface PingOptions {
-  /** ms that the backend has for its answer; default 1 000. */
+  /** How long to wait for the backend's response, in milliseconds. Default: 1,000. */
   readonly timeout?: number | undefined;
 }
 
@@ -17,19 +17,19 @@ export class DlockHealthIndicator {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
 
-  /** `DlockModule` makes it. */
+  /** Called by `DlockModule`. Inject the indicator instead of constructing it. */
   constructor(locks: Locks, modules: ModulesContainer) {
     this.#locks = locks;
     this.#modules = modules;
   }
 
   /**
-   * Tries the lock `dlock:health`, so a backend that can only read is down too. A backend that is down has the code
-   * of its error, and no message: health routes are often public, and messages name servers.
+   * Tries to acquire the lock `dlock:health`, so a read-only backend also counts as down. A failure reports the error's
+   * code but not its message, because health endpoints are often public and messages contain server addresses.
    */
   async pingCheck(name: string, { timeout = 1_000 }: PingOptions = {}): Promise<LockHealth> {
     try {
-      // "Not free" is an answer too: another copy checks at the same time.
+      // A denied lock also counts as healthy: another instance is running its check at the same time.
       await this.#locks.tryWithLock("dlock:health", { backendTimeout: timeout }, () => {});
       return { [name]: { status: "up" } };
     } catch (error) {
@@ -40,9 +40,12 @@ export class DlockHealthIndicator {
     }
   }
 
-  /** Terminus 10 takes every result for healthy, and wants an error. Terminus 12 answers that error with status 500. */
+  /**
+   * Terminus 10 treats any returned result as healthy, so a failure has to be thrown. Terminus 12 would turn that error
+   * into status 500.
+   */
   #hasTerminus10(): boolean {
-    // esbuild puts a number behind the name of a class.
+    // esbuild may append a number to a class name.
     const has = (className: string) =>
       findProviders(this.#modules, ({ name }) => name.replace(/\d+$/, "") === className).length > 0;
     return has("HealthCheckService") && !has("HealthIndicatorService");

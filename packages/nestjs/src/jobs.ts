@@ -3,19 +3,21 @@ import { checkOnceOptions, type OnceOptions } from "@dlock/core/recipes";
 import type { ModulesContainer } from "@nestjs/core";
 import { optionsForTick } from "./schedule.js";
 
-/** The options of each `@Once`, by the prototype and the name of its method. */
+/** The options of each `@Once` method, keyed by prototype and method name. */
 const jobs = new WeakMap<object, Map<string | symbol, OnceOptions>>();
 
 export function addJob(prototype: object, name: string | symbol, options: OnceOptions): void {
   jobs.set(prototype, (jobs.get(prototype) ?? new Map<string | symbol, OnceOptions>()).set(name, options));
 }
 
-/** Returns true if the method of this object, or one that it overrides, has `@Once`. */
+/** Returns true if the object's method, or a method that it overrides, is decorated with `@Once`. */
 export function isJob(object: object, name: string | symbol): boolean {
   return chainOf(object).some((prototype) => jobs.get(prototype)?.has(name));
 }
 
-/** Throws `LockConfigError` for the first `@Once` method of the application that would reject at every tick. */
+/**
+ * Validates all `@Once` methods at startup. Throws `LockConfigError` for the first one that would reject on every tick.
+ */
 export function checkJobs(modules: ModulesContainer): void {
   const wrappers = [...modules.values()].flatMap((module) => [
     ...module.providers.values(),
@@ -34,9 +36,9 @@ export function checkJobs(modules: ModulesContainer): void {
 }
 
 function checkJob(name: string, options: OnceOptions, method: object, modules: ModulesContainer): void {
-  // A getter, or the `getTime` of `next`, may read a schedule that the application sets up later.
+  // Do not call getters or `next.getTime` yet: they may read a schedule that the application sets up later.
   const hasGetter = Object.values(Object.getOwnPropertyDescriptors(options)).some((field) => "get" in field);
-  // A spy of Jest or Vitest on the prototype hides the metadata of @Cron.
+  // A Jest or Vitest spy on the prototype hides the metadata of @Cron.
   if (hasGetter || "_isMockFunction" in method) return;
   try {
     const atTick = optionsForTick(options, method, modules);
@@ -49,7 +51,9 @@ function checkJob(name: string, options: OnceOptions, method: object, modules: M
   }
 }
 
-/** Returns the object and its prototypes, the nearest first. A factory has no prototype. */
+/**
+ * Returns the object and its prototype chain, nearest first. Returns an empty array for a factory's missing prototype.
+ */
 function chainOf(object: unknown): readonly object[] {
   return typeof object === "object" && object !== null ? [object, ...chainOf(Object.getPrototypeOf(object))] : [];
 }

@@ -1,6 +1,9 @@
 import type { Locks as CoreLocks } from "@dlock/core";
 
-/** The `Locks` of `@dlock/core`, as a class by which Nest injects them: `constructor(private readonly locks: Locks)`. */
+/**
+ * The `Locks` interface of `@dlock/core` as a class, so that Nest can inject it:
+ * `constructor(private readonly locks: Locks)`.
+ */
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the class is only a token, and has no instance
 export abstract class Locks {}
 export interface Locks extends CoreLocks {}

@@ -8,13 +8,13 @@ import { checkJobs } from "./jobs.js";
 import type { Locks } from "./locks.js";
 import { optionsForTick } from "./schedule.js";
 
-/** Runs the decorated methods of one application under their locks, and ends them when the application shuts down. */
+/** Runs an application's decorated methods under their locks, and drains them when the application shuts down. */
 export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
   readonly #grace: number;
   readonly #jobs = new Set<Promise<unknown>>();
-  /** Monotonic ms at which the grace is over. Set when the shutdown begins. */
+  /** The monotonic time at which the grace period ends. `undefined` until shutdown begins. */
   #deadline: number | undefined;
 
   constructor(locks: Locks, modules: ModulesContainer, grace: number) {
@@ -27,9 +27,9 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
     return this.#locks.withLock(key, options, (lock) => runWithLock(lock, body));
   }
 
-  /** `method`: the function that the scheduler calls, with its metadata. */
+  /** `method` is the function that the scheduler calls, which carries the schedule's metadata. */
   async once(key: string, options: OnceOptions, method: object, body: () => unknown): Promise<unknown> {
-    // The scheduler stops later than this module. Another copy takes the tick.
+    // The scheduler may still fire after this module has begun to shut down. Leave the tick to another instance.
     if (this.#deadline !== undefined) return undefined;
     const terms = optionsForTick(options, method, this.#modules);
     let hasBegun = false;
@@ -49,7 +49,7 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
   }
 
   async runNow(key: string, { ttl, maxHold, owner }: OnceOptions, body: () => unknown): Promise<unknown> {
-    // Unlike a tick, this call is not made in any other instance, so it must not end silently.
+    // Unlike a tick, no other instance makes this call, so it must not be skipped silently.
     if (this.#deadline !== undefined) throw new LockClosedError(key);
     const job = runNow(this.#locks, key, { ttl, maxHold, owner }, (lock) => runWithLock(lock, body));
     this.#jobs.add(job);
@@ -60,14 +60,14 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
     checkJobs(this.#modules);
   }
 
-  /** The first hook of a shutdown: starts no further job, and waits for those that run. */
+  /** Nest's first shutdown hook. Stops starting jobs, and waits for the running jobs until the grace period ends. */
   async onModuleDestroy(): Promise<void> {
     const drained = new AbortController();
     void Promise.allSettled(this.#jobs).then(() => drained.abort());
     await delay(this.#graceLeft(), { background: false, signal: drained.signal });
   }
 
-  /** The last hook: the HTTP server has answered its requests, which may have needed locks. */
+  /** Nest's last shutdown hook. The locks stay open until now, because in-flight HTTP requests may need them. */
   async onApplicationShutdown(): Promise<void> {
     await this.#locks.close({ grace: this.#graceLeft() });
   }

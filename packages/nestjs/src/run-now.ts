@@ -2,7 +2,10 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { LockConfigError } from "@dlock/core";
 import { isJob } from "./jobs.js";
 
-/** The call of `runNow` that this async context is in. It has to pass the decorators above `@Once`. */
+/**
+ * The `runNow` call that is in progress. It travels in the async context because it has to pass through any decorators
+ * above `@Once`.
+ */
 const requests = new AsyncLocalStorage<{ readonly name: string | symbol; isTaken: boolean }>();
 
 type MethodName<Provider> = {
@@ -12,13 +15,20 @@ type ArgumentsOf<Method> = Method extends (...args: infer Args) => unknown ? Arg
 type ResultOf<Method> = Method extends (...args: never[]) => infer Result ? Awaited<Result> : never;
 
 /**
- * Runs a `@Once` method outside of its schedule, and resolves with its result. A plain call would be skipped until the next
- * tick. It never overlaps another run: like `runNow` of `@dlock/core/recipes`, it rejects with `LockTimeoutError` unless the
- * lock is free or its run has finished.
+ * Runs a `@Once` method outside its schedule, and resolves with its result. A direct call would be skipped until the
+ * next tick.
+ *
+ * It never overlaps another run: like `runNow` from `@dlock/core/recipes`, it rejects with `LockTimeoutError` unless
+ * the lock is free or the run that holds it has finished.
  *
  * @example
  * ```ts
- * await runNow(this.reports, "send");
+ * import { runNow } from "@dlock/nestjs";
+ *
+ * // The injected provider, whose `send` method is decorated with `@Once`.
+ * declare const reports: { send(): Promise<void> };
+ *
+ * await runNow(reports, "send");
  * ```
  */
 export async function runNow<Provider extends object, Name extends MethodName<Provider>>(
@@ -33,7 +43,10 @@ export async function runNow<Provider extends object, Name extends MethodName<Pr
   return requests.run({ name, isTaken: false }, () => Reflect.apply(method, provider, args));
 }
 
-/** Returns true if `runNow` has called this method. It does so only once, so jobs that the method calls keep their schedule. */
+/**
+ * Returns true if `runNow` called this method. It returns true only once per call, so jobs that the method calls keep
+ * their schedule.
+ */
 export function takeRunNow(name: string | symbol): boolean {
   const request = requests.getStore();
   if (request?.name !== name || request.isTaken) return false;

@@ -1,6 +1,6 @@
 import type { Finding } from "@dlock/core";
 
-/** Causes whose message comes from the system or a server, and what to do about each. The first one that fits counts. */
+/** Patterns of messages from the operating system or a server, and the advice for each. The first match wins. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /which the cluster announces|which the sentinels name/,
@@ -19,10 +19,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/may not read who else may change/, "grant this user the right admin there"],
 ];
 
-/** Returns the finding with what to do, where its message does not say that. */
+/** Appends advice to a warning or failure whose message does not already explain what to do. */
 export function withAdvice(finding: Finding): Finding {
   const [, remedy] = remedies.find(([cause]) => finding.level !== "ok" && cause.test(finding.message)) ?? [];
   if (remedy === undefined) return finding;
-  // Redis explains this one in a thousand characters.
+  // Redis follows "protected mode" with an explanation of about 1,000 characters, which is cut off here.
   return { ...finding, message: `${finding.message.replace(/(?<=protected mode) because .*/, "")}: ${remedy}` };
 }

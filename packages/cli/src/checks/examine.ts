@@ -3,16 +3,16 @@ import { createLocks, type Finding, isLockError, type Lock, type LockProvider, t
 import { formatDuration } from "../terminal/duration.js";
 import { failure } from "./notices.js";
 
-/** ms of a round trip from which on a short section spends most of its time on the way. */
+/** At this latency, a short critical section spends most of its time on network round trips. */
 const slowTrip = 250;
-/** ms by which clocks may differ without anybody caring. */
+/** Clock skew below this is not reported. */
 const clockTolerance = 2_000;
-/** ms for which the second client waits: long enough to take its place in the queue. */
+/** How long the second client waits for the test lock: long enough to join the backend's queue. */
 const trialWait = 300;
 
-/** Asks a provider about its server, and tries a lock of its own there. Never rejects. */
+/** Runs the provider's own diagnostics, and then tests a lock with a random key on its server. Never rejects. */
 export async function examine(provider: LockProvider): Promise<readonly Finding[]> {
-  // What core says about waits of this process is not about the backend.
+  // Core's warnings concern waits in this process, not the health of the backend, so they are discarded.
   const open = (): Promise<Locks> => createLocks(provider, { owner: "dlock doctor", on: { warning: () => {} } });
   try {
     await (await createLocks(provider, { connect: true })).close();
@@ -22,22 +22,24 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
   }
   const server = (await provider.diagnose?.().catch((error: unknown) => [failure("server", error)])) ?? [];
   const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend answers" }, ...server];
-  // A lock would only wait in vain.
+  // An unreachable or read-only server cannot grant a lock, so the test would only wait until it times out.
   if (server.some(({ check, level }) => ["replica", "reachable"].includes(check) && level === "fail")) return server;
   const clients = [await open(), await open()] as const;
   const trial = await tryLock(provider, ...clients).catch((error: unknown) => [failure("rights", error)]);
   await Promise.all(clients.map((locks) => locks.close()));
-  // Missing rights make both fail, and one cause has one line.
+  // Missing permissions fail both the diagnostics and the test lock. Report that cause only once.
   const isRefused = trial.some(({ level }) => level === "fail");
   return [...found.filter(({ check }) => !isRefused || check !== "server"), ...trial];
 }
 
-/** Does once what an application does. */
+/** Exercises a lock as an application would: acquires it, contends for it, renews it and releases it. */
 async function tryLock(provider: LockProvider, locks: Locks, other: Locks): Promise<readonly Finding[]> {
   const key = `dlock-doctor:${randomUUID()}`;
   if (locks.guarantees.modes.includes("shared")) await locks.withLock(key, { mode: "shared" }, (lock) => lock.extend());
   let releaseError: unknown;
-  locks.on("releaseFailed", ({ error }) => (releaseError = error));
+  locks.on("releaseFailed", ({ error }) => {
+    releaseError = error;
+  });
   const asked = Date.now();
   const lock = await locks.acquire(key);
   const granted = Date.now();
@@ -65,7 +67,10 @@ async function roundTrip(lock: Lock): Promise<Finding> {
   return { check: "round trip", level: "warn", message: `${message}: use a server nearby, and a long ttl` };
 }
 
-/** The hold began at `since` by the clock of the server, and between `asked` and `granted` by ours. */
+/**
+ * Estimates clock skew. The hold began at `since` on the server's clock, and between `requestTime` and `grantTime` on
+ * the local clock.
+ */
 function clock(since: number | undefined, asked: number, granted: number): Finding {
   const check = "clock";
   if (since === undefined) {
@@ -77,7 +82,9 @@ function clock(since: number | undefined, asked: number, granted: number): Findi
   return { check, level: "warn", message: `it is ${how}: let NTP correct it slowly, because a jump ends leases early` };
 }
 
-/** Locks work without it, and on Redis it needs more rights. */
+/**
+ * Checks `list`, which needs extra permissions on Redis. A failure is only a warning, because locks work without it.
+ */
 async function listing(locks: Locks, key: string): Promise<readonly Finding[]> {
   try {
     for await (const _ of locks.list(key)) break;

@@ -1,6 +1,6 @@
 import type { Finding, ProviderNotice } from "@dlock/core";
 
-/** The check and the level of a notice, by its code. Any other notice is a warning about the configuration. */
+/** Maps the code of a notice to its check and level. A notice with any other code is a configuration warning. */
 const meanings: Readonly<Record<string, readonly [string, Finding["level"]]>> = {
   ACL_OPEN: ["rights", "warn"],
   ACL_UNREADABLE: ["rights", "warn"],
@@ -17,7 +17,9 @@ const meanings: Readonly<Record<string, readonly [string, Finding["level"]]>> = 
   TABLE_OPEN: ["schema", "warn"],
 };
 
-/** Returns a finding for each notice that says something new beside those that are `known`. */
+/**
+ * Converts notices to findings. Skips duplicate messages, and notices about a check that has already failed in `known`.
+ */
 export function findingsOf(notices: readonly ProviderNotice[], known: readonly Finding[]): readonly Finding[] {
   const failed = new Set(known.filter(({ level }) => level === "fail").map(({ check }) => check));
   const messages = new Set(known.map(({ message }) => message));
@@ -29,7 +31,7 @@ export function findingsOf(notices: readonly ProviderNotice[], known: readonly F
   });
 }
 
-/** Returns the finding for a step that has failed. The errors of dlock say what to do. */
+/** Returns the finding for a failed check. It adds no advice, because dlock's error messages already include it. */
 export function failure(check: string, error: unknown): Finding {
   return { check, level: "fail", message: error instanceof Error ? error.message : String(error) };
 }

@@ -1,20 +1,20 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { setWriteMode } from "../terminal/standard-streams.js";
 
-/** The options that all commands have. */
+/** The global options, which every subcommand accepts. */
 export interface BackendOptions {
   readonly url?: string | undefined;
   readonly config?: string | undefined;
   readonly json?: boolean | undefined;
 }
 
-/** Opens the locks that the options name, calls `work` with them, and closes them. */
+/** Creates a `Locks` instance from the options, passes it to `work`, and closes it afterwards. */
 export async function withLocks<Result>(
   { url, config }: BackendOptions,
   work: (locks: Locks) => Promise<Result>,
 ): Promise<Result> {
   const locks = await createLocks(url ?? config);
-  // Not earlier: a configuration file may print a message and exit.
+  // Writes have to block until now: a JavaScript configuration file may print a message and call `process.exit`.
   setWriteMode("background");
   try {
     return await work(locks);

@@ -9,7 +9,7 @@ import type { BackendOptions } from "./backend-options.js";
 
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
 
-/** Examines each backend of the configuration, and prints a line for each finding. Resolves with the exit status. */
+/** Checks each configured backend and prints one line per finding. Resolves with the exit status. */
 export async function doctor({ url, config, json }: BackendOptions): Promise<number> {
   const notices: ProviderNotice[] = [];
   let status: number = exitStatus.ok;
@@ -29,7 +29,7 @@ export async function doctor({ url, config, json }: BackendOptions): Promise<num
   if (opened === undefined) return status;
   try {
     await show(undefined, []);
-    // One after the other: a notice does not say which backend it is about.
+    // Backends are checked sequentially, because a notice does not identify the backend that emitted it.
     for (const { name, provider } of opened.providers) await show(name, await examine(provider));
   } finally {
     await opened.close();

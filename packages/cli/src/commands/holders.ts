@@ -6,7 +6,9 @@ import { holderText } from "../terminal/status-lines.js";
 const quietMs = 1_000;
 const maxLookupMs = 2_000;
 
-/** Resolves with the holders of a lock, for a message. Resolves with none if the backend does not name them in time. */
+/**
+ * Looks up the holders of a lock for use in a message. Resolves with an empty array if the lookup fails or times out.
+ */
 export function holdersOf(locks: Locks, key: string): Promise<LockStatus["holders"]> {
   const lookup = locks.inspect(key).then(
     ({ holders }) => holders,
@@ -15,9 +17,12 @@ export function holdersOf(locks: Locks, key: string): Promise<LockStatus["holder
   return Promise.race([lookup, delay(maxLookupMs, [], { ref: false })]);
 }
 
-/** Says once who holds the lock, if the wait lasts longer than a second. `waitEnded` aborts when the wait is over. */
+/**
+ * Prints the lock's holder once, if the wait lasts longer than a second. The caller aborts `waitEnded` when the wait is
+ * over.
+ */
 export async function announceWait(locks: Locks, key: string, waitEnded: AbortSignal): Promise<void> {
-  // The lock may be between two holders, or the backend may be slow.
+  // Retry with exponential backoff: a lookup finds no holder if the lock is changing hands or the backend is slow.
   for (let delayMs = quietMs; ; delayMs *= 2) {
     await delay(delayMs, undefined, { ref: false });
     if (waitEnded.aborted) return;

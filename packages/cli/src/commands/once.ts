@@ -6,7 +6,7 @@ import { report } from "../terminal/output.js";
 import type { BackendOptions } from "./backend-options.js";
 import { runCommand } from "./run-command.js";
 
-/** The options of `dlock once`. Times are ms. */
+/** The options of `dlock once`. Durations are in milliseconds. */
 export interface OnceOptions extends BackendOptions {
   readonly every?: number | undefined;
   readonly now?: boolean | undefined;
@@ -15,19 +15,22 @@ export interface OnceOptions extends BackendOptions {
   readonly conflictExitCode: number;
 }
 
-/** Runs a command unless another process runs it, or did in this tick. */
+/** Runs a command unless another process is running it or has already run it in this tick. */
 export function once(key: string, argv: readonly string[], every: number, options: OnceOptions): Promise<Exit> {
   const { ttl, owner, conflictExitCode } = options;
   return runCommand(argv, options, async (locks, task, signal) => {
     const ran = await oncePerTick(locks, key, { every, ttl, owner }, task);
-    // Where a hold ends with its process, this one keeps the others out for the rest of the tick.
-    signal.addEventListener("abort", () => void locks.close());
+    // On a session or connection backend, the lock ends when this process exits. The process therefore stays alive for
+    // the rest of the tick, unless it receives a signal.
+    signal.addEventListener("abort", () => {
+      void locks.close();
+    });
     await locks.close({ grace: signal.aborted ? 0 : Math.min(every, maxTimerMs) });
     return ran === undefined ? conflictExitCode : undefined;
   });
 }
 
-/** Runs the command of a job outside of its schedule, unless a run may still be under way. */
+/** Runs a job's command outside its schedule, unless an earlier run may still be in progress. */
 export function onceNow(key: string, argv: readonly string[], options: OnceOptions): Promise<Exit> {
   const { ttl, owner, conflictExitCode, json } = options;
   return runCommand(argv, options, async (locks, task) => {
@@ -36,7 +39,8 @@ export function onceNow(key: string, argv: readonly string[], options: OnceOptio
     } catch (error) {
       if (!(error instanceof LockTimeoutError)) throw error;
       report(error, json);
-      // A skipped tick is a success, but a rerun that did not happen is not, also in a line copied from the crontab.
+      // A skipped tick counts as success, but a skipped manual run must not, even if `-E 0` was copied from the
+      // crontab.
       return conflictExitCode === exitStatus.ok ? exitStatus.no : conflictExitCode;
     }
   });

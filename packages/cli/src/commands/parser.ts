@@ -24,7 +24,10 @@ Exit status: that of the command, or
   126  the command cannot run
   127  the command was not found`;
 
-/** Returns the parser of the command line. It calls `perform` with the command that was chosen, and throws a `CommanderError` where it would exit. */
+/**
+ * Builds the command-line parser, which calls `perform` with the selected subcommand. Instead of exiting the process,
+ * the parser throws a `CommanderError`.
+ */
 export function createParser(
   version: string,
   perform: (options: BackendOptions, action: () => Promise<Exit>) => Promise<void>,
@@ -133,7 +136,10 @@ interface ShellOption {
   readonly command?: string | undefined;
 }
 
-/** Returns true if the key is followed by either `-c`, or `--` and a command. Without `--`, dlock would take the `-n` of `echo -n` for its own. */
+/**
+ * Returns true if the key is followed either by `-c` or by `--` and a command. The `--` is required because dlock would
+ * otherwise parse the `-n` of `echo -n` as its own option.
+ */
 function hasOneCommand(parsed: Command): boolean {
   const words = parsed.args.length - 1;
   if (parsed.opts<ShellOption>().command !== undefined) return words === 0;

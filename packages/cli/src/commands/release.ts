@@ -7,18 +7,18 @@ import { print, report, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
-/** A longer lease is usually that of a job, whose process no longer listens. */
+/** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
 const maxAdvisedGraceMs = 600_000;
 
-/** The options of `dlock release`. Without a token, it ends all holds that it has shown. */
+/** The options of `dlock release`. Without a token, the command ends all the holds that it displays. */
 export interface ReleaseOptions extends BackendOptions {
   readonly token?: bigint | undefined;
   readonly yes?: boolean | undefined;
-  /** ms */
+  /** In milliseconds. */
   readonly grace: number;
 }
 
-/** Shows the holds that it would end, asks, and ends them. Resolves with the exit status. */
+/** Displays the matching holds, prompts for confirmation, and ends them. Resolves with the exit status. */
 export function release(key: string, options: ReleaseOptions): Promise<number> {
   const { token, yes, grace, json } = options;
   return withLocks(options, async (locks) => {
@@ -40,7 +40,10 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   });
 }
 
-/** Says that no hold fits, and names the holders that may have the token all the same. Resolves with the exit status. */
+/**
+ * Reports that no hold matches, and lists the holders whose real token may be the requested one although the backend
+ * shows a larger token. Resolves with the exit status.
+ */
 async function endNothing({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
   const doubts = holders
     .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
@@ -54,7 +57,7 @@ async function endNothing({ key, holders }: LockStatus, { token, json }: Release
   return exitStatus.no;
 }
 
-/** Ends the holds by their tokens, because somebody else may have got the lock while the question was open. */
+/** Ends each hold by its token, because another client may have acquired the lock while the prompt was open. */
 async function end(
   locks: Locks,
   key: string,
@@ -64,7 +67,7 @@ async function end(
   try {
     return await Promise.all(holders.map(({ fencingToken }) => locks.forceRelease(key, { fencingToken, grace })));
   } catch (error) {
-    // An adapter of a third party may be able to end all holds only.
+    // A third-party adapter may not support release by token. With `--any`, fall back to ending all holds.
     if (token !== undefined || !isLockError(error) || error.code !== "LOCK_CONFIG") throw error;
     return [await locks.forceRelease(key, { any: true, grace })];
   }

@@ -6,10 +6,16 @@ import { type Exit, exitStatus } from "../terminal/exit-status.js";
 import { report } from "../terminal/output.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
-/** Takes the lock, and runs the task under it. Resolves with an exit status if the task did not run. `signal` aborts when dlock has to end. */
+/**
+ * Acquires the lock and runs the task under it. Resolves with an exit status if the task did not run. `signal` aborts
+ * when dlock has to exit.
+ */
 export type Take = (locks: Locks, task: (lock: Lock) => Promise<void>, signal: AbortSignal) => Promise<number | void>;
 
-/** Runs a command under the lock that `take` gets. Resolves with the way in which dlock has to end. */
+/**
+ * Runs a command under the lock that `runLocked` acquires. Resolves with the status or signal that dlock should exit
+ * with.
+ */
 export async function runCommand(argv: readonly string[], options: BackendOptions, take: Take): Promise<Exit> {
   if (process.platform === "win32") {
     throw new Error("a command can run under a lock on Linux and macOS, not on Windows");
@@ -44,17 +50,18 @@ export async function runCommand(argv: readonly string[], options: BackendOption
     try {
       return (await take(locks, task, stopped.signal)) ?? status ?? exitStatus.failed;
     } catch (error) {
-      // If the lock was lost while the command ran, the status says so already.
+      // The lock was lost while the command ran, and `status` already reflects that.
       if (status !== undefined && isLockError(error)) return status;
       if (stopped.signal.aborted) return stopped.signal.reason as number;
       throw error;
     }
   });
-  // A shell leaves its loop after Ctrl-C, and systemd calls a stop clean, only if the program has died by the signal.
+  // If a signal caused the exit, dlock has to die from that signal too. Otherwise a shell loop would continue after
+  // Ctrl-C, and systemd would not record a clean stop.
   return [...received].find((signal) => statusOf(signal) === exit) ?? exit;
 }
 
-/** Reports what has gone wrong, if anything has. */
+/** Converts the command's outcome to an exit status, and reports a lost lock or a failure to spawn. */
 function statusOfEnd(end: CommandEnd | Loss, [program]: readonly string[], { json }: BackendOptions): number {
   if (typeof end === "number") return end;
   if ("reason" in end) {

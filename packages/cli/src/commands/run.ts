@@ -5,7 +5,7 @@ import type { BackendOptions } from "./backend-options.js";
 import { announceWait, holdersOf } from "./holders.js";
 import { runCommand } from "./run-command.js";
 
-/** The options of `dlock run`. Times are ms. */
+/** The options of `dlock run`. Durations are in milliseconds. */
 export interface RunOptions extends BackendOptions {
   readonly nonblock?: boolean | undefined;
   readonly wait?: number | undefined;
@@ -32,9 +32,9 @@ export function run(key: string, argv: readonly string[], options: RunOptions): 
     } catch (error) {
       waiting.abort();
       if (!(error instanceof LockTimeoutError)) throw error;
-      // Who calls that a success wants no mail from cron about it.
+      // With `-E 0`, contention counts as success. Print nothing, because cron emails any output.
       if (conflictExitCode === 0) return conflictExitCode;
-      // Not every backend names the holder in its refusal.
+      // Some backends do not name the holder when they deny a lock.
       const holder = error.holder ?? (await holdersOf(locks, key))[0]?.owner;
       report(new LockTimeoutError(key, error.waitTimeout, undefined, holder), json);
       return conflictExitCode;

@@ -4,7 +4,7 @@ import { print, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
-/** Prints the locks that are in use, each as soon as it is found. Resolves with the exit status. */
+/** Prints each held or awaited lock as soon as the backend returns it. Resolves with the exit status. */
 export function list(pattern: string, options: BackendOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     for await (const status of locks.list(pattern)) await show(status, options);

@@ -8,18 +8,21 @@ import { ignoringHangup, isUnderNohup } from "./nohup.js";
 import { type ProcessEntry, processTable } from "./process-table.js";
 import { type CommandMarks, send } from "./process-tree.js";
 
-/** The status of a command as a shell tells it, or the error with which it did not begin. */
+/** The command's exit status as a shell would report it, or the error that prevented it from starting. */
 export type CommandEnd = number | NodeJS.ErrnoException;
 
-/** The signals that dlock passes on to its command. */
+/** The signals that dlock forwards to the command. */
 export const forwardedSignals = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 
-/** A command with the terminal and the file descriptors that dlock was started with. */
+/** The user's command, run as a child process that inherits dlock's terminal and file descriptors. */
 export class Command {
   readonly ignoresHangup: boolean = isUnderNohup();
   readonly #argv: readonly string[];
   readonly #id = randomUUID();
-  /** A session of its own would take /dev/tty away, from which sudo and ssh read passwords, and a group of its own would hang on Ctrl-Z. */
+  /**
+   * dlock's session ID if there is a terminal; the command then shares dlock's session and process group. In a new
+   * session it would lose /dev/tty, from which sudo and ssh read passwords. In a new group it would hang on Ctrl-Z.
+   */
   readonly #sharedSession = hasTerminal() ? ownEntry()?.session : undefined;
   #pid: number | undefined;
   #witness: GroupWitness | undefined;
@@ -37,7 +40,7 @@ export class Command {
     return this.#isRunning;
   }
 
-  /** Resolves when the first process of the command has ended. */
+  /** Spawns the command. Resolves when its main process exits, even if its children are still running. */
   start(variables: Readonly<Record<string, string>>): Promise<CommandEnd> {
     const [program = "", ...args] = this.#argv;
     const env = { ...process.env, ...variables, DLOCK_RUN: this.#id };
@@ -60,21 +63,25 @@ export class Command {
       .finally(() => this.#witness?.end());
   }
 
-  /** Passes on a signal that dlock got: one for dlock goes to the first process of the command, and one for its group to the group. */
+  /**
+   * Forwards a signal that dlock received. A signal sent to dlock alone goes to the command's main process, and a
+   * signal sent to dlock's process group goes to the command's group.
+   */
   async forward(signal: NodeJS.Signals): Promise<void> {
     const isOfKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
     const sharesGroup = this.#sharedSession !== undefined;
     const isForGroup = (await this.#witness?.hasReceived(signal)) ?? (sharesGroup && isOfKeyboard);
     if (this.#pid === undefined || !this.#isRunning) return;
-    // A command in the group of dlock has received the signal already, and many programs end immediately at a second one.
+    // The command is in dlock's group, so it already got the signal. Many programs skip their cleanup on a second one.
     if (isForGroup && sharesGroup) return;
-    // A hangup is for the group. A SIGHUP for dlock alone is a request to reload, for a command that handles it.
+    // Under nohup, drop a real hangup, which goes to the whole group. A SIGHUP sent to dlock alone is a request to
+    // reload, and is still forwarded in case the command handles it.
     if (isForGroup && signal === "SIGHUP" && this.ignoresHangup) return;
     send(isForGroup ? -this.#pid : this.#pid, signal);
   }
 }
 
-/** Returns the status of a process that a signal has ended. */
+/** Returns the exit status that a shell reports for a process killed by `signal`. */
 export function statusOf(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }

@@ -1,23 +1,26 @@
 import { constants, fstatSync, readdirSync, readlinkSync } from "node:fs";
 import { readProcessFile } from "./process-table.js";
 
-/** The file behind each descriptor, read when dlock loads: it has opened no files or sockets of its own by then. */
+/** The file behind each inherited descriptor. Recorded at module load, before dlock opens any file or socket itself. */
 const filesAtStart = new Map(foreignDescriptors().map((fd) => [fd, fileOf(fd)]));
 
-/** Returns the descriptors above 2 that dlock has inherited. Only Linux tells them. */
+/** Returns the descriptors above 2 that dlock inherited. This needs /proc, so it returns none outside Linux. */
 export function inheritedDescriptors(): readonly number[] {
-  // A module that NODE_OPTIONS preloads may have closed one, and its number may now be the connection of the lock.
+  // A module preloaded through NODE_OPTIONS may have closed a descriptor, and the backend connection may have reused
+  // its number. Comparing the files keeps that connection from leaking to the command.
   return [...filesAtStart].filter(([fd, file]) => file !== undefined && file === fileOf(fd)).map(([fd]) => fd);
 }
 
 /**
- * Node marks inherited descriptors close-on-exec like its own, so this leaves out those of its event loops: anonymous
- * inodes, and pipes of which it has both ends. The job server of make is such a pipe too, but the parent also has that.
+ * Returns the open descriptors above 2 that Node did not open itself. Node sets close-on-exec on inherited descriptors
+ * too, so that flag cannot identify them. Instead, this excludes what event loops use: anonymous inodes, and pipes
+ * whose both ends are open in this process. Make's jobserver is such a pipe too, but it is kept because the parent
+ * process also has it open.
  */
 function foreignDescriptors(): readonly number[] {
   const own = [...targetsOf(process.pid)].filter(([fd]) => fd > 2);
   const ofParent = new Set(targetsOf(process.ppid).values());
-  // An event loop is the first thing that Node opens, and it gets the lowest free number.
+  // Node opens its epoll descriptor first and gets the lowest free number, so all lower descriptors are inherited.
   const firstOfNode = Math.min(...own.filter(([, target]) => target === "anon_inode:[eventpoll]").map(([fd]) => fd));
   const belongsToNode = (fd: number, target: string): boolean => {
     if (fd < firstOfNode) return false;
@@ -29,7 +32,7 @@ function foreignDescriptors(): readonly number[] {
   return own.filter(([fd, target]) => !belongsToNode(fd, target)).map(([fd]) => fd);
 }
 
-/** Returns `O_RDONLY`, `O_WRONLY` or `O_RDWR` for a descriptor of dlock. */
+/** Returns `O_RDONLY`, `O_WRONLY` or `O_RDWR` for a descriptor of this process. */
 export function accessModeOf(fd: number): number {
   const [, flags = "0"] = /^flags:\s*(\d+)/m.exec(readProcessFile(process.pid, `fdinfo/${fd}`)) ?? [];
   return Number.parseInt(flags, 8) & (constants.O_WRONLY | constants.O_RDWR);
@@ -50,7 +53,9 @@ function fileOf(fd: number): string | undefined {
   return stats && `${stats.dev}:${stats.ino}`;
 }
 
-/** A descriptor may be closed by now, and a process may belong to another user. */
+/**
+ * Returns `undefined` if `read` throws: the descriptor may have been closed, or the process may belong to another user.
+ */
 function unlessUnreadable<Value>(read: () => Value): Value | undefined {
   try {
     return read();

@@ -1,19 +1,24 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ProcessTree } from "./process-tree.js";
 
-/** Returns ms on a monotonic clock that all processes of a machine share. */
+/**
+ * Returns the time in milliseconds on the system-wide monotonic clock, so that dlock and its watcher can compare times.
+ */
 export function machineNow(): number {
   return Number(process.hrtime.bigint() / 1_000n) / 1_000;
 }
 
-/** Sends SIGTERM now, and SIGKILL from `killAt` on, which may become earlier meanwhile. Resolves when no process is left. */
+/**
+ * Sends SIGTERM immediately, and SIGKILL once `killAt()` is reached. The caller may make that time earlier in the
+ * meantime. Resolves when all processes of the tree have exited.
+ */
 export async function endTree(tree: ProcessTree, killAt: () => number): Promise<void> {
-  // A process that is stopped handles no signal.
+  // SIGCONT is needed because a stopped process cannot handle SIGTERM.
   if (machineNow() < killAt() && !tree.signal("SIGTERM", "SIGCONT")) return;
   for (let left = killAt() - machineNow(); left > 0; left = killAt() - machineNow()) {
     await delay(Math.min(left, 25));
     if (machineNow() < killAt() && !tree.signal()) return;
   }
-  // A process of another user stays until it ends by itself.
+  // dlock cannot kill another user's process, so it keeps polling with exponential backoff until that process exits.
   for (let pause = 2; tree.signal("SIGKILL"); pause = Math.min(2 * pause, 500)) await delay(pause);
 }

@@ -2,13 +2,17 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 
-/** Prints the name of each signal in its arguments when that arrives, and `-` for each line of input. A signal interrupts `read`. */
+/**
+ * Traps the signals named in its arguments, and prints each name when that signal arrives. Prints `-` for each line of
+ * input. A signal interrupts `read`, which must not be mistaken for the end of input.
+ */
 const script = `for name; do trap "echo SIG$name; interrupted=1" "$name"; done
 while :; do if read -r line; then echo -; elif [ -z "$interrupted" ]; then exit; fi; interrupted=; done`;
 
 /**
- * Tells a signal for the whole process group of dlock from one for dlock alone, which Node cannot do. It is a shell in
- * that group: if the group was signalled, it reports the signal before it replies to a request that dlock sends later.
+ * Detects whether a signal was sent to dlock's whole process group or to dlock alone, which Node cannot distinguish.
+ * The witness is a shell in the same group. When dlock receives a signal, it pings the shell: if the group was
+ * signalled, the shell prints the signal before it replies to the ping.
  */
 export class GroupWitness {
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
@@ -19,11 +23,11 @@ export class GroupWitness {
   constructor(signals: readonly NodeJS.Signals[]) {
     const names = signals.map((signal) => signal.slice("SIG".length));
     this.#process = spawn("/bin/sh", ["-c", script, "dlock", ...names], { stdio: ["pipe", "pipe", "ignore"], env: {} });
-    // An image without a shell has no witness. The end of the output reports that.
+    // Spawning fails in a container image without a shell. The `close` handler below covers that case.
     this.#process.on("error", () => {});
     this.#process.stdin.on("error", () => {});
     this.#process.on("close", (_, signal) => {
-      // The signal came before the shell had set its traps.
+      // The shell died from a signal that arrived before it had installed its traps.
       if (signal !== null) this.#received.add(signal);
       this.#hasEnded = true;
       for (const reply of this.#requests.splice(0)) reply();
@@ -34,7 +38,10 @@ export class GroupWitness {
     });
   }
 
-  /** Call it once for each signal that dlock receives. Resolves with `undefined` if the witness is gone. */
+  /**
+   * Resolves with true if the witness received the signal too, or with `undefined` if the witness has exited. Call it
+   * exactly once for each signal that dlock receives.
+   */
   async hasReceived(signal: NodeJS.Signals): Promise<boolean | undefined> {
     if (!this.#hasEnded) {
       await new Promise<void>((resolve) => {

@@ -1,45 +1,50 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
-/** A process that has not ended. */
+/** A live process. */
 export interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  /** The same as `group` where the system does not tell it. */
+  /** Falls back to `group` on systems that do not report the session ID. */
   readonly session: number;
-  /** The group that gets the signals of the keyboard. */
+  /** The terminal's foreground process group, which receives keyboard signals such as Ctrl-C. */
   readonly foreground: number;
-  /** Tells the process from a later one with the same pid. */
+  /** The start time, which distinguishes this process from a later one that reuses its PID. */
   readonly started: string;
 }
 
 const hasProc = existsSync("/proc/self/stat");
 
-/** Returns the processes of this machine, without zombies: in a container, nobody may ever collect those. */
+/**
+ * Lists the processes on this machine. Zombies are excluded, because a container may have no init process to reap them.
+ */
 export function processTable(): readonly ProcessEntry[] {
   return hasProc ? tableOfProc() : tableOfPs();
 }
 
-/** Returns true if a process began with this `NAME=value` in its environment. Only Linux tells that. */
+/** Returns true if the process was started with this `NAME=value` in its environment. Always false outside Linux. */
 export function hasVariable(pid: number, variable: string): boolean {
   return readProcessFile(pid, "environ").split("\0").includes(variable);
 }
 
-/** The fields are those of proc_pid_stat(5). They follow the name of the program, which may have any character. */
+/**
+ * Parses /proc/PID/stat; see proc_pid_stat(5). The program name may contain any character, so fields are counted from
+ * the last `)`.
+ */
 function tableOfProc(): readonly ProcessEntry[] {
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
   return pids.flatMap((pid) => {
     const stat = readProcessFile(pid, "stat");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const [, parent = 0, group = 0, session = 0, , foreground = 0] = fields.map(Number);
-    // A process whose first thread has ended looks like a zombie too.
+    // A process also shows state Z when only its main thread has exited, so check the thread count too.
     const hasEnded = stat === "" || (fields[0] === "Z" && Number(fields[17]) <= 1);
     return hasEnded ? [] : [{ pid, parent, group, session, foreground, started: fields[19] ?? "" }];
   });
 }
 
-/** For macOS and BSD. */
+/** Lists processes with `ps`, for macOS and BSD, which have no /proc. */
 export function tableOfPs(): readonly ProcessEntry[] {
   const columns = ["stat", "pid", "ppid", "pgid", "tpgid", "lstart"].flatMap((name) => ["-o", `${name}=`]);
   const lines = execFileSync("/bin/ps", ["-A", ...columns], { encoding: "utf8", maxBuffer: Infinity }).trim();
@@ -51,7 +56,10 @@ export function tableOfPs(): readonly ProcessEntry[] {
   });
 }
 
-/** Returns an empty string for a process that has ended or belongs to another user, and on systems without /proc. */
+/**
+ * Reads `/proc/PID/FILE`. Returns an empty string if the process has exited or belongs to another user, or if there is
+ * no /proc.
+ */
 export function readProcessFile(pid: number, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "latin1");

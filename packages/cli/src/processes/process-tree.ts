@@ -1,32 +1,38 @@
 import { hasVariable, type ProcessEntry, processTable } from "./process-table.js";
 
-/** What tells the processes of a command from all others. */
+/** The attributes that identify a command's processes among all others. */
 export interface CommandMarks {
-  /** `NAME=value` in the environment of the command, which its children inherit. */
+  /** A unique `NAME=value` in the command's environment, which its children inherit. */
   readonly variable: string;
-  /** The session of dlock, if the command shares it for the sake of the terminal. Otherwise the command leads a session of its own. */
+  /**
+   * dlock's session ID, if the command shares that session to keep the terminal. Otherwise the command leads its own
+   * session.
+   */
   readonly sharedSession?: number | undefined;
-  /** Left out until the command has begun. */
+  /** `undefined` until the command has started. */
   readonly pid?: number | undefined;
 }
 
 /**
- * A command and its children. A process group would not be enough: `timeout` and shells with job control make groups of their own. A daemon, which has
- * left both its parent and the session, does not belong to the command any more.
+ * A command and its descendants. Signalling a process group would miss some of them, because `timeout` and shells with
+ * job control create their own groups. A daemon that has left both its parent and the session no longer counts as part
+ * of the command.
  */
 export class ProcessTree {
   readonly #marks: CommandMarks;
-  /** When each process started that was seen in the tree: it stays in it when its parent ends. */
+  /**
+   * The start time of each process seen in the tree, by PID. This keeps a process in the tree after its parent exits.
+   */
   readonly #seen = new Map<number, string>();
 
   constructor(marks: CommandMarks) {
     this.#marks = marks;
   }
 
-  /** Sends the signals to each of the processes. Returns false if none is left. */
+  /** Sends the signals to every process in the tree. Returns false if the tree is empty. */
   signal(...signals: readonly NodeJS.Signals[]): boolean {
     const { pid, sharedSession } = this.#marks;
-    // A busy machine may take long to list its processes, and most of them are in the group.
+    // Listing processes can be slow on a busy machine, so first stop the command's group, which contains most of them.
     const isUrgent = signals.includes("SIGKILL") && pid !== undefined && sharedSession === undefined;
     if (isUrgent) send(-pid, "SIGSTOP");
     const members = this.#members();
@@ -37,7 +43,7 @@ export class ProcessTree {
   #members(): readonly ProcessEntry[] {
     const table = processTable();
     const members = new Set(table.filter((entry) => this.#isRoot(entry)));
-    // The loop also visits what it adds.
+    // Breadth-first traversal: iterating over a Set also visits the entries that are added along the way.
     for (const { pid, started } of members) {
       this.#seen.set(pid, started);
       for (const entry of table) if (entry.parent === pid) members.add(entry);
@@ -52,11 +58,11 @@ export class ProcessTree {
   }
 }
 
-/** Does nothing if the process has ended, or if this user may not signal it. */
+/** Sends a signal. Does nothing if the process has exited or this user lacks permission to signal it. */
 export function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // Who waits for its end goes on waiting.
+    // A caller that is waiting for the process to exit simply keeps waiting.
   }
 }

@@ -5,17 +5,22 @@ import { ProcessTree } from "./process-tree.js";
 import type { WatchPlan } from "./watch-plan.js";
 import type { Watcher } from "./watcher.js";
 
-/** ms. With a longer ttl the command is not ended any earlier. */
+/**
+ * Caps the ttl from which the safety margins are computed, so that a very long ttl does not terminate the command
+ * earlier.
+ */
 const longestSpan = 30_000;
 
-/** The lock was lost or about to be lost, and the command was ended. */
+/** The command was terminated because the lock was lost or about to be lost. */
 export interface Loss {
   readonly reason: string;
 }
 
 /**
- * Runs the command, and resolves when none of its processes is left. A hold that is renewed is certain for two thirds of its ttl or more. With one third
- * left the command gets SIGTERM, and with one sixth SIGKILL.
+ * Runs the command while the lock is held, and resolves when all its processes have exited.
+ *
+ * As long as renewals succeed, at least two thirds of the ttl remain. If they stop, the command gets SIGTERM when one
+ * third remains and SIGKILL when one sixth remains, so it is dead before another client can acquire the lock.
  */
 export async function runHeld(lock: Lock, command: Command, watcher: Watcher): Promise<CommandEnd | Loss> {
   const step = (): number => Math.min(lock.ttl, longestSpan) / 6;
@@ -25,9 +30,12 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   };
   let plan = planNow();
   if (plan.terminateAt <= machineNow()) return { reason: `the hold on "${lock.key}" was about to end when it began` };
-  const tell = (next: WatchPlan): void => watcher.tell((plan = next));
+  const tell = (next: WatchPlan): void => {
+    plan = next;
+    watcher.tell(next);
+  };
 
-  // The watcher knows of the command before it begins, because dlock may die at any moment.
+  // Send a plan before the command starts, so that the watcher can clean up even if dlock dies right after the spawn.
   tell(plan);
   const exited = command.start({ DLOCK_KEY: lock.key, DLOCK_FENCING_TOKEN: String(lock.fencingToken) });
   tell(planNow());
@@ -35,7 +43,8 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   const lost = new Promise<void>((resolve) =>
     lock.signal.addEventListener("abort", () => {
       clearInterval(renewing);
-      // Somebody else may have the lock already. After a forced release, others wait for the command to end.
+      // Another client may already hold the lock, so kill the command immediately. A revoked lock is the exception:
+      // other clients wait for this holder, so the command may shut down gracefully.
       if (!(lock.signal.reason as LockLostError).revoked) tell({ ...plan, terminateAt: 0, killAt: 0 });
       resolve();
     }),
@@ -43,7 +52,7 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
 
   await Promise.race([exited, lost, watcher.ended]);
   clearInterval(renewing);
-  // What the command has left in the background ends with it.
+  // Terminate any processes that the command left running in the background.
   tell({ ...plan, terminateAt: 0, killAt: Math.min(plan.killAt, machineNow() + step()) });
   const watched = await watcher.ended;
   if (watched === "died") await endTree(new ProcessTree(command.marks), () => 0);

@@ -1,12 +1,12 @@
 import type { CommandMarks } from "./process-tree.js";
 
-/** What dlock tells its watcher, again and again, as a line of JSON. Times are those of `machineNow`. */
+/** The deadlines that dlock periodically sends to its watcher, as one line of JSON. Times come from `machineNow`. */
 export interface WatchPlan {
   readonly marks: CommandMarks;
-  /** When the command gets SIGTERM, unless a later plan comes; 0: dlock itself asks for the end. */
+  /** When the command gets SIGTERM, unless a newer plan arrives first. 0 means that dlock requests termination now. */
   readonly terminateAt: number;
   readonly killAt: number;
 }
 
-/** The exit status of a watcher that has ended the command because its time was over. */
+/** The watcher's exit status after it has terminated the command because a deadline passed. */
 export const overdueStatus = 3;

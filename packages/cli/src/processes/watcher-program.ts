@@ -1,5 +1,6 @@
-// Ends a command before its lock can go to somebody else, also when dlock is stopped or dead. It runs in a session of its own, and reads plans from
-// stdin. When stdin ends or the time of the last plan is over, it ends all processes of the command, and then itself.
+// A watchdog that terminates the command before its lock can pass to another client, even if dlock is stopped or dead.
+// It runs in its own session and reads plans from stdin. When stdin closes or the latest plan's deadline passes, it
+// terminates all of the command's processes and exits.
 import { createInterface } from "node:readline";
 import { closeStandardStreams } from "../terminal/standard-streams.js";
 import { endTree, machineNow } from "./end-tree.js";
@@ -18,7 +19,10 @@ function follow(next: WatchPlan): void {
   timer = setTimeout(checkTime, Math.min(next.terminateAt - machineNow(), 60_000));
 }
 
-/** Reads first what has come meanwhile: this process may have been the slow one. */
+/**
+ * Checks the deadline only after pending input has been read: the watcher itself may have stalled, and missed a newer
+ * plan.
+ */
 function checkTime(): void {
   setImmediate(() => {
     if (plan !== undefined && machineNow() < plan.terminateAt) follow(plan);
@@ -34,10 +38,12 @@ async function end(status: number): Promise<void> {
   process.exit(status);
 }
 
-// A service manager sends its signal to all processes at once.
+// A service manager signals all processes of a service together. The watcher has to survive that to do its job.
 for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2"]) process.on(signal, () => {});
 createInterface({ input: process.stdin })
   .on("line", (line) => follow(JSON.parse(line) as WatchPlan))
-  .on("close", () => void end(0));
-// dlock may be dead already.
+  .on("close", () => {
+    void end(0);
+  });
+// Ignore write errors, because dlock may already be dead.
 process.stdout.on("error", () => {}).write("ready\n");

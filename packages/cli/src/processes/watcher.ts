@@ -7,21 +7,26 @@ import type { Guarantees } from "@dlock/core";
 import { overdueStatus, type WatchPlan } from "./watch-plan.js";
 
 /**
- * The process that ends the command: `watcher-program.ts`. It can inherit the sockets of dlock, and never uses them. So a lock that lives by its connection
- * stays when dlock is killed, until the watcher has ended too.
+ * Starts and controls the watchdog process, `watcher-program.ts`, which terminates the command.
+ *
+ * The watcher can inherit dlock's sockets, although it never uses them. If dlock is killed, a lock that is tied to a
+ * connection then stays held until the watcher has terminated the command and exited.
  */
 export class Watcher {
-  /** `"overdue"`: it has ended the command, because no new plan came in time. `"died"`: it has not done its work. */
+  /**
+   * Resolves when the watcher exits. `"overdue"` means that it terminated the command because no new plan arrived in
+   * time. `"died"` means that it exited without doing its job.
+   */
   readonly ended: Promise<"done" | "overdue" | "died">;
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
 
   private constructor(sockets: readonly number[]) {
     const program = fileURLToPath(new URL("watcher-program.js", import.meta.url));
     const stdio: StdioOptions = ["pipe", "pipe", "inherit", ...sockets];
-    // Without an environment: NODE_OPTIONS is meant for the command.
+    // The environment is empty, because NODE_OPTIONS is meant for the command and must not affect the watcher.
     const child = spawn(process.execPath, [program], { detached: true, stdio, env: {} });
     this.#process = child as ChildProcessByStdio<Writable, Readable, null>;
-    // `ended` tells of its death.
+    // A write fails if the watcher has died, which `ended` already reports.
     this.#process.stdin.on("error", () => {});
     this.ended = once(this.#process, "exit").then(
       ([status]) => (status === 0 ? "done" : status === overdueStatus ? "overdue" : "died"),
@@ -29,9 +34,13 @@ export class Watcher {
     );
   }
 
-  /** Resolves when the watcher reads plans. Call it when the lock is held: then its connection is open. */
+  /**
+   * Resolves when the watcher is ready for plans. Call it while the lock is held, so that the lock's connection is open
+   * and can be inherited.
+   */
   static async start({ alive }: Guarantees): Promise<Watcher> {
-    // Only where it is needed: a connection that dlock drops stays open at the server, and on macOS the spawn makes the sockets blocking.
+    // Share sockets only when the lock depends on them. A shared connection stays open on the server after dlock drops
+    // it, and on macOS the spawn switches the sockets to blocking mode.
     const watcher = new Watcher(alive === "connection" ? openSockets() : []);
     const first = await Promise.race([once(watcher.#process.stdout, "data"), watcher.ended]);
     if (typeof first === "string") throw new Error("the process that watches the command did not start");
@@ -42,20 +51,20 @@ export class Watcher {
     if (this.#process.stdin.writable) this.#process.stdin.write(`${JSON.stringify(plan)}\n`);
   }
 
-  /** Has the watcher end what is left of the command, and then itself. */
+  /** Makes the watcher terminate the command's remaining processes and exit. */
   finish(): void {
     this.#process.stdin.end();
   }
 }
 
-/** Returns the file descriptors of the sockets of this process, but for stdin, stdout and stderr. */
+/** Returns the file descriptors of this process's sockets, excluding stdin, stdout and stderr. */
 function openSockets(): readonly number[] {
   const open = readdirSync(existsSync("/proc/self/fd") ? "/proc/self/fd" : "/dev/fd").map(Number);
   return open.filter((descriptor) => {
     try {
       return descriptor > 2 && fstatSync(descriptor).isSocket();
     } catch {
-      // That of the folder itself is closed by now.
+      // The listing includes the descriptor of the directory itself, which is closed by now.
       return false;
     }
   });

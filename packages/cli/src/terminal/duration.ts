@@ -2,17 +2,22 @@ import { InvalidArgumentError } from "commander";
 
 const units: Readonly<Record<string, number>> = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
-/** The longest time that Node's timers, and so the options of dlock, accept. */
+/** The maximum delay of Node's timers, and therefore of dlock's duration options. */
 export const maxTimerMs: number = 2 ** 31 - 1;
 
-/** Returns the ms of a text such as `5m`. A number without a unit means seconds, as for `flock` and `timeout`. */
+/**
+ * Converts a duration such as `5m` to milliseconds. A number without a unit means seconds, as in `flock` and `timeout`.
+ */
 export function parseDuration(text: string): number {
   const [, number, unit = "s"] = /^(\d*\.?\d+)(ms|[smhd])?$/.exec(text) ?? [];
   if (number === undefined) throw new InvalidArgumentError("Write a time such as 500ms, 30s, 5m, 2h or 1d.");
   return Math.round(Number(number) * (units[unit] ?? 1));
 }
 
-/** Returns a parser that refuses other times with their unit. Core would name its limits in ms, which a command line reads as seconds. */
+/**
+ * Returns a duration parser that checks a range, and states the limit with its unit. Core's own error would state it in
+ * milliseconds, which would mislead here, where a bare number means seconds.
+ */
 export function durationWithin(minMs: number, maxMs: number = maxTimerMs): (text: string) => number {
   return (text) => {
     const ms = parseDuration(text);
@@ -22,7 +27,7 @@ export function durationWithin(minMs: number, maxMs: number = maxTimerMs): (text
   };
 }
 
-/** Returns the ms in the largest unit of which there are at least two. */
+/** Formats a duration in the largest unit that gives a value of at least 2, such as `90s` or `5m`. */
 export function formatDuration(ms: number): string {
   const [unit = "ms", size = 1] = Object.entries(units).find(([, one]) => ms >= 2 * one) ?? [];
   return `${Math.floor(Math.max(ms, 0) / size)}${unit}`;

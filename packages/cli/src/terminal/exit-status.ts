@@ -1,12 +1,12 @@
-/** How dlock ends: with a status, or by a signal. */
+/** How dlock exits: with a status, or by dying from a signal. */
 export type Exit = number | NodeJS.Signals;
 
-/** The exit statuses of dlock itself. From 124 on they are those of `timeout`. */
+/** dlock's own exit statuses. Those from 124 up match the `timeout` command. */
 export const exitStatus = {
   ok: 0,
-  /** The answer is no: the lock is not free, no hold was ended, or a check failed. */
+  /** A negative result: the lock is held by another client, no hold was released, or a check failed. */
   no: 1,
-  /** dlock ended the command, because the lock was lost. */
+  /** dlock terminated the command because the lock was lost. */
   lost: 124,
   failed: 125,
   cannotRun: 126,

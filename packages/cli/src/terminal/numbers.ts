@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 
-/** Returns a parser for a whole number within these limits. */
+/** Returns a parser for an integer from `min` to `max`, inclusive. */
 export function wholeNumber(least: number, most: number): (text: string) => number {
   return (text) => {
     if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -8,7 +8,7 @@ export function wholeNumber(least: number, most: number): (text: string) => numb
   };
 }
 
-/** Returns the fencing token that a text has. */
+/** Parses a fencing token in decimal notation. */
 export function parseToken(text: string): bigint {
   if (/^\d+$/.test(text)) return BigInt(text);
   throw new InvalidArgumentError("Write the number that dlock inspect shows.");

@@ -4,18 +4,18 @@ import { printable } from "@dlock/core/adapter";
 
 const colors = { red: 31, green: 32, yellow: 33 };
 
-/** Returns the text in a color, unless the output is no terminal or `NO_COLOR` is set. */
+/** Colors the text, unless stdout is not a color terminal or `NO_COLOR` is set. */
 export function colored(color: keyof typeof colors, text: string): string {
   const isWanted = process.stdout.isTTY && !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb";
   return isWanted ? `\u001b[${colors[color]}m${text}\u001b[39m` : text;
 }
 
-/** Writes a line to stdout. Resolves when there is room for another one, so that a slow reader needs no memory here. */
+/** Writes a line to stdout. Respects backpressure, so output does not pile up in memory when the reader is slow. */
 export async function print(line: string): Promise<void> {
   if (!process.stdout.write(`${line}\n`)) await once(process.stdout, "drain");
 }
 
-/** Returns one line of JSON. A fencing token is a decimal string in it. */
+/** Serializes a value as one line of JSON. Fencing tokens become decimal strings. */
 export function toJson(value: unknown): string {
   return printable(JSON.stringify(value, (_, one: unknown) => (typeof one === "bigint" ? String(one) : one)));
 }

@@ -4,20 +4,23 @@ import { isatty } from "node:tty";
 
 const retryMs = 10;
 
-/** A blocking write is complete before a `process.exit`. A write in the background delays no renewal if the reader is slow. */
+/**
+ * A blocking write completes before any `process.exit`. A background write cannot delay lock renewals when the reader
+ * is slow.
+ */
 type WriteMode = "blocking" | "background";
 
 let writeMode: WriteMode = "blocking";
 
-/** Sets how stdout and stderr are written from now on, unless they are terminals. */
+/** Sets the mode of later writes to stdout and stderr. Has no effect on a stream that is a terminal. */
 export function setWriteMode(mode: WriteMode): void {
   writeMode = mode;
 }
 
 /**
- * Keeps Node from changing stdin, stdout and stderr, which dlock shares with other processes. Node makes a pipe
- * non-blocking as soon as any code reads `process.stderr`, as closing a socket does, and the writes of all other
- * processes then fail when the pipe is full. Call this before anything uses the streams.
+ * Prevents Node from changing the mode of stdin, stdout and stderr, which dlock shares with other processes. Node makes
+ * a pipe non-blocking as soon as any code accesses `process.stderr`, which even closing a socket does. Writes by the
+ * other processes then fail whenever the pipe is full. Call this before anything uses the streams.
  */
 export function protectStandardStreams(): void {
   const streams = {
@@ -26,17 +29,18 @@ export function protectStandardStreams(): void {
     stderr: writerOf(2),
   };
   for (const [fd, [name, value]] of Object.entries(streams).entries()) {
-    // Node opens a terminal anew, so the mode is its own.
+    // Node reopens a terminal, so changing its mode does not affect other processes.
     if (!isatty(fd)) Object.defineProperty(process, name, { value, configurable: true });
   }
   process.on("exit", closeStandardStreams);
-  // Node prints an uncaught error after the exit event.
+  // Node prints an uncaught error after the `exit` event, so stderr has to stay open in that case.
   process.on("uncaughtExceptionMonitor", () => process.off("exit", closeStandardStreams));
 }
 
 /**
- * Call this last. At its exit, Node gives each stream that is still open the settings that it had at the start. That
- * undoes what other processes have set meanwhile, and aborts the process if the terminal is gone.
+ * Closes stdin, stdout and stderr; call it just before exiting. On exit, Node restores the original settings of each
+ * stream that is still open. That would undo changes made by other processes, and abort this process if the terminal is
+ * gone.
  */
 export function closeStandardStreams(): void {
   for (const fd of [0, 1, 2]) closeSync(fd);

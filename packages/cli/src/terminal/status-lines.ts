@@ -2,7 +2,7 @@ import type { HolderStatus, LockStatus } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 import { formatDuration } from "./duration.js";
 
-/** Returns a line for each holder and each waiter of a lock. Each begins with the key, so that `grep` finds it. */
+/** Formats one line per holder and waiter. Every line starts with the key, so that `grep` can filter by key. */
 export function statusLines({ key, keyIsCut, holders, waiters }: LockStatus): readonly string[] {
   const parts = [
     ...holders.map(holderText),

@@ -14,11 +14,13 @@ import { createProvider as createMemory } from "../memory/memory-factory.js";
 
 interface Adapter {
   readonly package: string;
-  /** The packages that npm has to install for it. */
+  /** The arguments of `npm install` for the adapter and its driver. */
   readonly install: string;
-  /** The call that makes its provider by hand, for programs that a bundler made into one file. */
+  /**
+   * The call that creates the provider directly. Suggested for bundled programs, which cannot load an adapter by URL.
+   */
   readonly provider: string;
-  /** The entry point to import it from, which brings the driver into the bundle. */
+  /** The entry point to import that function from. It imports the driver statically, so bundlers include the driver. */
   readonly entryPoint: string;
 }
 
@@ -41,7 +43,7 @@ const sql = (driver: string, server: string, provider = "sqlProvider({ url })"):
   entryPoint: `@dlock/sql/${server}`,
 });
 
-/** The adapters by URL scheme, the fastest first: `recommend` sorts by this order. */
+/** The built-in adapters by URL scheme, fastest first. `recommend` relies on this order. */
 const adapters: { readonly [scheme: string]: Adapter } = {
   redis,
   rediss: redis,
@@ -60,8 +62,8 @@ const adapters: { readonly [scheme: string]: Adapter } = {
 };
 
 /**
- * Returns a number that is larger for slower backends. A combination is as slow as its slowest member. Backends of
- * third parties come last.
+ * Ranks a backend by speed: a larger number means slower. A quorum or migration ranks as its slowest member, and
+ * third-party backends rank last.
  */
 export function costOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
   if (typeof ref === "object" && !("url" in ref)) {
@@ -77,8 +79,8 @@ export function costOf(ref: BackendRef | undefined, backends: Config["backends"]
 }
 
 /**
- * Loads the adapter that serves the scheme of a URL, and resolves with its factory. Rejects with a `LockConfigError`
- * that names the packages to install.
+ * Loads the adapter for a URL's scheme and resolves with its factory. If the adapter is not installed, rejects with a
+ * `LockConfigError` that names the packages to install.
  */
 export async function loadAdapter(url: string): Promise<ProviderFactory> {
   const scheme = schemeOf(url);
@@ -100,8 +102,8 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
 }
 
 /**
- * Loads an adapter of a third party, and resolves with its factory. `name`: a package, or the path of a file, looked up
- * from `folder`. Rejects with `LockConfigError`.
+ * Loads a third-party adapter and resolves with its factory. `name` is a package name or a file path, and is resolved
+ * from `folder` first. Rejects with `LockConfigError`.
  */
 export async function loadForeignAdapter(name: string, folder: string): Promise<ProviderFactory> {
   let loaded: Module | undefined;
@@ -121,7 +123,7 @@ export async function loadForeignAdapter(name: string, folder: string): Promise<
 }
 
 function factoryOf(loaded: Module, field: string, value: string, name: string): ProviderFactory {
-  // Node finds not all exports of a CommonJS module, but shows all of them as its default.
+  // Node does not detect every named export of a CommonJS module, but `default` always has all of them.
   const create = loaded.createProvider ?? loaded.default?.createProvider;
   if (typeof create === "function") return create as ProviderFactory;
   throw new LockConfigError(field, value, `a ${name} that exports createProvider`);
@@ -139,15 +141,19 @@ async function importPackage(name: string, specifier: string = name): Promise<Mo
 }
 
 /**
- * Returns files of the application: an adapter is its dependency, and a strict package layout does not show that to this
- * package. In the CommonJS build this file comes first, because `import()`, which looks from here, may not work there.
+ * Returns the files from which to resolve an adapter. Adapters are dependencies of the application, so a strict package
+ * layout such as pnpm's hides them from core. The CommonJS build tries its own file first, because the `import()` that
+ * would normally resolve from here may be unavailable.
  */
 function startingFiles(): readonly string[] {
   const folder = workingDirectory();
   return [ownFile(), process.argv[1], folder && join(folder, "package.json")].filter((from) => from !== undefined);
 }
 
-/** Returns the path of this file; `undefined` in an ES module, where webpack says that there is one. */
+/**
+ * Returns this file's path, or `undefined` in an ES module. A `typeof` check would not work, because webpack reports
+ * `__filename` as defined there.
+ */
 function ownFile(): string | undefined {
   try {
     return __filename;
@@ -163,7 +169,7 @@ async function importFirst(files: readonly string[], name: string): Promise<Modu
       const found = require.resolve(name);
       return (await importPackage(name, pathToFileURL(found).href)) ?? (require(found) as Module);
     } catch (error) {
-      // Some packages have exports for `import` only, which `require` does not find.
+      // Some packages export only an `import` condition, which `require.resolve` cannot resolve.
       if ((error as { code?: unknown }).code === "ERR_PACKAGE_PATH_NOT_EXPORTED") return importFrom(from, name);
       if (!isMissing(error, name)) throw error;
     }

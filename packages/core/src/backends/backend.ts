@@ -5,20 +5,35 @@ import type { LockProvider, ProviderContext } from "../contract/provider.js";
 import { ConfiguredBackends } from "./configured-backends.js";
 
 /**
- * The ways to name a backend for `createLocks`: a URL, the path of a configuration file, a provider, an entry, or a
- * configuration.
+ * The first argument of `createLocks`: a URL, the path of a configuration file, a provider, a single backend entry, or
+ * a whole configuration.
  */
 export type BackendSource = string | { readonly href: string } | LockProvider | BackendConfig | Config;
 
-/** The providers of a configuration. */
+/** The result of `openProviders`. */
 export interface OpenProviders {
-  /** One for each URL that is in use, also in a quorum or a migration. Its name is that URL without credentials and query. */
+  /**
+   * One provider per URL in use, including the members of quorums and migrations. `name` is the URL without its
+   * credentials and query.
+   */
   readonly providers: readonly { readonly name: string; readonly provider: LockProvider }[];
-  /** Closes all of them. */
+  /** Closes all the providers. */
   readonly close: () => Promise<void>;
 }
 
-/** Opens the providers that `createLocks` would open for `where`, for tools that look at each of them. Connects to none. Rejects with `LockConfigError`. */
+/**
+ * Creates the providers that `createLocks` would create for `where`, without connecting to any of them. It is meant for
+ * tools that examine each backend separately, such as `dlock doctor`. Rejects with `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { openProviders } from "@dlock/core";
+ *
+ * const { providers, close } = await openProviders("./dlock.config.json", { emit: console.warn });
+ * for (const { name, provider } of providers) console.log(name, await provider.diagnose?.());
+ * await close();
+ * ```
+ */
 export function openProviders(
   where: Exclude<BackendSource, LockProvider> | undefined,
   context: ProviderContext,
@@ -30,9 +45,9 @@ export function openProviders(
 }
 
 /**
- * Loads the configuration that `where` names; without it that of DLOCK_URL, of DLOCK_CONFIG or of the nearest
- * configuration file. Settles as `open` does, and closes what that has opened if it rejects. `isStrict`: a backend that
- * falls short of its own requirements is refused.
+ * Loads the configuration and passes its backends to `open`. If `open` rejects, closes every provider that it created.
+ * Without `where`, the configuration comes from DLOCK_URL, DLOCK_CONFIG or the nearest configuration file. With
+ * `isStrict`, a backend that does not meet its `require` option is rejected.
  */
 export async function withBackends<Result>(
   where: Exclude<BackendSource, LockProvider> | undefined,
@@ -45,12 +60,15 @@ export async function withBackends<Result>(
   try {
     return await withPath(loaded.place, () => open(backends));
   } catch (error) {
-    await backends.close().catch(() => {}); // the first error says more
+    await backends.close().catch(() => {}); // A failure to close must not hide the original error.
     throw error;
   }
 }
 
-/** Opens the backend that `where` names. `close` closes what this opened, never a provider that the caller passed. */
+/**
+ * Opens the backend that `where` describes. `close` closes only providers created here, never one that the caller
+ * passed.
+ */
 export async function openBackend(
   where: BackendSource | undefined,
   context: ProviderContext,

@@ -15,11 +15,11 @@ import { loadAdapter, loadForeignAdapter } from "./adapters.js";
 import { reportOptionsTwice } from "./option-twice.js";
 import { reportStrayText } from "./stray-text.js";
 
-/** Opens the providers of one configuration. Opens each named backend once, however often it is named. */
+/** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
 export class ConfiguredBackends {
-  /** The provider of each URL. */
+  /** The providers created so far, one per URL. */
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
-  /** A single entry is the only backend, with the name `where`. */
+  /** The configuration. A single entry is wrapped in a configuration whose only backend is named `where`. */
   readonly config: Config;
   readonly #isSingle: boolean;
   readonly #folder: string;
@@ -35,7 +35,10 @@ export class ConfiguredBackends {
     this.#isStrict = isStrict;
   }
 
-  /** Opens the backends of the default and of the routes. The package of any other backend need not even be installed. */
+  /**
+   * Opens the default backend and the routes' backends. Other backends are not loaded, so their adapters need not be
+   * installed.
+   */
   async routed(): Promise<LockProvider> {
     const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = this.config;
     const provider = await this.named(fallback);
@@ -44,7 +47,7 @@ export class ConfiguredBackends {
     return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
   }
 
-  /** Resolves with the provider of a named backend. */
+  /** Opens a named backend, or returns its cached provider. */
   named(name: string): Promise<LockProvider> {
     let provider = this.#named.get(name);
     if (provider === undefined) {
@@ -57,7 +60,7 @@ export class ConfiguredBackends {
     return provider;
   }
 
-  /** Opens an entry. `path`: its place in the configuration, for errors; empty if it stands alone. */
+  /** Opens an entry. `path` locates it in the configuration for error messages, and is empty for a standalone entry. */
   #entry(entry: BackendConfig, path: string): Promise<LockProvider> {
     return withPath(path, async () => {
       const { require = {}, ...rest } = entry;
@@ -67,7 +70,7 @@ export class ConfiguredBackends {
     });
   }
 
-  /** Closes all providers, also those after one that fails. Rejects with the first failure. */
+  /** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
   async close(): Promise<void> {
     const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.()));
     for (const result of closed) if (result.status === "rejected") throw result.reason;
@@ -112,7 +115,10 @@ export class ConfiguredBackends {
   }
 }
 
-/** Hides credentials in errors: an adapter of a third party may throw its whole configuration. */
+/**
+ * Calls an adapter's factory and masks credentials in its errors: a third-party adapter may put its whole configuration
+ * in an error.
+ */
 async function open(create: ProviderFactory, entry: ProviderEntry, context: ProviderContext): Promise<LockProvider> {
   try {
     return await create(entry, context);
@@ -122,8 +128,8 @@ async function open(create: ProviderFactory, entry: ProviderEntry, context: Prov
 }
 
 /**
- * Returns the name of a backend: its name in the configuration, or its URL without user, password and query. Errors
- * show it, and a migration sorts by it, so it has to be the same in every process.
+ * Returns a backend's name in the configuration, or its URL without credentials and query. The name appears in errors.
+ * It also determines the locking order in a migration, so it must be the same in every process.
  */
 function nameOf(member: BackendRef): string {
   if (typeof member !== "string") {
@@ -133,6 +139,7 @@ function nameOf(member: BackendRef): string {
     .trim()
     .replace(/\/\/.*@/s, "//")
     .replace(/[?#].*/s, "");
-  // The rest of `memory:name` is a name, and has to stay different from others.
+  // Do not mask `memory:name`: the name would be hidden as a possible password, and different stores would compare
+  // equal.
   return /\/\/|@/.test(name) ? maskedValue(name, "url") : name;
 }

@@ -1,6 +1,6 @@
 import type { ProviderContext, ProviderEntry } from "../contract/provider.js";
 
-/** Tells of options that have one value in the URL and another beside it: the one beside it counts. */
+/** Warns about each option that has different values in the URL's query and in the entry. The entry's value wins. */
 export function reportOptionsTwice({ url, ...beside }: ProviderEntry, context: ProviderContext): void {
   const query = new URLSearchParams(url.replace(/^[^?]*\??/, ""));
   for (const [name, value] of Object.entries(beside)) {

@@ -6,22 +6,30 @@ import { knownBackends } from "./known-backends.js";
 
 /** One backend and its guarantees. */
 export interface Candidate {
-  /** The name in the configuration, or the name of a kind of backend. */
+  /** The backend's name in the configuration, or a kind of backend such as `redis+quorum`. */
   readonly name: string;
   readonly guarantees: Guarantees;
 }
 
 /** The backends that `recommend` compared. */
 export interface Recommendation {
-  /** The backends that give the required guarantees, the fastest first. */
+  /** The backends that provide the required guarantees, fastest first. */
   readonly fitting: readonly Candidate[];
-  /** The backends that do not, and where they fall short. */
+  /** The remaining backends, each with the requirements that it does not meet. */
   readonly others: readonly (Candidate & { readonly shortfalls: readonly Shortfall[] })[];
 }
 
 /**
- * Compares the backends of a configuration with the required guarantees; without a configuration all kinds of backends
- * that dlock knows. Connects to none of them. Rejects with `LockConfigError`.
+ * Finds the backends that provide the required guarantees, without connecting to any. Compares the backends that
+ * `where` configures or, without `where`, every kind of backend that dlock supports. Rejects with `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { recommend } from "@dlock/core";
+ *
+ * const { fitting } = await recommend({ order: "fifo" });
+ * console.log(fitting.map(({ name }) => name));
+ * ```
  */
 export async function recommend(requirements: Requirements, where?: BackendSource): Promise<Recommendation> {
   const candidates = where === undefined ? knownBackends : await guaranteesOf(where);
@@ -37,7 +45,10 @@ export async function recommend(requirements: Requirements, where?: BackendSourc
   };
 }
 
-/** Looks at every backend that `where` names, also those without a route or that fall short of their own requirements. */
+/**
+ * Collects the guarantees of every backend in `where`, including those that no route uses or that fail their own
+ * `require` option.
+ */
 async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]> {
   if (isProvider(where)) return [{ name: "where", guarantees: where.guarantees }];
   return withBackends(where, { emit: () => {} }, false, async (configured) => {
@@ -47,7 +58,7 @@ async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]>
       found.push({ name, guarantees: (await configured.named(name)).guarantees });
     }
     await configured.close();
-    // `Infinity - Infinity` is no number, which counts as equal here.
+    // For two third-party backends this is `Infinity - Infinity`, or NaN, which `toSorted` treats as equal.
     return found.toSorted((one, other) => costOf(one.name, backends) - costOf(other.name, backends));
   });
 }

@@ -2,19 +2,25 @@ import { schemeOf } from "../config/check-config.js";
 import type { ProviderContext, ProviderEntry } from "../contract/provider.js";
 import { isSecret } from "../errors/masked-text.js";
 
-/** `docker --env-file` and systemd keep a comment behind a value. */
+/** A trailing comment. `docker --env-file` and systemd keep it as part of the variable's value. */
 const comment = /\s(?:[#;]|\/\/|--\s|\/\*)/;
-/** A path may have spaces, but hardly behind the extension of a database file. */
+/**
+ * Whitespace in the query, after the extension of a database file, or at the end. Elsewhere in a path, spaces are
+ * legitimate.
+ */
 const secondWord = /\?.*\s|\.(?:db|sqlite)3?\s[^/]*$|\s$/s;
 const invisible = /[\p{Cc}\p{Cf}\u00a0]/u;
-/** A name may end in `:`, `/`, `-` or `_` on purpose. An empty option at the end of a query changes nothing. */
+/**
+ * Trailing punctuation. A name may intentionally end in `:`, `/`, `-` or `_`, and a trailing `&` in a query is
+ * harmless.
+ */
 const punctuation = /(?![:/&?])[\p{Po}\p{Ps}\p{Pi}\p{Pf}|<>`~^$]$|^[^?]*&$/u;
 const openers: Readonly<Record<string, string>> = { ")": "(", "]": "[", "}": "{" };
 
 /**
- * Warns of text in an entry that was likely not meant as part of it. Adapters take such text for part of a namespace or
- * a file name, so this process would not exclude one that has the plain value. The message quotes none of the text,
- * which may have a password.
+ * Warns about text that probably ended up in an entry by accident. Adapters treat such text as part of a namespace or
+ * file name, so this process would not exclude a process that has the clean value. The warning never quotes the text,
+ * because it may contain a password.
  */
 export function reportStrayText({ url, ...options }: ProviderEntry, context: ProviderContext): void {
   const report = (subject: string, found: string, remedy: string): void => {
@@ -29,7 +35,7 @@ export function reportStrayText({ url, ...options }: ProviderEntry, context: Pro
       "Remove it, also from DLOCK_URL, or percent-encode it if it is intended.",
     );
   }
-  // A variable brings its comment into an option too: "namespace": "${NAMESPACE}".
+  // An environment variable can also carry a comment into an option, as in "namespace": "${NAMESPACE}".
   for (const [name, value] of Object.entries(options)) {
     const hasComment = typeof value === "string" && !isSecret(name) && /^.*[ \t]#/.test(value);
     if (hasComment) report(`The option ${name}`, "contains a comment", "Put the comment on a line of its own.");
@@ -37,7 +43,7 @@ export function reportStrayText({ url, ...options }: ProviderEntry, context: Pro
 }
 
 function strayTextIn(url: string): string | undefined {
-  // Before the credentials are removed: a comment may have an @.
+  // Check this before removing credentials: a comment that contains an @ would be removed as if it were a password.
   if (comment.test(url)) return "contains a comment";
   const text = withoutSecrets(url);
   if (text.includes("#")) return "contains a #";
@@ -49,7 +55,7 @@ function strayTextIn(url: string): string | undefined {
   return (punctuation.test(text) && !endsInHostName) || isUnbalanced ? "ends with punctuation" : undefined;
 }
 
-/** A password may have any character. */
+/** Removes credentials, which may contain any character and would cause false warnings. */
 function withoutSecrets(url: string): string {
   return url
     .replace(/^([^:]*:\/\/)[^/?]*@/, "$1")

@@ -4,12 +4,15 @@ import { LockConfigError } from "../errors/errors.js";
 
 const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
 
-/** Returns the guarantees that all of them give: the weakest value of each entry, and the modes that all have. */
+/**
+ * Returns the guarantees that hold for all inputs: the weakest value of each field, and the modes that all of them
+ * support.
+ */
 export function combinedGuarantees(all: readonly Guarantees[]): Guarantees {
   const least = <Entry extends Exclude<keyof Guarantees, "modes">>(entry: Entry): Guarantees[Entry] => {
     const order: readonly unknown[] = guaranteeValues[entry];
     const last = Math.max(...all.map((one) => order.indexOf(one[entry])));
-    return guaranteeValues[entry][last] as Guarantees[Entry]; // each value is in its order
+    return guaranteeValues[entry][last] as Guarantees[Entry]; // Every value is listed, so the index is valid.
   };
   return {
     exclusion: least("exclusion"),
@@ -23,8 +26,8 @@ export function combinedGuarantees(all: readonly Guarantees[]): Guarantees {
 }
 
 /**
- * Returns the limit on locks of this process for a key of several providers together, of which `needed` are enough: the
- * smallest limit among the `needed` providers with the largest limits. `undefined`: no limit.
+ * Returns how many locks this process can hold when each lock needs `needed` of the providers. That is the `needed`-th
+ * largest of their limits for the key, or `undefined` if there is no limit.
  */
 export function smallestCapacity(
   all: readonly LockProvider[],
@@ -36,23 +39,26 @@ export function smallestCapacity(
   return capacity === unlimited ? undefined : capacity;
 }
 
-/** The providers that another one passes its calls on to. */
+/** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
 const choices = new WeakMap<LockProvider, readonly LockProvider[]>();
 
-/** Lets `canRaise` look at the members of a provider that may refuse some keys. Returns the provider. */
+/**
+ * Records the providers that a wrapper delegates to, and returns the wrapper. `canRaise` then probes those providers
+ * directly, because the wrapper may reject the probe's key.
+ */
 export function choosing(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
   choices.set(provider, members);
   return provider;
 }
 
-/** Returns the members that `choosing` was given for the provider. */
+/** Returns the providers recorded by `registerDelegates`. */
 export function choicesOf(provider: LockProvider): readonly LockProvider[] {
   return choices.get(provider) ?? [];
 }
 
 /**
- * True if the claims of the provider can raise later tokens. Finds out by a claim, which has no effect until it is
- * used.
+ * Returns true if the provider's claims support `raise`. It creates a throwaway claim to find out, which sends nothing
+ * to the backend.
  */
 export function canRaise(provider: LockProvider): boolean {
   const members = choices.get(provider);
@@ -62,7 +68,7 @@ export function canRaise(provider: LockProvider): boolean {
     const claim = provider.claim({ key: "-", id: "-", owner: "-", ttl: 30_000, mode, limit: 1, join: false });
     return claim.raise !== undefined;
   } catch {
-    // The provider may refuse this key.
+    // The provider may reject the probe's key.
     return false;
   }
 }

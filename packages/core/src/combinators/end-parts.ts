@@ -2,13 +2,16 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
-/** What one member shows of a lock. */
+/** The status of a lock on one member. */
 export interface MemberStatus {
   readonly provider: LockProvider;
   readonly status: LockStatus | undefined;
 }
 
-/** Returns the methods `revoke` and `evict` of a lock that consists of a part at each member, as far as all members have them. */
+/**
+ * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included
+ * only if every member supports it, and it rejects if more than `maxFailures` members fail.
+ */
 export function endingMethods(
   members: readonly LockProvider[],
   inspect: (key: string) => Promise<readonly MemberStatus[]>,
@@ -26,8 +29,9 @@ export function endingMethods(
 }
 
 /**
- * Returns the token that each member has for the hold. That of the whole is the largest of them, and the others are known by their owner: several holds
- * of one owner have the same order at all members.
+ * Finds each member's own token for the composite hold with `token`. The composite token is the largest of the members'
+ * tokens, so it identifies the owner. On each member, the matching hold is that owner's hold with the largest token not
+ * above `token`, because one owner's holds have the same order on all members.
  */
 function partsOf(statuses: readonly MemberStatus[], token: FencingToken): readonly [LockProvider, FencingToken][] {
   const holders = ({ status }: MemberStatus): readonly HolderStatus[] => status?.holders ?? [];

@@ -2,8 +2,9 @@ import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
 /**
- * Lists the locks that any of the members knows, as `inspect` of the combined provider shows them. It keeps no list of them: before it shows one that a member
- * has, it asks the members before that one. Rejects when more than `mayFail` members do.
+ * Lists the locks found on any member, each as the composite provider's `inspect` reports it. To avoid keeping all keys
+ * in memory, it deduplicates by checking whether an already listed member has the key too. Rejects if more than
+ * `maxFailures` members fail.
  */
 export async function* listMembers(
   members: readonly LockProvider[],
@@ -36,7 +37,10 @@ async function* keysIn(member: LockProvider, pattern: string): AsyncGenerator<st
   for await (const { key } of member.list?.(pattern) ?? []) yield key;
 }
 
-/** Resolves with false where nobody knows: then the lock comes twice. */
+/**
+ * Resolves with true if the key is in use on any of the members. A failed lookup counts as false, so the lock may be
+ * listed twice.
+ */
 async function isKnownTo(members: readonly LockProvider[], key: string): Promise<boolean> {
   const statuses = members.map(async (member) => isInUse(await member.inspect?.(key)));
   return (await Promise.allSettled(statuses)).some((answer) => answer.status === "fulfilled" && answer.value);

@@ -17,85 +17,96 @@ import { onAbort } from "../time/on-abort.js";
 import { withDeadline } from "../time/with-deadline.js";
 
 const longestPoll = 200;
-/** ms that giving up is tried for, before it is left to go on in the background. */
+/** How long `release` retries before it settles and leaves further retries to the background. */
 const releaseTimeout = 10_000;
 
-/** The settings of a `MemberClaim`. */
+/** The options of a `MemberClaim`. */
 export interface MemberClaimTerms {
-  /** ms that one call to the member may take, where nothing else bounds it. */
+  /** The timeout for requests to the member that have no deadline of their own. */
   readonly callTimeout: number;
-  /** Called when the hold at the member is lost, or not certain any more. */
+  /** Called when the hold on the member is lost or can no longer be confirmed. */
   readonly onDoubt: (reason: unknown) => void;
 }
 
-/** Makes a claim to a member, with an id of its own. Throws the error of the provider for a request that it cannot serve. */
+/** Creates a claim on a member, with a new claim ID. Throws the provider's error if it does not support the request. */
 export function newClaim(provider: LockProvider, request: ClaimRequest): Claim {
   return provider.claim({ ...request, id: newClaimId() });
 }
 
-/** The claim to one member of a lock that consists of several. It is renewed here until the whole lock is held. */
+/**
+ * The claim on one member of a quorum or migration. It renews its own lease while the other members are being acquired.
+ */
 export class MemberClaim {
   readonly claim: Claim;
-  /** The token of the last answer; the hold may be in doubt by now. */
+  /** The token from the latest response. The hold may have expired since; see `isCertain`. */
   token: FencingToken | undefined;
-  /** True if `take` was called. */
-  asked = false;
+  #hasAttempted = false;
   readonly #request: ClaimRequest;
   readonly #terms: MemberClaimTerms;
   readonly #tracked: TrackedClaim;
   #keepAlive: KeepAlive | undefined;
   /**
-   * The validity of the lease at this member alone: when the other members have answered a renewal, this one may not
-   * have.
+   * Tracks the lease on this member separately, because a renewal that other members confirmed may still be pending
+   * here.
    */
   #validity: LeaseValidity | undefined;
-  /** Every later token of the member is known to be larger. */
+  /** The member is known to issue only tokens above this value from now on. */
   #floor: FencingToken = -1n;
   #polls = 0;
-  /** True if the member certainly has no hold and no place of this claim. */
+  /**
+   * True if this claim certainly has neither a hold nor a queue entry on the member, so there is nothing to release.
+   */
   #clean = true;
   #ending: Promise<unknown> | undefined;
-  #stopListening: () => void = () => {};
+  readonly #stopListening: () => void = () => {};
 
-  /** `claim`: one that `newClaim` made for this request. */
+  /** `claim` must have been created by `newClaim` for the same request. */
   constructor(claim: Claim, request: ClaimRequest, terms: MemberClaimTerms) {
     this.#request = request;
     this.#terms = terms;
     this.claim = claim;
     this.#tracked = new TrackedClaim(this.claim, { ...request, backendTimeout: terms.callTimeout });
     const { lost } = this.claim;
-    // A session that was over before is no news: `sessionOver` tells.
+    // If the session had already ended, no callback is needed: callers check `isSessionOver`.
     if (lost && !lost.aborted) this.#stopListening = onAbort(lost, () => terms.onDoubt(lost.reason));
   }
 
-  /** True if the claim was asked for, or cannot be any more. The next attempt needs a new one then. */
-  get used(): boolean {
-    return this.asked || this.sessionOver;
+  /** True once an attempt has been sent to the member. */
+  get hasAttempted(): boolean {
+    return this.#hasAttempted;
   }
 
-  /** Why the member has not confirmed yet that the claim is gone; `undefined`: nobody knows. */
+  /** True if the claim has made an attempt or its session has ended. Starting over then requires a new claim. */
+  get used(): boolean {
+    return this.#hasAttempted || this.sessionOver;
+  }
+
+  /** The error that has kept the member from confirming the release, or `undefined` if none is known. */
   get releaseFailure(): unknown {
     return this.#tracked.releaseFailure;
   }
 
-  /** True if the session of the claim is over: it cannot hold the lock any more. */
+  /** True if the claim's session has ended, so that it can no longer hold the lock. */
   get sessionOver(): boolean {
     return this.claim.lost?.aborted === true;
   }
 
-  /** True if the lock is held at this member now, as far as is known here. While others renew it, they know better. */
+  /**
+   * True if the member holds the lock, as far as this object knows. After `stopRenewing`, the caller tracks lease
+   * expiry instead.
+   */
   get certain(): boolean {
     return this.token !== undefined && !this.sessionOver && this.#keepAlive?.loss() === undefined;
   }
 
-  /** Monotonic ms up to which the hold is certain, while it is renewed here; else `-Infinity`. */
+  /** The monotonic time until which the hold is certain, or `-Infinity` if this object is not renewing a hold. */
   get deadline(): number {
     return this.certain ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   }
 
   /**
-   * Takes the lock at the member. If it is held already, proves that and restarts its lease. `keepAlive`: renew it here
-   * from then on.
+   * Attempts to acquire the lock on the member. If the claim already holds it, this confirms the hold and restarts the
+   * lease. With `keepAlive`, this object renews the lease from then on.
    */
   take(
     deadline: number,
@@ -104,21 +115,24 @@ export class MemberClaim {
     return this.#await(this.#tracked.tryAcquire(deadline), keepAlive);
   }
 
-  /** Goes on with an attempt as if `take` had sent it. One that is granted already counts before this returns. */
+  /**
+   * Takes over an attempt that a `Proposal` sent, as if `tryAcquire` had sent it. An attempt that was already granted
+   * is recorded synchronously.
+   */
   async adopt(sent: SentAttempt, keepAlive: boolean): Promise<FencingToken | undefined> {
     const { token, asked } = sent;
     if (token === undefined) return this.#await(this.#tracked.follow(sent), keepAlive);
-    this.asked = true;
+    this.#hasAttempted = true;
     this.#clean = false;
     return this.#answered({ token, asked, doubtfulUntil: Number.NEGATIVE_INFINITY }, keepAlive);
   }
 
   async #await(answer: Promise<Grant | undefined>, keepAlive: boolean): Promise<FencingToken | undefined> {
-    this.asked = true;
+    this.#hasAttempted = true;
     const wasClean = this.#clean;
     this.#clean = false;
     const grant = await answer;
-    // A refusal leaves no place.
+    // A denied attempt leaves nothing on the member, unless it joined the queue.
     this.#clean = wasClean && grant === undefined && !this.#request.join;
     return this.#answered(grant, keepAlive);
   }
@@ -140,30 +154,35 @@ export class MemberClaim {
     return grant.token;
   }
 
-  /** Leaves the renewal to the caller. */
+  /** Stops the background renewal. The caller is responsible for renewing the lease from now on. */
   stopRenewing(): void {
     this.#keepAlive?.giveUp();
     this.#keepAlive = undefined;
   }
 
-  /** Resolves when another `take` may succeed, and on abort. */
+  /** Resolves when another `tryAcquire` may succeed, or when the signal aborts. */
   async waitTurn(signal: Signal): Promise<void> {
     const { claim } = this;
-    if (claim.waitTurn) await claim.waitTurn(signal);
-    else await delay(pollDelay(backoff(this.#polls++, longestPoll)), { background: false, signal });
+    if (claim.waitTurn) {
+      await claim.waitTurn(signal);
+      return;
+    }
+    const delayMs = pollDelay(backoff(this.#polls, longestPoll));
+    this.#polls += 1;
+    await delay(delayMs, { background: false, signal });
   }
 
   /**
-   * Restarts the lease at `ttl` ms. Resolves with false when the hold is certainly gone. A late answer counts too, as
-   * long as the lease that it is about can last. Rejects when nobody knows, also because an earlier renewal that is
-   * still on its way could leave a shorter lease.
+   * Restarts the lease at `ttl` ms. Resolves with false if the hold is certainly gone. A late response is still
+   * accepted for as long as the renewed lease could last. Rejects if the outcome is unknown, which includes the case
+   * that an earlier renewal is still in flight and could shorten the lease.
    */
   async renew(ttl: number): Promise<boolean> {
     const callTimeout = Math.max(ttl, this.#terms.callTimeout);
     const validity = this.#validity;
     if (validity === undefined) return false;
     const renewal = new Renewal(validity, ttl);
-    // The caller has a shorter limit of its own. The process need not live on for this long one.
+    // The caller applies its own, shorter timeout, so this long timer must not keep the process alive.
     if (!(await this.#limited(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
     renewal.confirm();
     if (validity.end >= leaseEnd(renewal.askedAt, ttl)) return true;
@@ -172,8 +191,8 @@ export class MemberClaim {
   }
 
   /**
-   * Makes every later token of the member larger than `floor`, where it can do that. Resolves with false when the lock
-   * is not held there.
+   * Makes the member issue only tokens above `floor`, if it supports that. Resolves with false if the lock is not held
+   * there.
    */
   async raise(floor: FencingToken): Promise<boolean> {
     if (floor <= this.#floor || !this.claim.raise) return true;
@@ -183,8 +202,8 @@ export class MemberClaim {
   }
 
   /**
-   * Gives the claim up. Resolves with `undefined` when the member confirmed it, else with the error that prevented it;
-   * goes on trying then. Never rejects.
+   * Releases the claim. Resolves with `undefined` once the member confirms it. Otherwise resolves with the error, and
+   * keeps retrying in the background. Never rejects.
    */
   giveUp(): Promise<unknown> {
     this.stopRenewing();
@@ -192,7 +211,8 @@ export class MemberClaim {
     this.token = undefined;
     if (this.#clean) return Promise.resolve();
     const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeout);
-    return (this.#ending ??= this.#tracked.release(until, { background: true }, () => {}));
+    this.#ending ??= this.#tracked.release(until, { background: true }, () => {});
+    return this.#ending;
   }
 
   #limited<Value>(
@@ -205,7 +225,10 @@ export class MemberClaim {
   }
 }
 
-/** Returns the ttl that all members keep at least, if one of them keeps another one than was asked for. */
+/**
+ * Returns the shortest ttl among the members, capped at the requested ttl, or `undefined` if no member reports its own
+ * ttl.
+ */
 export function commonTtl(members: readonly { readonly claim: Claim }[], { ttl }: ClaimRequest): number | undefined {
   let least: number | undefined;
   for (const { claim } of members) if (claim.ttl !== undefined) least = Math.min(least ?? ttl, claim.ttl);

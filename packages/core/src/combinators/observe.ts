@@ -7,15 +7,15 @@ import { LockConfigError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { checkProvider, choosing } from "./combined-guarantees.js";
 
-/** A call to a provider or to one of its claims that has ended. */
+/** A completed call to a provider or to one of its claims. */
 export interface ProviderCall {
-  /** `tryAcquire`, `waitTurn`, `renew`, `release`, `raise`, `inspect` … */
+  /** The name of the method, such as `tryAcquire`, `waitTurn`, `renew`, `release`, `raise` or `inspect`. */
   readonly call: string;
-  /** Left out for calls about no key. */
+  /** The lock's key. `undefined` for calls that have no key, such as `connect`. */
   readonly key?: string | undefined;
-  /** The label of the claim, if a claim was called. */
+  /** The claim's owner label. Set only for calls to a claim. */
   readonly owner?: string | undefined;
-  /** ms from the call to its end. */
+  /** The duration of the call in milliseconds. */
   readonly took: number;
   /** The value that the call resolved with. */
   readonly result?: unknown;
@@ -23,10 +23,12 @@ export interface ProviderCall {
   readonly error?: unknown;
 }
 
-/** Hears every call that has ended. */
+/** Called after each observed call has resolved or rejected. */
 export type ProviderListener = (call: ProviderCall) => void;
 
-/** The claim behind each that is observed. A provider that hands a lock over needs its own claim. */
+/**
+ * Maps each proxy to its real claim. A provider's `handOver` has to receive the provider's own claim, not the proxy.
+ */
 const observed = new WeakMap<Claim, Claim>();
 
 const ofProvider: readonly PropertyKey[] = [
@@ -38,8 +40,16 @@ const ofProvider: readonly PropertyKey[] = [
 ] satisfies (keyof LockProvider)[];
 
 /**
- * Returns a provider that passes every call on, and reports it to the listener when it has ended: for metrics, traces
- * and logs. Closing it does not close the given provider. Throws `LockConfigError`.
+ * Wraps a provider and reports each completed call to the listener, for metrics, traces and logs. Closing the wrapper
+ * does not close `provider`. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { observe } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(observe(redis, ({ call, key, took }) => console.log(call, key, took)));
+ * ```
  */
 export function observe(provider: LockProvider, listener: ProviderListener): LockProvider {
   checkProvider("provider", provider);
@@ -63,7 +73,7 @@ function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: Prov
     get(target, name) {
       const member: unknown = Reflect.get(target, name, target);
       if (typeof member !== "function") return member;
-      // Core calls it all the time, and it does not reach the backend.
+      // `certainUntil` is not reported: core calls it constantly, and it sends no request.
       if (name === "certainUntil") return member.bind(target) as unknown;
       const call = report(target, member, listener, () => ({ call: String(name), key, owner }));
       if (name !== "handOver") return call;

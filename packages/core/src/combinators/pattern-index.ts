@@ -1,22 +1,25 @@
 import { fitsPattern } from "../contract/key-pattern.js";
 
-/** A text between the stars of a pattern, and where a key that fits has it. */
+/** A literal part of a pattern, between its wildcards, and the position at which a matching key must contain it. */
 interface Literal {
   readonly text: string;
   readonly place: "start" | "end" | "anywhere";
 }
 
-/** The patterns whose rarest parts have the same place and length. */
+/** A group of patterns whose rarest literals have the same position and length. */
 interface Shelf {
   readonly place: Literal["place"];
   readonly length: number;
-  /** Indexes of patterns, in their order, by the text of that part. */
+  /** Maps the text of a literal to the indexes of its patterns, in ascending order. */
   readonly byText: Map<string, number[]>;
 }
 
-/** Finds the pattern that decides about a key. Tries only those patterns whose rarest part the key has. */
+/**
+ * Finds the most specific pattern that matches a key. Each pattern is indexed by its rarest literal, so a lookup tests
+ * only the patterns whose literal occurs in the key.
+ */
 export class PatternIndex {
-  /** The most specific one comes first. */
+  /** Sorted from most to least specific. */
   readonly #patterns: readonly string[];
   readonly #shelves = new Map<string, Shelf>();
 
@@ -25,7 +28,7 @@ export class PatternIndex {
     const parts = this.#patterns.map(partsOf);
     const uses = new Map<string, number>();
     for (const { text } of parts.flat()) uses.set(text, (uses.get(text) ?? 0) + 1);
-    // Every key has the empty text.
+    // The empty string occurs in every key, so it is the worst literal to index by.
     const usesOf = ({ text }: Literal): number => (text === "" ? Number.POSITIVE_INFINITY : (uses.get(text) ?? 0));
     for (const [index, own] of parts.entries()) {
       this.#add(
@@ -36,8 +39,8 @@ export class PatternIndex {
   }
 
   /**
-   * Returns `undefined` when no pattern fits. Of several that fit, the one with the most characters besides its stars wins,
-   * then the one with the fewest stars, then the first in the alphabet.
+   * Returns the matching pattern with the most literal characters, or `undefined` if none matches. Ties go to the
+   * pattern with the fewest wildcards, and then to the first in alphabetical order.
    */
   mostSpecific(key: string): string | undefined {
     let best = this.#patterns.length;
@@ -62,7 +65,10 @@ export class PatternIndex {
   }
 }
 
-/** Those with a fixed place come first: one look at a key finds them. */
+/**
+ * Splits a pattern into literals. The prefix and suffix come first so that they win ties: each takes only one lookup
+ * per key.
+ */
 function partsOf(pattern: string): readonly Literal[] {
   const [start = "", ...rest] = pattern.split("*");
   return [

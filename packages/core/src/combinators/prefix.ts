@@ -5,8 +5,16 @@ import { checkKey, prefixedKey } from "../contract/text.js";
 import { checkProvider, choosing } from "./combined-guarantees.js";
 
 /**
- * Returns a provider that puts a prefix before every key, so that applications can share a backend without sharing
- * locks. Closing it does not close the given provider. Throws `LockConfigError`.
+ * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
+ * Closing the wrapper does not close `provider`. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { prefix } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(prefix(redis, "billing:"));
+ * ```
  */
 export function prefix(provider: LockProvider, start: string): LockProvider {
   checkProvider("provider", provider);
@@ -24,7 +32,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
     ...(evict && { evict: async (key, token) => evict.call(provider, whole(key), token) }),
     ...(list && {
       async *list(pattern: string) {
-        // A star in the prefix is no wildcard.
+        // The provider treats a `*` in the prefix as a wildcard, so its results have to be filtered again.
         for await (const status of list.call(provider, start + pattern)) {
           if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length))) yield own(status);
         }

@@ -8,12 +8,15 @@ import { PatternIndex } from "./pattern-index.js";
 const nonAscii = /[^\0-\x7f]/;
 const spellings = new WeakMap<LockProvider, RouteSpelling>();
 
-/** Warns of a key that misses its route only because the two encode a character differently, such as `é` as one code point and as two. */
+/**
+ * Warns when a key misses its route only because of Unicode normalization: `é` can be one code point or two, for
+ * example.
+ */
 export class RouteSpelling {
   readonly contexts: Set<ProviderContext> = new Set();
   readonly #table: ReadonlyMap<string, LockProvider>;
   readonly #byNormalForm = new Map<string, string[]>();
-  /** Left out if all patterns are ASCII, so that such routes cost nothing more. */
+  /** `undefined` if all patterns are ASCII, so that those routes pay nothing for the check. */
   readonly #index: PatternIndex | undefined;
   readonly #reported = new Set<string>();
 
@@ -27,12 +30,12 @@ export class RouteSpelling {
     this.#index = new PatternIndex([...this.#byNormalForm.keys()]);
   }
 
-  /** Lets `listenToRoutes` find these routes by their provider. */
+  /** Registers this checker under the routing provider, so that `listenToRoutes` can find it. */
   attachTo(provider: LockProvider): void {
     spellings.set(provider, this);
   }
 
-  /** `chosen` is the provider that the key is sent to. Warns once for each route. */
+  /** Checks a key that was routed to `chosen`. Warns at most once per route. */
   check(key: string, chosen: LockProvider | undefined): void {
     const normal = this.#index?.mostSpecific(key.normalize());
     if (normal === undefined || this.#reported.has(normal)) return;
@@ -52,7 +55,10 @@ export class RouteSpelling {
   }
 }
 
-/** Sends the warnings of the routes in a provider to `context`. Returns the function that stops that. */
+/**
+ * Forwards the warnings of a routing provider, and of any nested in it, to `context`. Returns a function that
+ * unsubscribes.
+ */
 export function listenToRoutes(provider: LockProvider, context: ProviderContext): () => void {
   const contexts = spellings.get(provider)?.contexts.add(context);
   const stops = choicesOf(provider).map((member) => listenToRoutes(member, context));

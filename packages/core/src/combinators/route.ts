@@ -10,18 +10,27 @@ import { RouteSpelling } from "./route-spelling.js";
 
 export const mostRoutes = 100_000;
 
-/** The providers among which `route` chooses. */
+/** The argument of `route`. */
 export interface RouteTable {
-  /** Providers by key pattern. `*` stands for any number of characters, also none. */
+  /** Maps key patterns to providers. `*` matches zero or more characters. */
   readonly routes: { readonly [pattern: string]: LockProvider };
-  /** The provider of all keys that fit no pattern. Without it such a key is refused with `LockConfigError`. */
+  /** The provider for keys that match no pattern. Without it, such keys are rejected with `LockConfigError`. */
   readonly default?: LockProvider | undefined;
 }
 
 /**
- * Returns a provider that sends each key to one of several providers: the one with the most specific pattern that fits.
- * All processes need the same routes, otherwise two of them can hold the same lock at two backends. Closing it closes
- * none of the given providers. Throws `LockConfigError`.
+ * Returns a provider that sends each key to the provider with the most specific matching pattern. All processes must
+ * use the same routes, or two of them can hold the same lock on different backends.
+ *
+ * Closing the returned provider closes none of the providers in the table. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { route } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(route({ routes: { "payment:*": zookeeper }, default: redis }));
+ * ```
  */
 export function route({ routes, default: fallback }: RouteTable): LockProvider {
   checkCount("routes", Object.keys(routes).length, mostRoutes);
@@ -46,7 +55,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     const provider = find(key);
     const method = provider[name];
     if (!method) throw new LockConfigError(name, key, "a key whose backend can do that", key);
-    return method.bind(provider) as NonNullable<LockProvider[Name]>; // the same function
+    return method.bind(provider) as NonNullable<LockProvider[Name]>; // Binding does not change the signature.
   };
   const offers = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);
   const provider: LockProvider = {
@@ -60,7 +69,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     ...(offers("list") && {
       async *list(pattern: string) {
         for (const provider of all) {
-          // A backend may also have locks under keys that are sent to another one.
+          // A backend may also contain keys that are routed elsewhere. Those are not this provider's locks.
           const isOurs = ({ key }: LockStatus) => (table.get(index.mostSpecific(key) ?? "") ?? fallback) === provider;
           for await (const status of provider.list?.(pattern) ?? []) if (isOurs(status)) yield status;
         }
@@ -74,7 +83,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   return choosing(provider, all);
 }
 
-/** Throws `LockConfigError` if the text is not a pattern. */
+/** Throws `LockConfigError` if the string is not a valid pattern. */
 function checkPattern(pattern: string): string {
   if (pattern !== "" && !pattern.includes("**")) return checkText("routes", pattern);
   throw new LockConfigError("routes", pattern, "a key, in which each * stands for any run of characters");

@@ -1,16 +1,17 @@
 import { lstatSync } from "node:fs";
 
-/** The rights of the group and of everybody to write. */
+/** The write permission bits for group and others. */
 const othersWrite = 0o022;
 
 /**
- * Returns the first of these files and folders that somebody else than this user and root may have written, or may still write; `undefined` if there
- * is none. A link counts as one, and so does everything on a system without users and rights, such as Windows.
+ * Returns the first path that a user other than the current user or root could have written or could still write, or
+ * `undefined` if all paths are safe. Symbolic links count as unsafe, and so does every path on a system without POSIX
+ * permissions, such as Windows.
  */
 export function changeableByOthers(paths: readonly string[]): string | undefined {
   const user = process.geteuid?.();
   return paths.find((path) => {
-    // What is not there can be made only by those who may write to the folder above.
+    // A missing path counts as safe: creating it requires write access to its parent directory.
     const { uid = 0, mode = 0 } = lstatSync(path, { throwIfNoEntry: false }) ?? {};
     return user === undefined || (uid !== user && uid !== 0) || (mode & othersWrite) !== 0;
   });

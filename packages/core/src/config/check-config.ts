@@ -8,20 +8,23 @@ import { urlOfAddress } from "./bare-address.js";
 import { childPath } from "./config-path.js";
 import type { BackendConfig, BackendRef, Config } from "./config.js";
 
-/** Finds the scheme of a URL. A single letter is a Windows drive. */
+/** Matches a URL's scheme. It requires at least two characters, because a single letter is a Windows drive. */
 export const urlScheme: RegExp = /^([a-z][a-z\d+.-]+):/i;
 
-/** Returns the scheme of a URL, without the colon; empty if it has none. */
+/** Returns a URL's scheme in lower case and without the colon, or an empty string if it has none. */
 export function schemeOf(url: string): string {
   return urlScheme.exec(url)?.[1]?.toLowerCase() ?? "";
 }
 
 const nameOfBackend = /^[\w-]+$/;
 const mostLevels = 10;
-/** The fields that say what kind an entry is: it has exactly one of them. */
+/** The fields that determine an entry's kind. Every entry has exactly one of them. */
 export const entryKinds = ["url", "quorum", "migrate"] as const;
 
-/** Checks a configuration, except the options that only adapters know. Throws a `LockConfigError` that names the path. */
+/**
+ * Validates a configuration, except for adapter-specific options. Throws a `LockConfigError` with the path of the
+ * invalid field.
+ */
 export function checkConfig(config: unknown): Config {
   if (!isObject(config)) throw new LockConfigError("configuration", config, "an object with backends");
   checkFields("configuration", config, ["$schema", "backends", "default", "routes"]);
@@ -36,7 +39,7 @@ export function checkConfig(config: unknown): Config {
   if (!isObject(routes)) throw new LockConfigError("routes", routes, "names of backends by key pattern");
   checkCount("routes", Object.keys(routes).length, mostRoutes);
   for (const [pattern, name] of Object.entries(routes)) checkName(childPath("routes", pattern), name, names);
-  return config as unknown as Config; // checked above, field by field
+  return config as unknown as Config; // Every field was validated above.
 }
 
 function checkBackend(name: string, member: unknown, names: readonly string[]): void {
@@ -55,8 +58,8 @@ function checkMember(path: string, member: unknown, names: readonly string[]): v
 }
 
 /**
- * Checks one entry at `path`, which may refer to the backends in `names`. Throws a `LockConfigError` that names the
- * path.
+ * Validates the entry at `path`, which may refer to the backends in `names`. Throws a `LockConfigError` with the path
+ * of the invalid field.
  */
 export function checkEntry(path: string, entry: unknown, names: readonly string[]): BackendConfig {
   const kind = isObject(entry) ? entryKinds.filter((each) => each in entry) : [];
@@ -81,7 +84,7 @@ export function checkEntry(path: string, entry: unknown, names: readonly string[
     checkFields(at, migrate, ["from", "to"]);
     for (const side of ["from", "to"]) checkMember(childPath(at, side), migrate[side], names);
   }
-  return entry as unknown as BackendConfig; // checked above
+  return entry as unknown as BackendConfig; // The entry was validated above.
 }
 
 function checkUrl(path: string, url: unknown): void {
@@ -93,7 +96,8 @@ function checkUrl(path: string, url: unknown): void {
       meant ?? "a URL with a scheme, such as redis://localhost:6379 or sqlite:./locks.db",
     );
   }
-  // Others would leave them out, or encode them, and have their locks in another place.
+  // Other processes may strip or encode control characters, and would then keep their locks in a different namespace or
+  // file.
   if (/[\p{Cc}]/u.test(url)) {
     throw new LockConfigError(path, url, "a URL without line breaks and other control characters");
   }
@@ -101,7 +105,10 @@ function checkUrl(path: string, url: unknown): void {
   refuseLocksOptions(() => path, placedFields(url, [...new URLSearchParams(query).keys()]));
 }
 
-/** Returns the options without `prefix` where that is a former name of an option of the backend: the adapter of Redis knows it. */
+/**
+ * Removes `prefix` from the option names of a Redis URL. The Redis adapter accepts it as a former option name, so it
+ * must not be rejected as a misplaced `createLocks` option.
+ */
 function placedFields(url: unknown, fields: readonly string[]): readonly string[] {
   return /^(?:redis|valkey)s?(?:\+\w+)?:/i.test(String(url)) ? fields.filter((field) => field !== "prefix") : fields;
 }
@@ -111,7 +118,10 @@ function checkName(path: string, name: unknown, names: readonly string[]): void 
   throw new LockConfigError(path, name, `the name of a backend: ${names.join(", ")}`);
 }
 
-/** Throws `LockConfigError` for backends that consist of themselves, or of more levels than anybody needs: each asks all below it. */
+/**
+ * Throws `LockConfigError` if backends refer to each other in a cycle, or are nested too deeply. Nesting is limited
+ * because each level multiplies the number of requests.
+ */
 function checkLevels(backends: Config["backends"]): void {
   const known = new Map<string, number>();
   const levelOf = (ref: BackendRef | undefined, above: readonly string[]): number => {
@@ -120,7 +130,7 @@ function checkLevels(backends: Config["backends"]): void {
   };
   const levelOfNamed = (name: string, above: readonly string[]): number => {
     const path = [...above, name];
-    const place = childPath("backends", path[0] as string); // it has this name at least
+    const place = childPath("backends", path[0] as string); // `path` contains at least `name`.
     if (above.includes(name)) throw new LockConfigError(place, path.join(" → "), "no circle");
     const level = known.get(name) ?? levelOf(backends[name], path);
     if (level > mostLevels || path.length > mostLevels) {
@@ -132,7 +142,7 @@ function checkLevels(backends: Config["backends"]): void {
   for (const name of Object.keys(backends)) levelOfNamed(name, []);
 }
 
-/** Returns the backends that a quorum or a migration consists of. */
+/** Returns the members of a quorum or migration, or an empty array for a single backend. */
 export function membersOf(entry: BackendConfig): readonly BackendRef[] {
   if ("quorum" in entry) return entry.quorum as readonly BackendRef[];
   if ("migrate" in entry) {
@@ -142,7 +152,7 @@ export function membersOf(entry: BackendConfig): readonly BackendRef[] {
   return [];
 }
 
-/** True if the value is an object, and not an array. */
+/** True for any object except `null` and arrays. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

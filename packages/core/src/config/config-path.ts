@@ -1,6 +1,6 @@
 import { hasCode } from "../errors/errors.js";
 
-/** Returns the path of a field or an item, such as `backends.fast.url`, `routes["stock:*"]` or `quorum[2]`. */
+/** Appends a field name or an array index to a path, as in `backends.fast.url`, `routes["stock:*"]` or `quorum[2]`. */
 export function childPath(path: string, name: string | number): string {
   if (typeof name === "number") return `${path}[${name}]`;
   const step = /^[\w$-]+$/.test(name) ? name : `[${JSON.stringify(name)}]`;

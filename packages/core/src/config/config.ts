@@ -1,48 +1,54 @@
 import type { ProviderEntry } from "../contract/provider.js";
 import type { Requirements } from "../contract/requirements.js";
 
-/** A backend by its URL, and the options its adapter understands. */
+/** A single backend: its URL, plus any options that its adapter accepts. */
 export interface BackendEntry extends ProviderEntry {
   /**
-   * The package or file that exports `createProvider`, for a scheme that dlock does not know. Looked up from the folder
-   * of the configuration file.
+   * The package or file that exports `createProvider`, for a URL scheme that is not built in. It is resolved from the
+   * directory of the configuration file.
    */
   readonly adapter?: string | undefined;
-  /** The guarantees that this backend has to give; otherwise `createLocks` rejects with `LockConfigError`. */
+  /** The guarantees that this backend must provide. If it does not, `createLocks` rejects with `LockConfigError`. */
   readonly require?: Requirements | undefined;
 }
 
-/** A lock on a majority of several backends. */
+/** A backend that holds each lock on a majority of several independent backends. */
 export interface QuorumEntry {
+  /** The members: at least three, and preferably an odd number. */
   readonly quorum: readonly BackendRef[];
+  /** The guarantees that the quorum as a whole must provide. */
   readonly require?: Requirements | undefined;
   readonly [option: string]: unknown;
 }
 
-/** A lock on two backends, while a fleet moves from one to the other. */
+/** A backend that holds each lock on two backends, while a fleet migrates from one to the other. */
 export interface MigrateEntry {
+  /** The backend that the fleet is leaving, and the backend that it is moving to. */
   readonly migrate: { readonly from: BackendRef; readonly to: BackendRef };
+  /** The guarantees that the two backends must provide together. */
   readonly require?: Requirements | undefined;
 }
 
-/** One backend: a single one, a quorum, or a migration. */
+/** The configuration of one backend: a single backend, a quorum or a migration. */
 export type BackendConfig = BackendEntry | QuorumEntry | MigrateEntry;
 
-/** A reference to a backend: its name in the configuration, its URL, or an entry. */
+/** A reference to a backend: its name in the configuration, its URL, or an inline entry. */
 export type BackendRef = string | BackendConfig;
 
 /**
- * The content of a configuration file. In its strings, `${NAME}` stands for a variable of the environment,
- * `${NAME:-other}` has a default, and `$${` is a plain `${`. `${file:path}` stands for the content of a file, which is
- * read before each connect.
+ * The contents of a configuration file.
+ *
+ * In string values, `${NAME}` is replaced by an environment variable, `${NAME:-default}` adds a default value, and
+ * `$${` produces a literal `${`. `${file:path}` stands for the contents of a file, which is read before each connection
+ * attempt.
  */
 export interface Config {
-  /** The place of the JSON schema, for editors. */
+  /** The location of the JSON schema, for completion and validation in editors. */
   readonly $schema?: string | undefined;
-  /** The backends by name. A string is a URL. */
+  /** The backends by name. A string value is a URL. */
   readonly backends: { readonly [name: string]: string | BackendConfig };
-  /** The name of the backend for keys without a route. May be left out if there is only one backend. */
+  /** The name of the backend for keys that match no route. Optional if there is only one backend. */
   readonly default?: string | undefined;
-  /** Names of backends by key pattern. `*` stands for any number of characters, and the most specific pattern wins. */
+  /** Maps key patterns to backend names. `*` matches zero or more characters, and the most specific pattern wins. */
   readonly routes?: { readonly [pattern: string]: string } | undefined;
 }

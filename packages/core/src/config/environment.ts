@@ -1,9 +1,9 @@
 /**
- * Returns a variable of the environment; `undefined`: it is not set, or empty. Leaves out a line break at its end, as `echo` writes it into a secret:
- * two processes would have locks in different places.
+ * Reads an environment variable, and returns `undefined` if it is unset or empty. Strips one trailing newline, which
+ * `echo` adds when it writes a secret. Otherwise two processes could end up with different namespaces or files.
  */
 export function variable(name: string): string | undefined {
-  // The environment inherits from `Object`, whose members are no variables.
+  // `process.env` inherits from `Object.prototype`, so a name such as `constructor` would otherwise seem to be set.
   const value = Object.hasOwn(process.env, name) ? process.env[name]?.replace(/\r?\n$/, "") : undefined;
   return value || undefined;
 }

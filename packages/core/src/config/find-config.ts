@@ -7,22 +7,27 @@ import { changeableByOthers } from "./changeable-by-others.js";
 const names = ["dlock.config.json", "dlock.config.jsonc", "dlock.config.js", "dlock.config.mjs", "dlock.config.ts"];
 
 const otherFormats = ["dlock.config.yml", "dlock.config.yaml", "dlock.config.toml"];
-/** The answer to a file in a format that dlock does not read. */
+/** The `accepted` text of the error for a configuration file in an unsupported format. */
 export const sameAsJson = "the same as JSON, for example in dlock.config.json";
 
 /** The result of the search for a configuration file. */
 export interface FoundConfig {
   readonly file?: string | undefined;
-  /** The last folder of the search, if the file lies above it. */
+  /** The project root, if the file was found above it. */
   readonly above?: string | undefined;
-  /** The file, or a folder between it and the program, that others may change. Then the file is not taken. */
+  /**
+   * A path that other users can modify: the file itself, or a directory between it and the working directory. If this
+   * is set, the file must not be used.
+   */
   readonly unsafe?: string | undefined;
 }
 
 /**
- * Finds the nearest configuration file, from the working directory up to the nearest folder with a `package.json`.
- * Without such a folder it looks in the working directory only. A file further up may belong to anybody, and it names code to run: it is taken only if
- * nobody else can have put it there. Throws `LockConfigError` for two files in one folder.
+ * Finds the nearest configuration file in the working directory or its ancestors.
+ *
+ * The project root is the nearest directory with a `package.json`, or the working directory if there is none. A file
+ * above it could belong to any user and can name code to run, so it is marked `unsafe` if another user could have put
+ * it there. Throws `LockConfigError` if one directory contains two configuration files.
  */
 export function findConfig(): FoundConfig {
   const start = wholePath("");
@@ -45,7 +50,7 @@ export function findConfig(): FoundConfig {
   return {};
 }
 
-/** True also for a broken link: reading it gives an error, which is better than to take another file further up. */
+/** A broken symbolic link counts as existing: failing to read it is better than silently using a file further up. */
 function isThere(file: string): boolean {
   try {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
@@ -55,7 +60,7 @@ function isThere(file: string): boolean {
   }
 }
 
-/** Returns the folder and all above it, the nearest first. */
+/** Returns the directory and all its ancestors, nearest first. */
 function foldersFrom(folder: string): readonly string[] {
   const parent = dirname(folder);
   return parent === folder ? [folder] : [folder, ...foldersFrom(parent)];

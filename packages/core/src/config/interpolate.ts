@@ -7,13 +7,16 @@ import { variable } from "./environment.js";
 const reference = /\$(\$\{)|\$\{([^}]*)(\}?)/g;
 
 const wholeFile = /^\$\{file:([^{}]+)\}$/;
-/** A URL with a file in place of its password, which is read at each connect. */
+/**
+ * Matches a URL whose password is a `${file:…}` reference. That reference is kept, and resolved on each connection
+ * attempt.
+ */
 const passwordFile = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:\$\{file:[^{}?#]+\}@/i;
 
 /**
- * Returns a copy in which the variables of the environment are filled into the strings, but not into the names of
- * fields. A string `${file:…}` becomes a function that reads the file. Throws `LockConfigError` for a variable that is
- * not set.
+ * Returns a deep copy with environment variables substituted in string values, but not in field names. A value that is
+ * entirely `${file:…}` becomes a function that reads the file. Throws `LockConfigError` if a variable is unset and has
+ * no default.
  */
 export function interpolate(value: unknown, path: string): unknown {
   if (typeof value === "string") {
@@ -37,7 +40,7 @@ function fill(text: string, path: string): string {
     }
     const [, name, fallback] = /^(\w+)(?::-(.*))?$/s.exec(inside) ?? [];
     if (name === undefined || end === "" || fallback?.includes("${")) {
-      // The rest may be a default, or a password with a plain ${ in it.
+      // Show only the variable's name. The rest may be a secret default, or a password that contains a literal `${`.
       const [known = ""] = /^\w*/.exec(inside) ?? [];
       const shown = `\${${known}${known === inside ? "" : "…"}${end}`;
       throw new LockConfigError(path, shown, "${NAME}, ${NAME:-default} with a plain default, or $${ for a plain ${");
@@ -49,10 +52,10 @@ function fill(text: string, path: string): string {
   });
 }
 
-/** True for plain objects. Clients and certificates are passed on as they are. */
+/** True for plain objects. Class instances, such as clients and certificate buffers, are passed through unchanged. */
 function isPlain(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // Not by comparing with `Object.prototype`: tests of Jest have one of their own.
+  // Do not compare with `Object.prototype`: Jest runs tests in a separate realm, which has its own.
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

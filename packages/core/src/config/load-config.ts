@@ -18,18 +18,18 @@ const accepted =
 const nothingSet =
   "a URL such as redis://localhost:6379 or sqlite:./locks.db; or the same in createLocks(…), or in a dlock.config.json";
 
-/** A checked configuration or entry, and the place where it was written. */
+/** A validated configuration or entry, and where it came from. */
 export interface LoadedConfig {
   readonly content: BackendConfig | Config;
-  /** The folder from which adapters of third parties are looked up. */
+  /** The directory from which third-party adapters are resolved. */
   readonly folder: string;
-  /** The text before the names of fields in errors: the file, or nothing. */
+  /** Precedes field names in error messages: the file name and a colon, or an empty string. */
   readonly place: string;
 }
 
 /**
- * Loads the configuration that `where` names; without it that of DLOCK_URL, of DLOCK_CONFIG or of the nearest
- * configuration file, which a notice names then. Rejects with `LockConfigError`.
+ * Loads and validates the configuration that `where` describes. Without `where`, it uses DLOCK_URL, then DLOCK_CONFIG,
+ * then the nearest configuration file, whose path it reports in a notice. Rejects with `LockConfigError`.
  */
 export async function loadConfig(where: unknown, context: ProviderContext): Promise<LoadedConfig> {
   const chosen = where ?? placeIn("DLOCK_URL") ?? placeIn("DLOCK_CONFIG") ?? search(context);
@@ -39,14 +39,14 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
     if (configFile.test(chosen)) return loadFile(wholePath(chosen), context);
     if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, sameAsJson);
     const meant = urlOfAddress(chosen);
-    // The text may have been meant as a URL, with a password in it.
+    // The string may be a malformed URL, so hide anything that could be a password.
     throw new LockConfigError("where", chosen.replace(/.*@/s, "…@"), meant ?? accepted);
   }
   refuseClient(chosen);
   if (isObject(chosen)) {
     if (typeof chosen["href"] === "string") return { content: checkEntry("", { url: chosen["href"] }, []), ...here };
     if (isEntry(chosen)) {
-      // Before it is copied.
+      // Check the original object, because `withStringUrl` may replace it with a plain copy.
       checkPlain("entry", chosen);
       return { content: checkEntry("", withUrlText(chosen), []), ...here };
     }
@@ -55,13 +55,19 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
   throw new LockConfigError("where", chosen, accepted);
 }
 
-/** Returns a URL or a path from the environment, into which some tools put white space, or the quotation marks of a file. */
+/**
+ * Reads a URL or path from the environment. Strips the surrounding whitespace and quotes that some env-file loaders
+ * leave in.
+ */
 function placeIn(name: string): string | undefined {
   const text = variable(name)?.trim();
   return text?.replace(/^(["'])(.*)\1$/s, "$2") || undefined;
 }
 
-/** Finds a file that nobody named, and reports which one it took or did not take, so that the user of the program knows. */
+/**
+ * Searches for a configuration file. The user did not choose this file, so a notice reports which file was used or
+ * skipped.
+ */
 function search(context: ProviderContext): string {
   const { file, above, unsafe } = findConfig();
   if (file === undefined) throw new LockConfigError("where", undefined, nothingSet);
@@ -88,13 +94,16 @@ function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig>
   });
 }
 
-/** Removes `$schema` from a file with a single entry: it is for editors, and no option of an adapter. */
+/**
+ * Validates a file that contains a single entry. `$schema` is removed first, because the adapter would reject it as an
+ * unknown option.
+ */
 function singleEntry(content: object): BackendConfig {
   const fields = Object.entries(content).filter(([field]) => field !== "$schema");
   return checkEntry("", Object.fromEntries(fields), []);
 }
 
-/** Returns the entry with its URL as text, if that is a `URL` object. */
+/** Converts the entry's `url` to a string if it is a `URL` object. */
 function withUrlText(entry: Readonly<Record<string, unknown>>): object {
   const { url } = entry;
   return isObject(url) && typeof url["href"] === "string" ? { ...entry, url: url["href"] } : entry;

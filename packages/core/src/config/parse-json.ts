@@ -1,8 +1,8 @@
 import { damaged } from "../connection/decode.js";
 
-/** The first mistake in a text. */
+/** The first syntax error in a JSON document. */
 export class JsonMistake extends Error {
-  /** What has to stand there. */
+  /** Describes what the parser expected to find. */
   readonly accepted: string;
   readonly line: number;
 
@@ -13,7 +13,7 @@ export class JsonMistake extends Error {
   }
 }
 
-/** A name that one object has twice. The second one counts, as in `JSON.parse`. */
+/** A property name that occurs twice in one object. The later value wins, as in `JSON.parse`. */
 export interface RepeatedName {
   readonly name: string;
   readonly lines: readonly [first: number, second: number];
@@ -22,12 +22,12 @@ export interface RepeatedName {
 const token = /"(?:[^"\\\n]|\\.)*"|[{}[\],:]|[^\s{}[\],:"](?:(?!\/[/*])[^\s{}[\],:"])*|"/y;
 const ignored = /(?:\s+|\/\/.*|\/\*[\s\S]*?\*\/)*/y;
 const plainValue = /^(?:"|-?\d|true$|false$|null$)/;
-/** Fewer than the calls that Node can nest. */
+/** Keeps the recursive parser well below Node's call stack limit. */
 const deepest = 500;
 
 /**
- * Parses JSON as people write it for programs: with comments and trailing commas. Calls `onRepeated` for each name that
- * stands twice in an object. Throws `JsonMistake`.
+ * A recursive-descent parser for JSON with comments and trailing commas. Calls `onDuplicate` for each duplicate
+ * property name in an object. Throws `JsonSyntaxError`.
  */
 export function parseJson(text: string, onRepeated: (repeated: RepeatedName) => void): unknown {
   let end = 0;
@@ -35,16 +35,17 @@ export function parseJson(text: string, onRepeated: (repeated: RepeatedName) => 
   let next = "";
   const lineOf = (place: number): number => text.slice(0, place).split("\n").length;
 
-  /** Goes on to the next token. */
+  /** Skips whitespace and comments, and reads the next token. */
   function step(): void {
-    start = ignored.lastIndex = end;
+    ignored.lastIndex = end;
     ignored.exec(text);
-    start = token.lastIndex = ignored.lastIndex;
+    start = ignored.lastIndex;
+    token.lastIndex = start;
     next = token.exec(text)?.[0] ?? "";
     end = start + next.length;
   }
 
-  /** Takes the token if it is this one. */
+  /** Consumes the next token if it equals `symbol`, and returns whether it did. */
   function takes(symbol: string): boolean {
     const found = next === symbol;
     if (found) step();
@@ -74,10 +75,10 @@ export function parseJson(text: string, onRepeated: (repeated: RepeatedName) => 
     const places = new Map<string, number>();
     while (!takes("}")) {
       if (!next.startsWith('"')) refuse("a name in double quotes, or }");
-      // A name is no secret.
+      // Unlike a value, a property name is not a secret, so the error may quote it.
       if (next.includes(damaged)) throw new JsonMistake(`text in UTF-8, which ${next} is not`, lineOf(start));
       const place = start;
-      const name = value(depth) as string; // it begins with a quotation mark
+      const name = value(depth) as string; // The token starts with a double quote.
       const first = places.get(name);
       if (first !== undefined) onRepeated({ name, lines: [lineOf(first), lineOf(place)] });
       places.set(name, place);
@@ -104,7 +105,7 @@ export function parseJson(text: string, onRepeated: (repeated: RepeatedName) => 
   return parsed;
 }
 
-/** Parses text, a number, true, false or null. Returns `undefined` for anything else. */
+/** Parses a string, a number, `true`, `false` or `null`. Returns `undefined` if the token is invalid. */
 function parsePlain(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -113,7 +114,7 @@ function parsePlain(text: string): unknown {
   }
 }
 
-/** Returns what has to stand in the place of a mistake that people make often. */
+/** Recognizes common mistakes, and returns a more helpful description of what was expected. */
 function usualMistake(found: string): string | undefined {
   if (found.includes(damaged) || found.startsWith("\0")) return "text in UTF-8";
   if (found === '"') return "a text that ends with a quotation mark in the same line";

@@ -12,10 +12,10 @@ import { interpolate } from "./interpolate.js";
 import { JsonMistake, parseJson } from "./parse-json.js";
 
 const jsonFile = /\.jsonc?$/i;
-/** Matches the path of a configuration file. */
+/** Matches the file extensions that a configuration file may have. */
 export const configFile: RegExp = /\.(jsonc?|[cm]?[jt]s)$/i;
 
-/** Returns the path for errors: from the working directory, if the file is inside it. */
+/** Formats a path for error messages: relative if the file is inside the working directory, otherwise unchanged. */
 export function shownPath(file: string): string {
   const folder = workingDirectory();
   const near = folder === undefined ? ".." : relative(folder, file);
@@ -23,7 +23,7 @@ export function shownPath(file: string): string {
 }
 
 /**
- * Reads a configuration file, and fills in the variables of the environment. Does not check the content. Rejects with
+ * Reads a configuration file and substitutes environment variables, but does not validate the result. Rejects with
  * `LockConfigError`.
  */
 export async function readConfig(file: string, context: ProviderContext): Promise<unknown> {
@@ -38,7 +38,7 @@ export async function readConfig(file: string, context: ProviderContext): Promis
     throw new LockConfigError(shownPath(file), Object.keys(loaded), "the configuration as its default export");
   }
   try {
-    // The export may be a promise, and may have getters.
+    // The export may be a promise that rejects, or have getters that throw.
     return interpolate(await defaultOf(loaded), "");
   } catch (error) {
     if (isLockError(error)) throw error;
@@ -46,7 +46,10 @@ export async function readConfig(file: string, context: ProviderContext): Promis
   }
 }
 
-/** Returns the default export. Of a CommonJS module that was an ES module before it was compiled, Node shows all exports as the default. */
+/**
+ * Returns the default export. For an ES module compiled to CommonJS, Node's `default` is the whole `exports` object, so
+ * it has to be unwrapped.
+ */
 function defaultOf({ default: found }: { readonly default: unknown }): unknown {
   const wasCompiled = typeof found === "object" && found !== null && "__esModule" in found && "default" in found;
   return wasCompiled ? found.default : found;

@@ -1,6 +1,6 @@
 import { LockConfigError } from "../errors/errors.js";
 
-/** Clients of databases, each by members that only it has, and what makes a provider in its place. */
+/** Database clients, each with the members that identify it and the function that turns it into a provider. */
 const clients = [
   { members: ["sendCommand"], value: "a Redis client", accepted: "redisProvider(client) from @dlock/redis" },
   { members: ["client", "raw"], value: "a knex", accepted: "sqlProvider(knex) from @dlock/sql" },
@@ -13,10 +13,13 @@ const clients = [
   },
 ] as const;
 
-/** Throws a `LockConfigError` that names the function to write, if `where` is the client of a database. */
+/**
+ * If `where` is a database client instead of a provider, throws a `LockConfigError` that names the function to wrap it
+ * with.
+ */
 export function refuseClient(where: unknown): void {
   if ((typeof where !== "object" && typeof where !== "function") || where === null) return;
-  // An entry: the adapter of a third party may have options with these names.
+  // This is an entry. A third-party adapter's options may have the same names as a client's members.
   if ("url" in where) return;
   const client = clients.find(({ members }) => members.every((member) => member in where));
   if (client !== undefined) throw new LockConfigError("where", client.value, client.accepted);

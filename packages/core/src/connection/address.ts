@@ -1,17 +1,17 @@
 import { refuseUrl } from "./url-options.js";
 
-/** Host and port of a server. An IPv6 address has no brackets. */
+/** A server's host and port. An IPv6 address is stored without brackets. */
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** ms without data on a connection after which the system asks the server if it is still there. */
+/** How long a connection may be idle, in milliseconds, before the operating system sends TCP keepalive probes. */
 export const tcpKeepAliveDelay = 10_000;
 
 /**
- * Returns the addresses in `hosts`, the part `host[:port],…` of a URL. The class `URL` takes no more than one host. Throws a
- * `LockConfigError` that shows the URL and what is `accepted`.
+ * Parses the `host[:port],…` part of a URL. The `URL` class cannot do this, because it accepts only one host. Throws a
+ * `LockConfigError` that shows `url` and the `accepted` format.
  */
 export function parseAddresses(hosts: string, defaultPort: number, url: unknown, accepted: string): Address[] {
   return hosts.split(",").map((address) => {
@@ -23,7 +23,7 @@ export function parseAddresses(hosts: string, defaultPort: number, url: unknown,
   });
 }
 
-/** Returns `host:port`, with an IPv6 address in brackets. */
+/** Formats an address as `host:port`, with brackets around an IPv6 address. */
 export function formatAddress({ host, port }: Address): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }

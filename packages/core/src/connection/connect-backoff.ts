@@ -3,31 +3,31 @@ import { backoff } from "../time/backoff.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 
-/** One client of this process that wants a connection. */
+/** A client in this process that connects through a `ConnectBackoff`. */
 export interface Connectable {
-  /** True if it does not want a connection any more. */
+  /** True if the client no longer needs a connection. */
   readonly closed: boolean;
-  /** Monotonic ms of its last attempt; 0: it has not tried yet. */
+  /** The monotonic time of the client's last connection attempt in milliseconds, or 0 if it has not tried yet. */
   readonly triedAt: number;
-  /** Makes one attempt, at once. Rejects with errors of dlock. */
+  /** Makes one connection attempt immediately. Must reject with a dlock error. */
   connect(): Promise<void>;
 }
 
-/** An attempt that one client makes for all. */
+/** A connection attempt that one client makes on behalf of all waiting clients. */
 interface SharedAttempt {
   readonly client: Connectable | undefined;
   readonly trying: Promise<void>;
 }
 
-/** ms for which the other clients wait for an attempt. */
+/** How long the other clients wait for a shared attempt before they try to connect themselves. */
 const attemptTimeout = 1_000;
 
 const known = new Map<string, ConnectBackoff>();
 
 /**
- * Limits how often this process tries to connect to one address. While no client gets through, one tries for all, after
- * pauses that grow, and all get its outcome: a server that comes back sees one attempt at a time, however many calls
- * wait.
+ * Limits how often this process tries to connect to one address, with exponential backoff and single-flight attempts.
+ * While the server is unreachable, one client tries on behalf of all the others, which share its result. A recovering
+ * server therefore sees one attempt at a time, however many calls are waiting.
  */
 export class ConnectBackoff {
   readonly #wanting = new Set<Connectable>();
@@ -35,7 +35,7 @@ export class ConnectBackoff {
   #failedAt = 0;
   #attempt: Promise<SharedAttempt> | undefined;
 
-  /** Returns the backoff that all clients of the address share; a new one if the address is not known. */
+  /** Returns the instance that all clients of `address` share. Without an address, returns a new, unshared instance. */
   static to(address: string | undefined): ConnectBackoff {
     const shared = known.get(address ?? "") ?? new ConnectBackoff();
     if (address) known.set(address, shared);
@@ -44,7 +44,7 @@ export class ConnectBackoff {
 
   /**
    * Resolves when the client is connected. Rejects with the error of the next attempt, whichever client makes it. A
-   * client that never tried does so at once: it may fail for a reason of its own.
+   * client's first attempt is never delayed or shared, because it may fail for a reason specific to that client.
    */
   async connect(client: Connectable): Promise<void> {
     if (this.#failures > 0 && client.triedAt > 0) {
@@ -58,15 +58,20 @@ export class ConnectBackoff {
     if (!client.closed) await this.#try(client);
   }
 
-  /** Resolves when one of the clients has begun an attempt. */
+  /**
+   * Waits for the backoff delay, then starts an attempt with one of the waiting clients. Resolves once it has started.
+   */
   async #begin(): Promise<SharedAttempt> {
     await delay(this.#failedAt + backoff(this.#failures) - monotonicNow(), { background: true });
-    // One after the other: one may fail for a reason of its own, such as its certificate, and the others get through.
+    // Rotate through the clients: one may keep failing for its own reason, such as its certificate, while others could
+    // connect.
     const [client] = [...this.#wanting].filter(({ closed }) => !closed).toSorted((a, b) => a.triedAt - b.triedAt);
     const attempt = { client, trying: client ? this.#try(client) : Promise.resolve() };
     void outcomeOf(attempt)
       .catch(() => {})
-      .then(() => (this.#attempt = undefined));
+      .then(() => {
+        this.#attempt = undefined;
+      });
     return attempt;
   }
 
@@ -77,9 +82,9 @@ export class ConnectBackoff {
       await client.connect();
       this.#failures = 0;
     } catch (error) {
-      // Attempts at the same time count as one failure. A refusal for good proves that the server was reached. An
-      // attempt that took long needs no further pause, and a server that is only slow would serve nobody if all clients
-      // had to wait for one.
+      // Concurrent attempts count as one failure, because they all start from the same count. A non-retryable error
+      // resets the count, because it proves that the server is reachable. So does a slow failure: it needs no further
+      // delay, and a server that is merely slow would serve no client if all of them had to wait for one attempt.
       const isQuick = monotonicNow() - since < attemptTimeout;
       this.#failures = isRetryable(error) && isQuick ? failures + 1 : 0;
       this.#failedAt = monotonicNow();
@@ -89,8 +94,8 @@ export class ConnectBackoff {
 }
 
 /**
- * Rejects when no client can get through. Resolves when the attempt failed for a reason of its own, or takes long: that
- * says nothing about the others.
+ * Rejects if the attempt shows that no client can connect. Resolves if it succeeds, takes too long, or fails for a
+ * reason specific to its client; the other clients should then try for themselves.
  */
 async function outcomeOf({ client, trying }: SharedAttempt): Promise<void> {
   try {

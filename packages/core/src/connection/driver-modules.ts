@@ -1,30 +1,36 @@
 import { type Require, requireFrom } from "./require-from.js";
 
-/** The places in which one adapter looks for its drivers. */
+/** Locates the driver packages of one adapter. */
 export class DriverModules {
-  /** The drivers that an entry point imports by itself, so that a bundler puts them into the bundle; by the name of their package. */
+  /** The drivers that an entry point imported statically, so that bundlers include them. Keyed by package name. */
   readonly included: Map<string, unknown> = new Map();
-  /** Files of the application. A driver is its dependency, and a strict package layout does not show that to the adapter. */
+  /**
+   * The files to resolve drivers from. Drivers are dependencies of the application, so a strict package layout such as
+   * pnpm's hides them from the adapter.
+   */
   readonly #files = ["package.json", process.argv[1] ?? ""];
 
-  /** Looks for drivers from this file too, before all others. `file`: a path, or a `file:` URL. */
+  /** Adds a file to resolve drivers from, ahead of all others. `file` is a path or a `file:` URL. */
   lookFrom(file: string): void {
     this.#files.unshift(file);
   }
 
-  /** Returns `require` for each file from which drivers are looked up. */
+  /** Returns a `require` function for each file that drivers are resolved from, in order of priority. */
   requires(): readonly Require[] {
     return this.#files.flatMap((file) => {
       try {
         return [requireFrom(file)];
       } catch {
-        // The working directory may be gone; in a bundle, a file may have no name.
+        // The working directory may have been deleted, and in a bundle the file name may be missing.
         return [];
       }
     });
   }
 
-  /** Yields each of these packages that is installed, from place to place, with the `require` that loads it. */
+  /**
+   * Yields each installed package among `names`, with the `require` that loads it. Tries all names from one file before
+   * it moves on to the next file.
+   */
   *installed<Name extends string>(names: readonly Name[]): Generator<readonly [Name, Require], undefined> {
     for (const require of this.requires()) {
       for (const name of names) {

@@ -9,8 +9,11 @@ const kinds: Readonly<Record<"ca" | "cert" | "key", readonly [begin: RegExp, wha
 };
 
 /**
- * Throws `LockConfigError` unless the content is PEM text of this kind. Node accepts any text as `ca`, and trusts
- * nobody then. `file`: the file that the text is from; without it, the error says that the name of a file will not do.
+ * Throws `LockConfigError` unless `content` is PEM data of the given kind. Without this check, Node would accept any
+ * string as `ca` and then trust no certificate at all.
+ *
+ * `file` is the file that the content was read from. If it is omitted, the error points out that a file name is not
+ * accepted in place of the content.
  */
 export function checkPem(kind: "ca" | "cert" | "key", content: unknown, field: string, file?: string): void {
   const [begin, what] = kinds[kind];

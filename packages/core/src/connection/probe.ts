@@ -1,13 +1,14 @@
 import { connect, type Socket } from "node:net";
-// Not the global ones, which have no `unref` in jsdom.
+// The global timers have no `unref` under jsdom.
 import { clearTimeout, setTimeout } from "node:timers";
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
 import { isError } from "../errors/is-error.js";
 import type { Address } from "./address.js";
 
 /**
- * Resolves with the first thing that happens on the socket: the bytes of `data`, true for `secureConnect`, or an error. Resolves with
- * `undefined` if the server hangs up, or does nothing for `timeout` ms. Closes the socket, and never rejects.
+ * Waits for the first event on a socket, and then destroys the socket. Resolves with the received bytes for `data`,
+ * with true for `secureConnect`, or with the socket's error. Resolves with `undefined` if the server closes the
+ * connection or nothing happens for `timeout` ms. Never rejects.
  */
 export function probe(
   socket: Socket,
@@ -21,15 +22,16 @@ export function probe(
       resolve(outcome);
     };
     const timer = setTimeout(() => settle(undefined), timeout).unref();
-    // The listener for errors stays: a further error without a listener would end the process.
+    // The error listener stays attached, because a later error without a listener would crash the process.
     socket.on("error", settle).once("close", () => settle(undefined));
     socket.once(event, (data?: Buffer) => settle(data ?? true));
   });
 }
 
 /**
- * Sends the question without TLS on a new connection, and resolves with the first bytes of the answer; `""` sends nothing. Resolves
- * with `undefined` if there is no answer within `timeout` ms. `background`: the process may end meanwhile. Never rejects.
+ * Opens a plaintext connection, sends `question`, and resolves with the first bytes of the response, or with
+ * `undefined` if none arrive within `timeout` ms. An empty `question` sends nothing, for servers that speak first. With
+ * `background`, the connection does not keep the process alive. Never rejects.
  */
 export async function askInClear(
   { host, port }: Address,
@@ -43,7 +45,10 @@ export async function askInClear(
   return Buffer.isBuffer(answer) ? answer : undefined;
 }
 
-/** Resolves with true if the server answers a TLS handshake within `timeout` ms. Its certificate is not checked: it gets no secret. */
+/**
+ * Resolves with true if the server responds to a TLS handshake within `timeout` ms. The certificate is not verified,
+ * which is safe because no secret is sent.
+ */
 export async function speaksTls(
   { host, port }: Address,
   timeout: number,
@@ -54,11 +59,14 @@ export async function speaksTls(
     "secureConnect",
     timeout,
   );
-  // An alert is TLS too: the server may demand a certificate.
+  // A TLS alert also proves that the server speaks TLS. It may just require a client certificate.
   return outcome === true || (isError(outcome) && "code" in outcome && /^ERR_SSL_.*ALERT_/.test(String(outcome.code)));
 }
 
-/** Returns the text with which an answer begins. A server that begins with the length of its message sends none. */
+/**
+ * Returns up to 40 printable ASCII characters from the start of a response. Returns `undefined` for a binary response,
+ * such as one that starts with a length prefix.
+ */
 export function leadingText(answer: Buffer | undefined): string | undefined {
   return /^[ -~]{4,40}/.exec(answer?.toString("latin1") ?? "")?.[0];
 }

@@ -1,30 +1,33 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
-/** `require`, as far as adapters need it. */
+/** The subset of Node's `require` that adapters use. */
 export interface Require {
   (name: string): unknown;
-  /** Returns the path of the file that `name` leads to. */
+  /** Returns the path of the file that `name` resolves to. */
   resolve(name: string): string;
 }
 
-/** Returns `require` as it works in a file, also in one that does not exist. `file`: a path, or a `file:` URL. */
+/**
+ * Returns a `require` that resolves modules relative to `file`, which need not exist. `file` is a path or a `file:`
+ * URL.
+ */
 export function requireFrom(file: string): Require {
-  // Not imported: bundlers warn of a `createRequire` for names that only the running program knows, and applications put an import of that
-  // name in front of their bundles.
+  // `createRequire` is not imported statically. Bundlers warn when its argument is only known at run time, and
+  // applications often prepend their own import of that name to a bundle, which would clash.
   const module = process.getBuiltinModule("node:module");
   forgetLastStat();
   return module.createRequire(file.startsWith("file:") ? file : pathToFileURL(resolve(file)));
 }
 
 /**
- * While the last file that the process has looked at is a socket or a pipe, `require` of Node 20 follows no links. A driver that pnpm has
- * installed then finds none of its dependencies, for as long as the process lives.
+ * Works around a bug in Node 20: if the most recent `stat` was of a socket or pipe, `require` does not follow symbolic
+ * links. A driver installed by pnpm would then fail to find its dependencies for the rest of the process's life.
  */
 function forgetLastStat(): void {
   try {
     process.getBuiltinModule("node:fs").statSync(".");
   } catch {
-    // The working directory may be gone, or closed to this process.
+    // The working directory may have been deleted, or may be inaccessible to this process.
   }
 }

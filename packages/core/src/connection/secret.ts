@@ -8,21 +8,25 @@ import { decode } from "./decode.js";
 import { wholePath } from "./working-directory.js";
 
 /**
- * A secret: text, or a function that returns it. The function is called before each connect, for tokens that live for a
- * short time.
+ * A secret string, or a function that returns one. The function is called before each connection attempt, so it can
+ * supply short-lived tokens.
  */
 export type Secret = string | (() => string | Promise<string>);
 
 /**
- * Reads the present value of a secret. Rejects with `LockBackendError` when another try may succeed, and with
- * `LockConfigError` when none can.
+ * Reads the current value of a secret. Rejects with `LockBackendError` if a retry may succeed, and with
+ * `LockConfigError` otherwise.
  */
 export type ReadSecret = () => Promise<string>;
 
-/** The options of an entry that give the password of the user in its URL. */
+/** The entry options that supply the password for the user in the URL. */
 export interface Password {
+  /** The password, or a function that returns it before each connection attempt. */
   readonly password?: Secret | undefined;
-  /** The path of a file with the password, which is read before each connect. One line break at its end is left out. */
+  /**
+   * The path of a file that contains the password. It is read before each connection attempt, and one trailing newline
+   * is stripped.
+   */
   readonly passwordFile?: string | undefined;
 }
 
@@ -30,22 +34,24 @@ export interface Password {
 export const passwordFields: readonly string[] = ["password", "passwordFile"];
 
 /**
- * ms that a function for a secret may take. Less than the usual `backendTimeout`: otherwise the call would blame the
- * backend.
+ * The timeout for a secret's function. It is below the default `backendTimeout`, so that the error blames the function
+ * and not the backend.
  */
 const readTimeout = 5_000;
 
-/** Bytes; the tokens of cloud services have some thousands. */
+/** Leaves ample room for cloud access tokens, which have a few thousand bytes. */
 const longestSecret = 100_000;
 
 const userinfo = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:[^/?#]+@/i;
 const fileInUrl = /^([a-z][a-z\d+.-]*:\/\/[^/?#@:]*):\$\{file:([^{}?#]+)\}@/i;
 
 /**
- * Finds the password for a URL: in the options beside it, or in the file that the URL names in place of it,
- * `//user:${file:path}@host`. Returns the URL without the file, and a function that reads the password; `undefined`:
- * there is none to read, but the URL may have one in it. Throws `LockConfigError` when there are two. White space around the URL is left
- * out: some files with variables keep it, and it would be a part of a name.
+ * Finds the password for a URL, either in the options or in a file that the URL references as
+ * `//user:${file:path}@host`. Returns the URL without that reference, and a function that reads the password. The
+ * function is `undefined` if there is nothing to read, although the URL may still contain a literal password. Throws
+ * `LockConfigError` if the password is given more than once.
+ *
+ * The URL is trimmed, because some env files keep surrounding whitespace, which would become part of a name.
  */
 export function takePassword<Url>(
   url: Url,
@@ -65,7 +71,10 @@ export function takePassword<Url>(
   return { url: place, password: password === undefined ? undefined : secretOf("password", password) };
 }
 
-/** Returns the function that reads a secret. Throws `LockConfigError` if the value is not a secret. */
+/**
+ * Wraps a `Secret` in a function that reads it. Throws `LockConfigError` if the value is neither a non-empty string nor
+ * a function.
+ */
 export function secretOf(field: string, secret: unknown): ReadSecret {
   if (typeof secret !== "function") {
     if (typeof secret !== "string" || secret === "") {
@@ -94,8 +103,8 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
 }
 
 /**
- * Returns the function that reads a secret from a file. No error shows the path: it may be the secret itself, in the
- * wrong place.
+ * Returns a function that reads a secret from a file. Errors never show the path, because the user may have passed the
+ * secret itself by mistake.
  */
 export function secretFile(field: string, path: string): ReadSecret {
   const file = wholePath(checkText(field, path, undefined, Number.POSITIVE_INFINITY));
@@ -114,19 +123,20 @@ export function secretFile(field: string, path: string): ReadSecret {
   }
 }
 
-/** Reads the first bytes of a file. */
+/** Reads at most `bytes` bytes from the start of a file. */
 async function readBeginning(file: string, bytes: number): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const part of createReadStream(file, { end: bytes - 1 })) parts.push(part as Buffer);
   return Buffer.concat(parts);
 }
 
+/** The sources that have been read successfully at least once. */
 const worked = new WeakSet<object>();
 
 /**
- * Reads a value that is renewed while the process runs, such as a certificate. Resolves with the result of `read`.
- * Rejects with `LockConfigError` when the first value is wrong. When it was good before, it rejects with a retryable
- * `LockBackendError`: somebody is about to replace the value. `source` has to be the same object for each reading.
+ * Calls `read` for a value that is rotated while the process runs, such as a certificate. If the value has never been
+ * valid, a `LockConfigError` is passed on. If it was valid before, the error becomes a retryable `LockBackendError`,
+ * because a rotation is probably in progress. `source` identifies the value, and must be the same object on every call.
  */
 export async function readRenewable<Value>(source: object, read: () => Promise<Value>): Promise<Value> {
   try {

@@ -1,24 +1,28 @@
 import { isError } from "../errors/is-error.js";
 
-/** The reason why a TLS handshake failed, if people have to repair something. */
+/** Describes a TLS handshake failure that a retry cannot fix. */
 export interface TlsFailure {
+  /**
+   * The category of the problem. `"client"` means that the server rejected the client's certificate, and `"plain"` that
+   * the port does not speak TLS.
+   */
   readonly kind: "authority" | "host" | "identity" | "date" | "purpose" | "client" | "version" | "plain";
-  /** The thing that is wrong, such as "a certificate for another host". */
+  /** What was wrong, such as "a certificate for another host". */
   readonly seen: string;
-  /** The thing that is needed in its place, with the option that changes it. */
+  /** What is required instead, including the option that fixes the problem. */
   readonly wanted: string;
-  /** The message of the error. */
+  /** The reason that OpenSSL or Node gave. */
   readonly said: string;
 }
 
-/** The code of errors that come from the `checkServerIdentity` of a user. */
+/** The code of errors that originate in the user's `checkServerIdentity`. */
 export const refusedIdentity = "DLOCK_REFUSED_IDENTITY";
 
 type Meaning = readonly [code: RegExp, kind: TlsFailure["kind"], seen: string, wanted: string];
 
 /**
- * The first pattern that fits counts. The codes are those of the checks of OpenSSL, of Node, and of alerts that the
- * server sent.
+ * Maps error codes to explanations; the first match wins. The codes come from OpenSSL's certificate verification, from
+ * Node, and from TLS alerts sent by the server.
  */
 const meanings: readonly Meaning[] = [
   [
@@ -71,15 +75,15 @@ const meanings: readonly Meaning[] = [
   ],
 ];
 
-/** Explains the error of a handshake. Returns `undefined` for an error about something else, which may pass by itself. */
+/** Explains a TLS handshake error. Returns `undefined` for any other error, which may be transient. */
 export function tlsFailure(error: unknown): TlsFailure | undefined {
   if (!isError(error) || !("code" in error)) return undefined;
-  // When data was written before the handshake was over, the code of OpenSSL is in the message only.
+  // If data was written before the handshake finished, the code is EPROTO and OpenSSL's reason is only in the message.
   const [, reason = ""] = /SSL routines:[^:]*:([^:]+)/.exec(error.message) ?? [];
   const code = error.code === "EPROTO" ? `ERR_SSL_${reason.toUpperCase().replaceAll(" ", "_")}` : String(error.code);
   const [, kind, seen, wanted] = meanings.find(([pattern]) => pattern.test(code)) ?? [];
   if (kind === undefined || seen === undefined || wanted === undefined) return undefined;
-  // The messages of OpenSSL are full of its files and lines; its reasons are not.
+  // Prefer `reason`, because OpenSSL's messages are cluttered with source file names and line numbers.
   const said = "reason" in error && typeof error.reason === "string" ? error.reason : error.message;
   return { kind, seen, wanted, said };
 }

@@ -5,8 +5,8 @@ import { messageOf } from "../errors/masked.js";
 import { refusedIdentity, tlsFailure } from "./tls-failure.js";
 
 /**
- * Returns the options with which `node:tls` connects to this host. They name the host, because several may share an
- * address. The name is without the dot that a full name may end in.
+ * Returns the `node:tls` options for connecting to `host`. Sets `servername` for SNI, because several hosts may share
+ * an IP address, and strips the trailing dot of a fully qualified name.
  */
 export function tlsOptionsFor(host: string | undefined, tls: ConnectionOptions): ConnectionOptions {
   const named = host === undefined || isIP(host) !== 0 ? {} : { servername: host.replace(/\.$/, "") };
@@ -14,12 +14,12 @@ export function tlsOptionsFor(host: string | undefined, tls: ConnectionOptions):
 }
 
 /**
- * Returns the options with a `checkServerIdentity` that never throws: Node calls it where nobody catches an error,
- * which would end the process.
+ * Wraps the `checkServerIdentity` option so that it never throws. Node does not catch errors from that callback, so one
+ * would crash the process.
  */
 export function withSafeIdentityCheck<Options extends ConnectionOptions>(tls: Options): Options {
   const { checkServerIdentity: check, ...rest } = tls;
-  // Node does not accept an option that is there and undefined.
+  // Node rejects the option if it is present but `undefined`.
   if (check === undefined) return rest as Options;
   return { ...tls, checkServerIdentity: (...about) => refusalOf(() => check(...about)) };
 }
@@ -29,7 +29,7 @@ function refusalOf(check: () => unknown): Error | undefined {
     const said = check();
     if (!said) return undefined;
     if (typeof said !== "object" || !("then" in said)) return refused(said);
-    // The promise is refused however it settles. Its rejection must not end the process.
+    // Node cannot wait for a promise, so the check fails however it settles. A rejection must not crash the process.
     Promise.resolve(said).catch(() => {});
     return refused("checkServerIdentity has to answer at once, by undefined or an Error, not by a promise");
   } catch (error) {
@@ -41,7 +41,7 @@ function refused(said: unknown): Error {
   try {
     if (isError(said) && tlsFailure(said) !== undefined) return said;
   } catch {
-    // The error throws when its code is read.
+    // The user's error has a `code` getter that throws.
   }
   return Object.assign(new Error(messageOf(said), { cause: said }), { code: refusedIdentity });
 }

@@ -5,8 +5,8 @@ import { checkPem } from "./pem.js";
 import { readRenewable, secretOf } from "./secret.js";
 
 /**
- * The options of `node:tls` that say how to connect, not to which server. Without any, the certificate is verified as
- * browsers do it.
+ * The `node:tls` options that control how to connect, excluding those that choose the server. With no options, the
+ * server's certificate is verified as a browser would verify it.
  */
 export type Tls = Pick<ConnectionOptions, (typeof tlsFields)[number]>;
 
@@ -33,14 +33,14 @@ export const tlsFields = [
 ] as const;
 
 /**
- * The options that may be functions. Those are called before each connect, because certificates are renewed while a
- * process runs.
+ * The options that may be functions. They are called before each connection attempt, so that certificates can be
+ * rotated without a restart.
  */
 const readable = ["ca", "cert", "key", "passphrase", "crl"] as const;
 
 /**
- * Calls the options that are functions, and resolves with their present values. Rejects as `readRenewable` does: for a
- * moment, key and certificate may not belong together.
+ * Calls the options that are functions, and resolves with the options' current values. Rejects like `readRenewable`,
+ * because the key and the certificate may briefly not match during a rotation.
  */
 export async function currentTls<Options extends ConnectionOptions>(tls: Options): Promise<Options> {
   const names = readable.filter((name) => isReadAnew(tls[name]));
@@ -55,19 +55,22 @@ export async function currentTls<Options extends ConnectionOptions>(tls: Options
   );
 }
 
-/** True for a function, and for a list with one in it. */
+/** True for a function, or an array that contains one. */
 function isReadAnew(value: unknown): boolean {
   return [value].flat().some((one) => typeof one === "function");
 }
 
-/** Resolves with a text, or with what a function returns. Many users read their files without an encoding. */
+/**
+ * Resolves with the value, or with its result if it is a function. Buffers are converted to strings, because users
+ * often call `readFile` without an encoding.
+ */
 async function presentText(value: unknown): Promise<unknown> {
   const said = typeof value === "function" ? await (value as () => unknown)() : value;
   return said instanceof Uint8Array ? Buffer.from(said).toString() : said;
 }
 
 /**
- * Checks the option `tls` of an entry, also its keys and certificates. Throws a `LockConfigError` that shows none of
+ * Validates an entry's `tls` option, including its keys and certificates. Throws a `LockConfigError` that never reveals
  * them.
  */
 export function checkTls(tls: unknown): Tls {
@@ -79,7 +82,7 @@ export function checkTls(tls: unknown): Tls {
     );
   }
   checkFields("tls", tls, tlsFields);
-  // An option that is there and undefined would replace the default, which verifies the server.
+  // Drop `undefined` and `null` values: they would override Node's defaults, and could turn off server verification.
   const given: Tls = Object.fromEntries(
     Object.entries(tls).filter(([, value]) => value !== undefined && value !== null),
   );
@@ -98,8 +101,8 @@ export function checkTls(tls: unknown): Tls {
 }
 
 /**
- * Combines `?tls=` of a URL with the option `tls` beside it. Returns `undefined` for a connection without TLS.
- * `already`: the scheme of the URL asks for TLS. Throws `LockConfigError`.
+ * Combines the URL's `?tls=` parameter, `said`, with the entry's `tls` option. `already` is true if the URL's scheme
+ * requires TLS. Returns `undefined` for a plaintext connection. Throws `LockConfigError`.
  */
 export function requestedTls(url: unknown, said: string | undefined, tls: unknown, already = false): Tls | undefined {
   const asked = already || tls !== undefined;
@@ -113,8 +116,8 @@ export function requestedTls(url: unknown, said: string | undefined, tls: unknow
 }
 
 /**
- * Reads the keys and certificates into a secure context, before anything is sent. Throws `LockConfigError` for options
- * that cannot be used. `files`: the files that they are from, for the error.
+ * Loads the keys and certificates into a secure context, so that invalid options throw `LockConfigError` before
+ * anything is sent. `files` names the files that they were read from, for the error message.
  */
 export function withSecureContext<Options extends ConnectionOptions>(
   field: string,
@@ -130,10 +133,10 @@ export function withSecureContext<Options extends ConnectionOptions>(
     return { ...options, secureContext: options.secureContext ?? createSecureContext(options) };
   } catch (error) {
     const { reason, message }: { readonly reason?: string; readonly message: string } = error as Error;
-    // Leaves out the value that was received: it may be a secret.
+    // Cut off the value that Node quotes after "Received", because it may be a secret.
     const [said] = message.split(" Received ");
     const accepted = `certificates, keys and options that node:tls takes; it says: ${reason ?? said}`;
-    // An error of OpenSSL quotes no secret; one of Node may.
+    // Keep only OpenSSL errors as the cause. They never quote a secret, but Node's own errors may.
     const cause = reason === undefined ? undefined : error;
     throw new LockConfigError(
       field,

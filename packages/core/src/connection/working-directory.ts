@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from "node:path";
 import { LockConfigError } from "../errors/errors.js";
 
-/** Returns the working directory, or `undefined` if it was deleted: Node throws then. */
+/** Returns the working directory, or `undefined` if it has been deleted, in which case `process.cwd()` throws. */
 export function workingDirectory(): string | undefined {
   try {
     return process.cwd();
@@ -11,8 +11,8 @@ export function workingDirectory(): string | undefined {
 }
 
 /**
- * Returns the absolute path of a file that is named from the working directory. Throws `LockConfigError` if that
- * directory was deleted.
+ * Resolves a path against the working directory. Throws `LockConfigError` if the path is relative and that directory
+ * has been deleted.
  */
 export function wholePath(path: string): string {
   const folder = isAbsolute(path) ? "" : workingDirectory();

@@ -1,9 +1,9 @@
 const codes = ["LOCK_TIMEOUT", "LOCK_LOST", "LOCK_REENTRY", "LOCK_BACKEND", "LOCK_CLOSED", "LOCK_CONFIG"] as const;
 
-/** The `code` of every error of dlock. */
+/** The possible values of `code` on a `LockError`. */
 export type LockErrorCode = (typeof codes)[number];
 
-/** True for the codes of dlock only: errors of others may have codes that begin in the same way. */
+/** Checks against the exact list, because other libraries may also have codes that start with `LOCK_`. */
 export function isLockErrorCode(code: unknown): code is LockErrorCode {
   return codes.includes(code as LockErrorCode);
 }

@@ -1,13 +1,13 @@
 import { fieldOf } from "./field-of.js";
 import { isError } from "./is-error.js";
 
-/** More than the errors of a driver are nested. */
+/** Deeper than any driver nests its error causes. */
 const deepest = 5;
 
-/** Returns the name, the message and the fields of an error for JSON, with those of its causes. */
+/** Converts an error and its chain of causes to a JSON-safe object with the name, the message and the fields. */
 export function errorFields(error: Error, depth = 0): object {
   const { name, message, cause } = error;
-  // The fields of a driver's error are many, and the message has what matters.
+  // For a cause, keep only `code`: driver errors have many fields, and the message contains what matters.
   const fields = depth === 0 ? Object.entries(error) : [["code", fieldOf(error, "code")] as const];
   return {
     name,
@@ -17,7 +17,10 @@ export function errorFields(error: Error, depth = 0): object {
   };
 }
 
-/** Returns a copy that JSON can have; `undefined` if there is none: a logger must not fail by the result of a task. */
+/**
+ * Returns a JSON-safe copy, or `undefined` if the value cannot be serialized. An error may carry a task's result, which
+ * must not make a logger throw.
+ */
 function plain(value: unknown): unknown {
   try {
     const json = JSON.stringify(value, (_, item: unknown) => (typeof item === "bigint" ? String(item) : item));

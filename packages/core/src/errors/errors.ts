@@ -10,8 +10,8 @@ import { beginning, firstLine, kindOf, show } from "./shown-value.js";
 import { asWritten } from "./variables.js";
 
 /**
- * The base of all errors of dlock. `instanceof` is true also for the same error of another copy of the package, as a bundle may have one.
- * No `cause` shows credentials.
+ * The base class of all dlock errors. `instanceof` also matches errors from another installed or bundled instance of
+ * this package. Credentials are removed from `cause`.
  */
 export abstract class LockError extends Error {
   static {
@@ -20,7 +20,8 @@ export abstract class LockError extends Error {
       value(this: typeof LockError, error: unknown): boolean {
         if (isInstance.call(this, error)) return true;
         if (!isLockError(error)) return false;
-        // Each class of dlock has its name on its prototype; one that an application derives has no other copy.
+        // Match by name only for dlock's own classes, which set `name` on their prototype. An application's subclass
+        // exists only once, so the normal check above is enough for it.
         return (
           this === LockError || (Object.hasOwn(this.prototype, "name") && namesOf(error).includes(this.prototype.name))
         );
@@ -28,13 +29,15 @@ export abstract class LockError extends Error {
     });
   }
 
+  /** Identifies the kind of error. Unlike the message, it is stable across releases. */
   readonly code: LockErrorCode;
+  /** The key of the lock, or `undefined` if the error does not concern a single lock. */
   readonly key: string | undefined;
-  /** The address of the text about this `code`: what it means, and what you can do. */
+  /** The URL of the documentation for this `code`, which explains the error and how to fix it. */
   readonly helpUrl: string;
 
   constructor(code: LockErrorCode, message: string, key: string | undefined, cause?: unknown);
-  /** @deprecated Give the code first. Here, the class has to set it. */
+  /** @deprecated Pass the code as the first argument. With this overload, the subclass has to set `code` itself. */
   constructor(message: string, key: string | undefined, cause?: unknown);
   constructor(...given: readonly unknown[]) {
     const [code, message, key, cause] = isLockErrorCode(given[0]) ? given : [undefined, ...given];
@@ -44,21 +47,25 @@ export abstract class LockError extends Error {
     this.helpUrl = helpUrl(this.code ?? "");
   }
 
-  /** Returns all fields, also those that `JSON.stringify` leaves out of errors: loggers print what this returns. */
+  /**
+   * Returns all fields for structured loggers, including `message` and `cause`, which `JSON.stringify` normally omits.
+   */
   toJSON(): object {
     return errorFields(this);
   }
 }
 
-/** Others held the lock until `waitTimeout` was over. The call holds nothing, and has no place in the queue any more. */
+/**
+ * The lock was still held by another caller when `waitTimeout` expired. This call holds nothing and has left the queue.
+ */
 export class LockTimeoutError extends LockError {
   static {
     this.prototype.name = "LockTimeoutError";
   }
   declare readonly code: "LOCK_TIMEOUT";
-  /** ms */
+  /** The timeout that expired, in milliseconds. */
   readonly waitTimeout: number;
-  /** The `owner` of the holder, or of one of them, if the backend told it. */
+  /** The `owner` of the holder, or of one of the holders, if the backend reported it. */
   readonly holder: string | undefined;
 
   constructor(key: string, waitTimeout: number, cause?: unknown, holder?: string) {
@@ -69,17 +76,20 @@ export class LockTimeoutError extends LockError {
   }
 }
 
-/**
- * The hold ended before its holder gave it up. If a `withLock` task returned nevertheless, `result` is its value
- * (`"result" in error`).
- */
+/** The lock was lost before its holder released it, so another client may have acquired it. */
 export class LockLostError extends LockError {
   static {
     this.prototype.name = "LockLostError";
   }
   declare readonly code: "LOCK_LOST";
+  /**
+   * The return value of the `withLock` task, if the task completed despite the loss. Check with `"result" in error`.
+   */
   declare readonly result?: unknown;
-  /** true in the reason of `lock.signal` after `forceRelease`: others wait a little for the holder to stop its work and release the lock. */
+  /**
+   * True on the reason of `lock.signal` after a `forceRelease`. Other clients then wait for a grace period, in which
+   * the holder should stop its work and release the lock.
+   */
   declare readonly revoked?: true;
 
   constructor(
@@ -93,7 +103,10 @@ export class LockLostError extends LockError {
   }
 }
 
-/** The calling async context holds this key already, and did not ask for `reentrant`: the call would wait for itself. */
+/**
+ * The calling async context already holds this key and did not pass `reentrant`, so waiting for the lock would
+ * deadlock.
+ */
 export class LockReentryError extends LockError {
   static {
     this.prototype.name = "LockReentryError";
@@ -112,22 +125,28 @@ export class LockReentryError extends LockError {
 export interface LockBackendErrorOptions {
   readonly key?: string | undefined;
   readonly cause?: unknown;
-  /** true: the same call may succeed later, so calls that wait go on until `backendTimeout`. Default false. */
+  /**
+   * Whether the same call may succeed later. If so, waiting calls keep retrying until `backendTimeout`. Default: false.
+   */
   readonly retryable?: boolean | undefined;
-  /** true: the call certainly had no effect and will have none. Default false: nobody knows. */
+  /**
+   * Whether the call certainly had no effect and never will. Default: false, which means that the outcome is unknown.
+   */
   readonly noEffect?: boolean | undefined;
 }
 
 /**
- * The backend failed or did not answer. Nobody knows if the call took effect, unless `noEffect` is true. `cause` is the
- * error of the driver.
+ * The backend failed or did not respond. The outcome of the call is unknown unless `noEffect` is true. `cause` is the
+ * driver's error.
  */
 export class LockBackendError extends LockError {
   static {
     this.prototype.name = "LockBackendError";
   }
   declare readonly code: "LOCK_BACKEND";
+  /** True if the same call may succeed later. */
   readonly retryable: boolean;
+  /** True if the call certainly had no effect on the backend and never will. */
   readonly noEffect: boolean;
 
   constructor(message: string, options: LockBackendErrorOptions = {}) {
@@ -137,7 +156,7 @@ export class LockBackendError extends LockError {
   }
 }
 
-/** `close()` was called: new calls and calls that wait reject with this. */
+/** `close()` has been called. New calls and calls that were still waiting reject with this error. */
 export class LockClosedError extends LockError {
   static {
     this.prototype.name = "LockClosedError";
@@ -150,20 +169,23 @@ export class LockClosedError extends LockError {
   }
 }
 
-/**
- * A value that cannot work. Names the `field`, the `value` and the `accepted` values. Of a URL, `value` has the scheme,
- * hosts, path and the names in the query only; of an object, it says only that it is one. Never longer than a line.
- */
+/** An argument or a configuration value is invalid. Retrying the same call does not help. */
 export class LockConfigError extends LockError {
   static {
     this.prototype.name = "LockConfigError";
   }
   declare readonly code: "LOCK_CONFIG";
+  /** The name or path of the invalid argument or option, such as `ttl` or `backends.main.url`. */
   readonly field: string;
+  /**
+   * The invalid value, made safe for logging. A URL keeps only its scheme, hosts, path and parameter names. An object
+   * is reduced to its type, and a string to its first line.
+   */
   readonly value: unknown;
+  /** A description of the values that are accepted. */
   readonly accepted: string;
 
-  /** `message` replaces the usual message, for a mistake that the value alone does not explain. */
+  /** `message` replaces the generic message, for mistakes that the value alone does not explain. */
   constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string) {
     const [, path = field] = /: (.*)$/s.exec(field) ?? [];
     const shown =
@@ -173,10 +195,10 @@ export class LockConfigError extends LockError {
           ? "…"
           : kindOf(value);
     const place = maskedText(field);
-    // The text of the accepted values may quote the value, with its credentials.
+    // `accepted` may quote the value, including its credentials.
     const quotes = typeof value === "string" && value !== shown && value.length > 5;
     const wanted = maskedText(quotes ? accepted.replaceAll(value, () => String(shown)) : accepted);
-    // Whoever calls `createLocks()` without `where` relies on the variable.
+    // A caller of `createLocks()` without `where` relies on the environment variable, so name that instead.
     const missing = field === "where" ? "DLOCK_URL" : place;
     const mistake = value === undefined ? `${missing} is not set` : `${place}: ${show(shown)} is not accepted`;
     const text = message === undefined ? `${mistake}; expected ${wanted}` : maskedText(message);
@@ -187,8 +209,8 @@ export class LockConfigError extends LockError {
   }
 
   /**
-   * Returns the same error with the place of the field before its name: `file: `, or the path of the object that it is
-   * in.
+   * Returns a copy of this error with `place` prepended to the field: either a file name followed by `: `, or the path
+   * of the enclosing object.
    */
   within(place: string): LockConfigError {
     const field = place.endsWith(" ") ? `${place}${this.field}` : `${place}.${this.field}`;
@@ -196,13 +218,26 @@ export class LockConfigError extends LockError {
   }
 }
 
-/** Returns the names of the classes that the object is an instance of. */
+/** Returns the `name` of each prototype in the object's prototype chain. */
 function namesOf(object: object): readonly unknown[] {
   const prototype = Object.getPrototypeOf(object) as { readonly name?: unknown } | null;
   return prototype === null ? [] : [prototype.name, ...namesOf(prototype)];
 }
 
-/** True for an error of dlock, of this copy of the package or of another one. */
+/**
+ * Returns true for any dlock error, including one from another instance of this package.
+ *
+ * @example
+ * ```ts
+ * import { isLockError } from "@dlock/core";
+ *
+ * try {
+ *   await locks.withLock("report", { waitTimeout: 5_000 }, () => console.log("acquired"));
+ * } catch (error) {
+ *   if (!isLockError(error) || error.code !== "LOCK_TIMEOUT") throw error;
+ * }
+ * ```
+ */
 export function isLockError(error: unknown): error is LockError {
   try {
     return isError(error) && isLockErrorCode(fieldOf(error, "code"));
@@ -217,7 +252,7 @@ interface ErrorsByCode {
   readonly LOCK_REENTRY: LockReentryError;
 }
 
-/** True for the error with this code, of any copy of the package: each copy has classes of its own. */
+/** Narrows an error by its code. This works across instances of the package, each of which has its own classes. */
 export function hasCode<Code extends keyof ErrorsByCode>(error: unknown, code: Code): error is ErrorsByCode[Code] {
   return isLockError(error) && error.code === code;
 }
@@ -227,12 +262,12 @@ export function isRetryable(error: unknown): boolean {
   return fieldOf(error, "retryable") === true;
 }
 
-/** True if the call that rejected with this error certainly had no effect, as one with a wrong configuration. */
+/** True if the call that rejected with this error certainly had no effect. That includes every configuration error. */
 export function hadNoEffect(error: unknown): boolean {
   return fieldOf(error, "noEffect") === true || hasCode(error, "LOCK_CONFIG");
 }
 
-/** Returns the error itself if it is one of dlock, otherwise a `LockBackendError` with it as the cause. */
+/** Returns a dlock error unchanged, and wraps any other error in a `LockBackendError`. */
 export function asLockError(error: unknown, key?: string): LockError {
   if (isLockError(error)) return error;
   const about = key === undefined ? "" : ` about "${key}"`;

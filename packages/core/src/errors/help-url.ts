@@ -2,8 +2,8 @@
 const page = "dlock:errors.md";
 
 /**
- * Returns the URL of the explanation of an error or warning code. `dlock:errors.md#lock_timeout` is the heading
- * `LOCK_TIMEOUT` in the file `errors.md` of `@dlock/core`.
+ * Returns the documentation URL for an error or warning code. For example, `dlock:errors.md#lock_timeout` refers to the
+ * heading `LOCK_TIMEOUT` in the `errors.md` file of `@dlock/core`.
  */
 export function helpUrl(code: string): string {
   return `${page}#${code.toLowerCase()}`;

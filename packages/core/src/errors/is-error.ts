@@ -1,4 +1,7 @@
-/** True for an error, also of another realm: Jest gives tests an `Error` of their own, which errors of Node do not extend. */
+/**
+ * Like `instanceof Error`, but also matches errors from another realm. Jest gives tests their own `Error` class, which
+ * Node's errors do not extend.
+ */
 export function isError(value: unknown): value is Error {
   return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 }

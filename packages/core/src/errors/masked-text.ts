@@ -1,48 +1,48 @@
 const hidden = "…";
-/** The most characters that are looked at: a hostile server may send more. */
+/** Longer strings are truncated before they are scanned, because a hostile server can send a message of any length. */
 const longest = 10_000;
 
-/** Names of fields and parameters whose values nobody may see. */
+/** Matches the names of fields and URL parameters whose values are secret. */
 const secret =
   /pass(?!ive|ing)|secret|token|credential|bearer|signature|pfx|jwt|(?:^|[._-])pwd?$|auth(?!or|ent)|authorization|cookie|[a-z_-]key$/i;
-/** Fields with names of locks: `tenant:orders:42` is no URL, and `{user}:42` is no JSON. */
+/** Fields that contain lock keys. They are not masked: `tenant:orders:42` is not a URL, and `{user}:42` is not JSON. */
 const lockFields = /^(?:key|keys|routes)$|(?:^|\.)(?:prefix|namespace|owner)$/;
-/** The example in messages of dlock that shows the place of credentials. */
+/** The placeholder with which dlock's own messages show where credentials go in a URL. It must not be masked. */
 const example = /(\[user:password@\])/;
 
 const pem = /-----BEGIN.*?(?:-----END.*?-----|$)/gs;
 const keyMaterial = /[a-z\d+/%]{100,}=*/gi;
-/** V8 quotes text that is not JSON. */
+/** V8's `JSON.parse` errors quote the input, which may contain secrets. */
 const notJson = " is not valid JSON";
 const quotation = /(?<=^|, |: )(?:\.\.\.)?"(?!undefined"|\[object Object\]"|: ).*/s;
 const unexpected = /(Unexpected \w+ ')([^'\n]{2,})'/g;
-/** A line of source, as compilers show it around a mistake. */
+/** A line of source code, as in the code frame of a compiler error. */
 const sourceLine = /^ *\d+ *(?:[|│]|: ).*$/gm;
 /**
- * URLs. In those of the web and of files, users and passwords are written as the standard says; in all others, as
- * people write them.
+ * Matches URLs. Web and file URLs are assumed to encode their credentials as the standard requires. In any other URL,
+ * credentials may contain unescaped characters, so the match extends to the next whitespace.
  */
 const urlInText =
   /(?<![a-z\d+.-])(?:(file|https?|node|wss?):\/\/([^\s/@]*(?:@|%(?:25)*40))?|([a-z\d+.-]+(?::|%(?:25)*3a))(?:\/|%(?:25)*2f){2}(\S*))/gi;
 const encodedAt = /%(?:25)*40/;
-/** A host that was not found: it has the credentials of a URL in it that was written wrongly. */
+/** The host name in a DNS error, which contains the credentials if the URL was malformed. */
 const unknownHost = /(?<=\b(?:ENOTFOUND|EAI_AGAIN) )\S*(?:@|%(?:25)*40)/g;
-/** Redis quotes the arguments of a command that it does not know, and one of them may be the password. */
+/** Redis quotes the arguments of an unknown command, and one of them may be the password. */
 const argumentsOfCommand = /(?<=, with args beginning with: )[^\n]*/g;
 const start = "(?<![\\w.-])";
 const word = "[\\w.-]*(?:pass(?:word|wd|phrase)?|secret|pwd|pw|credentials?|authorization|api[_-]?key)";
 const sign = `${start}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;
 const harmless = "(?!…|(?:yes|no|true|false|null|undefined|string|number)\\b)";
-/** The value of a secret. In an HTTP header there may be another word before it. */
+/** A secret's value, optionally preceded by an HTTP authentication scheme such as `Bearer`. */
 const value = `${harmless}(?:(?:basic|bearer|digest|negotiate) +)?[^\\s"'\`,;)}\\]]+`;
 const spoken = new RegExp(`(${start}(?:${word}:|--${word}|bearer(?= +\\S*\\d)) +)${value}`, "gi");
 const assigned = new RegExp(`(${sign} *(?:=|%3D) *)${value.replace(";", ";&")}`, "gi");
-/** Up to the next quotation mark of its kind, with as many backslashes before it. */
+/** A quoted secret. It ends at the next matching quote that is escaped with the same number of backslashes. */
 const quoted = new RegExp(`(${sign} *[:=] *(\\\\*)(["'\`]))(?!…|\\2\\3).+?(?=(?<!\\\\)\\2\\3|$)`, "gis");
 
 /**
- * Removes everything that looks like credentials from prose, such as a message. Keeps the name of the lock that it is
- * about.
+ * Masks anything that resembles a credential in free text, such as an error message. The quoted key `lock` is left
+ * intact.
  */
 export function maskedText(text: string, lock?: string): string {
   const [about, at] = [`"${lock}"`, lock === undefined ? -1 : text.indexOf(`"${lock}"`)];
@@ -50,7 +50,9 @@ export function maskedText(text: string, lock?: string): string {
   return beginning(text).split(example).map(maskedProse).join("");
 }
 
-/** Cuts a long text between two words: half a password would not be recognized. */
+/**
+ * Truncates a long string at a word boundary, because the patterns would not recognize a secret that is cut in half.
+ */
 function beginning(text: string): string {
   return text.length <= longest ? text : text.slice(0, text.lastIndexOf(" ", longest) + 1) + hidden;
 }
@@ -80,22 +82,24 @@ function withoutJson(text: string): string {
 }
 
 /**
- * True if nobody may see the value of a field, by the names in its path. The `key` of an option is a secret; `key`
- * alone is that of a lock.
+ * True if any name in the field's path marks its value as secret. A nested `key`, as in `tls.key`, is a secret, but a
+ * top-level `key` is a lock's key.
  */
 export function isSecret(path: string): boolean {
   const inside = insideOf(path);
   return inside.split(/[.[\]]+/).some((name) => secret.test(name) || (name === "key" && inside !== name));
 }
 
-/** Returns a path without the names that users chose. */
+/**
+ * Strips backend names and route patterns from a path. Users choose those, so they may resemble the name of a secret.
+ */
 function insideOf(path: string): string {
   return path.replace(/^(?:backends\.[\w-]+|routes\b.+)/s, "");
 }
 
 /**
- * Returns the value of a field without credentials: of a URL, even a badly written one, only the scheme, hosts, path
- * and names of parameters.
+ * Masks the credentials in a field's value. A URL, even a malformed one, keeps only its scheme, hosts, path and
+ * parameter names.
  */
 export function maskedValue(value: string, path: string, lock = ""): string {
   if (isSecret(path)) return hidden;
@@ -105,36 +109,39 @@ export function maskedValue(value: string, path: string, lock = ""): string {
   const isPath = (scheme === "" && slashes.length === 1) || /^(?:\.{1,2}[\\/]|[a-z]:[\\/])/i.test(value);
   const isUrl = scheme !== "" || slashes.length > 1 || /[:?]|%(?:25)*(?:3a|40)/i.test(rest);
   if (isPath || !isUrl || rest === ":memory:") return maskedText(value);
-  // This is neither a path nor an authority: all of it may be a password.
+  // What follows the scheme is neither a path nor an authority, so all of it may be a password.
   if (scheme !== "" && slashes === "" && /^(?!\d{0,5}$)[^@:./\\?#][^@:]*$/.test(rest)) return scheme + hidden;
   return maskedText(scheme + slashes + maskedUrl(rest));
 }
 
-/** Returns the name of an unknown field, or hides it if it is no word: then it may be part of a password with `&` in it. */
+/**
+ * Masks the name of an unknown field unless it is a plain identifier: it could be the tail of a password that contains
+ * `&`.
+ */
 export function maskedName(name: string): string {
   return /^[a-z_$][a-z_$.-]{0,40}$/i.test(name) ? name : hidden;
 }
 
 /**
- * Returns the part of a URL after its scheme, without the values of its query, and without user and password, even if
- * their `@host` is missing.
+ * Masks the part of a URL after the scheme. Hides the query's values and the credentials, even if the `@host` after the
+ * credentials is missing.
  */
 function maskedUrl(rest: string): string {
   const [, place = "", query = ""] = /^([^?#]*)(.*)$/s.exec(rest) ?? [];
   const at = place.lastIndexOf("@");
   const [, hosts = "", path = ""] = /^([^/]*)(.*)$/s.exec(place.slice(at + 1)) ?? [];
   const user = at < 0 ? "" : `${hidden}@`;
-  // The colons and the @ around a password may be encoded like itself.
+  // The colon and the @ around a password may have been percent-encoded along with it.
   if (encodedAt.test(hosts + path)) return user + hidden;
   const lost = lostPassword(hosts);
-  // The password has a ? in it: the text after that is no query.
+  // The password contains a `?`, so what seemed to be the query is the rest of the password.
   if (lost >= 0) return user + hosts.slice(0, lost) + hidden;
   return user + hosts + path + query.replace(/([?&#;])([^=&#;]*)(=?)[^&#;]*/g, maskedParameter);
 }
 
 /**
- * Returns the index of a password without its `@host`, or -1. A port has up to five digits; any other text after a
- * colon was meant as a password.
+ * Returns the index of a password that is not followed by `@host`, or -1. Anything after a colon that is not a port of
+ * up to five digits is assumed to be a password.
  */
 function lostPassword(hosts: string): number {
   const plain = hosts.replace(/\[(?:[\da-f:.]+|:port)\]/gi, (found) => "_".repeat(found.length));

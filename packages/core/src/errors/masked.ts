@@ -3,35 +3,35 @@ import { isError } from "./is-error.js";
 import { isSecret, maskedText, maskedValue } from "./masked-text.js";
 
 const hidden = "…";
-/** Deeper than any printer looks by itself, and deeper than errors are nested. */
+/** Deeper than loggers print by default, and deeper than errors are nested in practice. */
 const deepest = 10;
-/** Stands for a field whose getter throws. */
+/** The placeholder for a field whose getter throws. */
 const unreadable = Symbol("unreadable");
-/** The methods by which an error decides itself how it is printed. */
+/** The methods with which an error can customize how it is printed, and so reveal data that is not in its fields. */
 const printMethods = ["toJSON", Symbol.for("nodejs.util.inspect.custom")];
-/** Commands of Redis whose arguments may be passwords. */
+/** Redis commands whose arguments may contain passwords. */
 const loginCommands = /^(?:auth|hello|acl|config)$/i;
 const urlFields = /(?:^|\.)(?:ur[il]|href|dsn|connection_?string)$/i;
 const hostFields = /(?:^|\.)host(?:name)?$/i;
 
 /**
- * Removes everything that looks like credentials from a value of other software, such as the error of a driver. Returns
- * the value itself if there is nothing to remove, otherwise a copy. Looks at all fields at any depth, because errors
- * are printed with all of them. Never throws: hides what it cannot read.
+ * Masks anything that resembles a credential in a third-party value, such as a driver's error. Returns the value itself
+ * if it contains no secrets, and a masked copy otherwise. All nested fields are checked, because loggers print them
+ * too. Never throws: whatever cannot be read is hidden.
  */
 export function masked<Value>(value: Value): Value {
   if (!hasSecrets(value, "", new Set(), 0)) return value;
   const shown = copy(value, "", new Map(), 0);
-  // The receiver of an error expects a message.
+  // If the whole object had to be hidden, return an error and not a string, because callers expect a `message`.
   return (shown === hidden && typeof value === "object" ? new Error("an error that cannot be shown") : shown) as Value;
 }
 
-/** Returns the message of an error, or the text of any other thrown value. Never throws. */
+/** Returns an error's message, or the string form of any other thrown value. Never throws. */
 export function messageOf(error: unknown): string {
   try {
     if (!isError(error)) return String(error);
     if (error.message !== "") return String(error.message);
-    // Node gives no message to the error about a host of which no address answered.
+    // When all addresses of a host fail, Node throws an `AggregateError` with an empty message.
     const { errors, code } = error as { readonly errors?: readonly unknown[]; readonly code?: string };
     return errors?.map(messageOf).join("; ") || (code ?? error.name);
   } catch {
@@ -66,7 +66,7 @@ function copy(value: unknown, name: string, copies: Map<unknown, unknown>, depth
     if (ArrayBuffer.isView(value) || isOurs(value)) return value;
     if (isUrl(value)) return shown(value.toString(), name);
     const target = depth < deepest ? emptyLike(value) : undefined;
-    // A socket or a client has private fields: no copy of it would work.
+    // Objects such as sockets and clients have private fields and cannot be copied, so keep or hide them whole.
     if (target === undefined) return hasSecrets(value, name, new Set(), depth) ? hidden : value;
     copies.set(value, target);
     for (const [field, item] of entries(value)) {
@@ -84,8 +84,8 @@ function define(target: object, field: Field, value: unknown, enumerable: boolea
 }
 
 /**
- * Makes an empty object of the same class, for callers that look at the class. Returns `undefined` for a class that
- * cannot be copied.
+ * Creates an empty object with the same prototype, so that `instanceof` still works on the copy. Returns `undefined`
+ * for a class that cannot be copied.
  */
 function emptyLike(value: object): object | undefined {
   if (Array.isArray(value)) return [];
@@ -99,8 +99,8 @@ function emptyLike(value: object): object | undefined {
 type Field = string | symbol;
 
 /**
- * Returns all fields of an object, hidden ones too. Of an error also the getters of its class, which would not work on
- * a copy.
+ * Returns all own fields of an object, including non-enumerable ones. For an error, it also reads the getters of its
+ * class, because they would not work on a copy.
  */
 function entries(value: object): readonly (readonly [field: Field, item: unknown])[] {
   if (value instanceof Set) return [...value].map((item) => ["", item]);
@@ -131,14 +131,15 @@ function read(value: object, field: Field): unknown {
   }
 }
 
-/** Masks the name of a field: some objects have URLs for names. */
+/** Masks the name of a field, because some objects use URLs as keys. */
 function maskedField(field: Field): Field {
   return typeof field === "string" && /\W/.test(field) ? maskedText(field) : field;
 }
 
 /**
- * Returns the name by which `isSecret` judges a field. The `key` of an error is that of a lock; the `key` of options is
- * a secret, which the dot says. In a list, an item after a name may be its value.
+ * Returns the name that `isSecret` should check for a field. Fields of objects other than errors get a leading dot, so
+ * that `key` counts as a secret in options but as the lock's key on an error. In an array, the previous item serves as
+ * the name, because names and values may alternate.
  */
 function nameIn(value: object, field: Field): string {
   const name = typeof field === "string" ? field : (field.description ?? "");
@@ -159,7 +160,7 @@ function isUrl(value: object): value is URL | URLSearchParams {
   return value instanceof URL || value instanceof URLSearchParams;
 }
 
-/** True for an error of dlock, of this copy of the package or of another one: it was made without credentials. */
+/** True for an error from any instance of this package. Those are masked when they are created. */
 function isOurs(value: object): boolean {
   return isError(value) && "code" in value && isLockErrorCode(value.code);
 }
@@ -176,8 +177,8 @@ function shown(text: string, name: string): string {
 }
 
 /**
- * Keeps the place, the message and the calls of a stack. Removes a line of source between them, as a module that does
- * not compile has it: it may have secrets.
+ * Masks a stack trace, keeping its location, message and frames. The source line that Node includes for a syntax error
+ * is removed, because it may contain secrets.
  */
 function shownStack(stack: string): string {
   const calls = stack.search(/\n[^\S\n]+at /);

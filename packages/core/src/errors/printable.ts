@@ -1,8 +1,11 @@
-/** Characters that end a line, steer a terminal, or change the direction of the text after them. */
+/** Control characters, line separators and bidirectional text overrides. */
 const steering = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 const short: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
-/** Returns the text as one line, in which such characters are written as in JSON: a key may come from a stranger, and must not forge a line of a log. */
+/**
+ * Escapes control characters in JSON style, so that the string prints as a single line. Keys may come from untrusted
+ * input, and must not be able to forge log lines.
+ */
 export function printable(text: string): string {
   return text.replace(steering, (found) => short[found] ?? `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

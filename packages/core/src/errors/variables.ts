@@ -1,13 +1,19 @@
-/** The values of variables that stand alone in a configuration, and how the user wrote them there. */
+/**
+ * Maps the value of an environment variable to its placeholder, for placeholders that make up a whole configuration
+ * value.
+ */
 const written = new Map<string, string>();
 
-/** Makes errors show `text`, such as `${DB_URL}`, in place of the value of that variable: by mistake it may be a password. */
+/**
+ * Makes errors show the placeholder `text`, such as `${DB_URL}`, instead of the variable's value. A misconfigured
+ * variable may contain a password.
+ */
 export function showAsWritten(value: string, text: string): void {
-  // A URL is masked in its parts, and those that remain say more than the name.
+  // URLs are masked part by part, and what remains of them is more helpful than the variable's name.
   if (!value.includes("://")) written.set(value, text);
 }
 
-/** Returns the text that stands in a configuration for this value of a variable; `undefined` if none does. */
+/** Returns the placeholder that produced this value, or `undefined` if there is none. */
 export function asWritten(value: string): string | undefined {
   return written.get(value);
 }

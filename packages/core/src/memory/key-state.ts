@@ -2,13 +2,13 @@ import { type ClaimRequest, limitConflict } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { DeadlineTimer } from "../time/deadline-timer.js";
 
-/** The time of a place whose claim was not woken yet. */
+/** The `expires` value of a queue entry whose claim has not been woken yet. */
 export const notCalled: number = Number.POSITIVE_INFINITY;
 
 interface MemoryHold {
   request: ClaimRequest;
   readonly token: FencingToken;
-  /** ms since 1970 */
+  /** Unix time in milliseconds, like `expires`. */
   readonly since: number;
   expires: number;
   revoked: boolean;
@@ -17,21 +17,21 @@ interface MemoryHold {
 interface Place {
   readonly request: ClaimRequest;
   wake: () => void;
-  /** ms since 1970 until which a claim that was woken has to take the lock; `Infinity`: it was not woken yet. */
+  /** The Unix time in milliseconds by which the woken claim must acquire the lock, or `notWoken`. */
   calledUntil: number;
 }
 
-/** Everything that a store knows about one key. */
+/** The holders and waiters of one key. */
 export interface KeyState {
-  /** By claim id, in the order in which they were granted. */
+  /** Keyed by claim ID, in the order in which the holds were granted. */
   readonly holds: Map<string, MemoryHold>;
-  /** By claim id, first come first served. Those that were woken come before all others. */
+  /** Keyed by claim ID, in FIFO order. The entries that have been woken are always at the front. */
   readonly queue: Map<string, Place>;
-  /** Looks again when time may change something for those who wait; made for the first of them. */
+  /** Fires when a hold or a woken entry expires, to wake the next waiters. Created when the first waiter arrives. */
   watch: DeadlineTimer | undefined;
 }
 
-/** Counts requests that are ahead of a claim, and knows if the claim can hold the lock beside them. */
+/** Summarizes the requests ahead of a claim, to decide whether the claim can hold the lock together with them. */
 class Ahead {
   #count = 0;
   #allShared = true;
@@ -41,15 +41,13 @@ class Ahead {
     this.#allShared &&= mode === "shared";
   }
 
-  /** Readers beside readers, and as many other holders as the limit says. */
+  /** A shared request is compatible only with shared requests. Any other request needs a free slot under its limit. */
   admits({ mode, limit }: ClaimRequest): boolean {
     return mode === "shared" ? this.#allShared : this.#count < limit;
   }
 }
 
-/**
- * Returns the places at the head of the queue whose claims may take the lock now, all together.
- */
+/** Yields the entries at the head of the queue that can all acquire the lock now. */
 export function* admitted({ holds, queue }: KeyState): Generator<[id: string, place: Place]> {
   const ahead = new Ahead();
   for (const { request } of holds.values()) ahead.add(request);
@@ -60,7 +58,10 @@ export function* admitted({ holds, queue }: KeyState): Generator<[id: string, pl
   }
 }
 
-/** True if a claim may take the lock now: nobody before it is in its way. A claim without a place comes last. */
+/**
+ * True if the claim is compatible with all holders and all waiters ahead of it. A claim that is not queued counts as
+ * last.
+ */
 export function mayEnter({ holds, queue }: KeyState, id: string, wanted: ClaimRequest): boolean {
   if (holds.size === 0 && queue.size === 0) return true;
   const ahead = new Ahead();
@@ -72,14 +73,14 @@ export function mayEnter({ holds, queue }: KeyState, id: string, wanted: ClaimRe
   return ahead.admits(wanted);
 }
 
-/** Throws `LockConfigError` if others use the key with another limit. */
+/** Throws `LockConfigError` if the key is already in use with a different limit. */
 export function checkLimit({ holds, queue }: KeyState, wanted: ClaimRequest): void {
-  // All of them have the same limit.
+  // All holders and waiters have the same limit, so checking one is enough.
   const [other] = holds.size > 0 ? holds.values() : queue.values();
   if (other !== undefined && other.request.limit !== wanted.limit) throw limitConflict(wanted, other.request.limit);
 }
 
-/** Removes the holds and the places whose time is over at `now` (ms since 1970). */
+/** Removes the holds and queue entries that have expired at `now`, a Unix time in milliseconds. */
 export function removeExpired({ holds, queue }: KeyState, now: number): void {
   for (const [id, { expires }] of holds) if (expires <= now) holds.delete(id);
   for (const [id, { calledUntil }] of queue) {
@@ -88,7 +89,7 @@ export function removeExpired({ holds, queue }: KeyState, now: number): void {
   }
 }
 
-/** Returns the next time (ms since 1970) at which a hold or a place ends; `Infinity`: none does. */
+/** Returns the Unix time in milliseconds at which the next hold or queue entry expires, or `Infinity` if none does. */
 export function nextExpiry({ holds, queue }: KeyState): number {
   let next = Number.POSITIVE_INFINITY;
   for (const { expires } of holds.values()) next = Math.min(next, expires);

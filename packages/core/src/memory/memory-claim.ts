@@ -6,16 +6,20 @@ import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import type { MemoryStore } from "./memory-store.js";
 
-/** A claim to a lock in a memory store. */
+/** A claim on a lock in a `MemoryStore`. */
 export class MemoryClaim implements LeaseClaim {
   readonly #store: MemoryStore;
   readonly #request: ClaimRequest;
-  holder: string | undefined;
+  #holder: string | undefined;
   #released = false;
 
   constructor(store: MemoryStore, request: ClaimRequest) {
     this.#store = store;
     this.#request = request;
+  }
+
+  get holder(): string | undefined {
+    return this.#holder;
   }
 
   get revoked(): boolean {
@@ -28,7 +32,7 @@ export class MemoryClaim implements LeaseClaim {
       throw new LockBackendError("the attempt came after its deadline", { key: this.#request.key, retryable: true });
     }
     const token = this.#store.tryAcquire(this.#request);
-    this.holder = token === undefined ? this.#store.holderOf(this.#request.key) : undefined;
+    this.#holder = token === undefined ? this.#store.holderOf(this.#request.key) : undefined;
     return token;
   }
 

@@ -5,27 +5,31 @@ import { LockConfigError } from "../errors/errors.js";
 import { memoryProvider, memoryStore } from "./memory-provider.js";
 import type { MemoryStore } from "./memory-store.js";
 
-/** All copies of this package in a thread have the same stores. The number is that of their layout. */
+/**
+ * A global symbol, so that all instances of this package in a thread share the named stores. The number is the layout
+ * version.
+ */
 const stores = Symbol.for("@dlock/core/memory/1");
 const shared = globalThis as { [stores]?: Map<string, MemoryStore> };
 
 /**
- * Makes the provider for a URL: `memory:` has a store of its own, `memory:name` shares one with all of this thread that
- * use the same name.
+ * Creates the provider for a `memory:` URL. Plain `memory:` gets a private store, while `memory:name` shares its store
+ * with every provider in this thread that uses the same name.
  */
 export function createProvider(entry: ProviderEntry): LockProvider {
   checkFields("memory:", entry, ["url"]);
   const name = nameIn(checkText("url", entry.url, undefined, Number.POSITIVE_INFINITY).trim());
   if (name === "") return memoryProvider();
-  const named = (shared[stores] ??= new Map());
+  shared[stores] ??= new Map();
+  const named = shared[stores];
   const store = named.get(name) ?? memoryStore();
   named.set(name, store);
   return memoryProvider({ store });
 }
 
 /**
- * Decodes the name, because a `URL` object encodes characters that a string may have as they are: both have to name the
- * same store.
+ * Extracts and percent-decodes the store's name. A `URL` object encodes characters that a string may contain literally,
+ * and both forms must select the same store.
  */
 function nameIn(url: string): string {
   const [, name] = /^memory:(?:\/\/)?([^?#]*)$/i.exec(url) ?? [];

@@ -19,25 +19,48 @@ const guarantees: Guarantees = {
 
 /** The options of `memoryProvider`. */
 export interface MemoryOptions {
-  /** Returns ms since 1970: the clock of leases and tokens. Default: one that never jumps. */
+  /** The clock for leases and fencing tokens, which returns Unix time in milliseconds. Default: a monotonic clock. */
   readonly now?: (() => number) | undefined;
-  /** A store that several providers share. Its own clock counts then, not `now`. */
+  /** A store from `memoryStore` to share with other providers. The store has its own clock, so `now` is ignored. */
   readonly store?: MemoryStore | undefined;
 }
 
-/** The ms since 1970 at which the monotonic clock began. Fake timers replace it together with the clock, or leave it out. */
+/**
+ * The Unix time at which the monotonic clock started. It is read on every call, because fake timers either replace it
+ * along with the clock or omit it.
+ */
 const timeOrigin = (): number | undefined =>
   typeof performance.timeOrigin === "number" ? performance.timeOrigin : undefined;
 const originAtLoad = timeOrigin() ?? Date.now() - performance.now();
 
-/** Makes a store for several providers, which then compete as clients of one server do. */
+/**
+ * Creates a store that several providers can share. They then contend for locks like clients of the same server.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { memoryProvider, memoryStore } from "@dlock/core/memory";
+ *
+ * const store = memoryStore();
+ * const first = await createLocks(memoryProvider({ store }));
+ * const second = await createLocks(memoryProvider({ store }));
+ * ```
+ */
 export function memoryStore(options: Pick<MemoryOptions, "now"> = {}): MemoryStore {
   return new MemoryStore(options.now ?? (() => (timeOrigin() ?? originAtLoad) + monotonicNow()));
 }
 
 /**
- * Makes a provider of locks within this process: first come first served, with leases and fencing tokens, and without
- * any server.
+ * Creates an in-memory provider with FIFO order, leases and fencing tokens. It needs no server, and does not exclude
+ * other processes.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { memoryProvider } from "@dlock/core/memory";
+ *
+ * const locks = await createLocks(memoryProvider());
+ * ```
  */
 export function memoryProvider(options: MemoryOptions = {}): LockProvider {
   const store = options.store ?? memoryStore(options);

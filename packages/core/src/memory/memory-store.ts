@@ -7,33 +7,39 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { admitted, checkLimit, type KeyState, mayEnter, nextExpiry, notCalled, removeExpired } from "./key-state.js";
 import { TokenCounter } from "./token-counter.js";
 
-// ms in which a claim that was woken has to take the lock. One that does not is stopped or gone: the next one is woken.
+/**
+ * How long a woken claim has to acquire the lock. After that it is considered stalled or gone, and the next claim is
+ * woken.
+ */
 const claimWindow = 1_000;
-/** ms between two searches for dead holders, at least. */
+/** The minimum delay before a sweep for expired holds. */
 const shortestSweep = 100;
 
-/** The state that memory providers share, as a server would keep it: every method is one atomic step. */
+/** The lock state that memory providers share. It plays the role of the server: each method is one atomic operation. */
 export class MemoryStore {
   readonly #keys = new TransientMap<string, KeyState>();
   readonly #now: () => number;
   readonly #tokens = new TokenCounter();
-  /** One for all keys that nobody waits for: most holds are over long before their time. */
+  /** One timer serves all keys without waiters, because most holds are released long before they expire. */
   readonly #sweeper = new DeadlineTimer(() => this.#sweep(), { background: true });
-  /** ms since 1970 */
+  /** Unix time in milliseconds. */
   #nextSweep = Number.POSITIVE_INFINITY;
 
-  /** `now` returns ms since 1970: the clock of leases and tokens. */
+  /** `now` is the clock for leases and fencing tokens, and returns Unix time in milliseconds. */
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  /** Takes the lock, or starts the lease anew for a claim that holds it. Returns `undefined` when it is not free. */
+  /**
+   * Acquires the lock, or restarts the lease if the claim already holds it. Returns `undefined` if the lock is not
+   * available.
+   */
   tryAcquire(request: ClaimRequest): FencingToken | undefined {
     const { key, id } = request;
     const now = this.#now();
     const state = this.#state(key);
     const place = state.queue.get(id);
-    // A claim that was woken has come, however late.
+    // A woken claim that arrives late keeps its turn, as long as its entry has not been removed yet.
     if (place !== undefined && place.calledUntil !== notCalled) place.calledUntil = now + claimWindow;
     removeExpired(state, now);
     checkLimit(state, request);
@@ -51,15 +57,15 @@ export class MemoryStore {
     return mine?.token;
   }
 
-  /** Returns the label of the first holder. */
+  /** Returns the owner of the oldest hold. */
   holderOf(key: string): string | undefined {
     const [first] = this.#keys.get(key)?.holds.values() ?? [];
     return first?.request.owner;
   }
 
   /**
-   * Calls `wake` when the claim may take the lock, at once if it may now or has no place. Returns a function that
-   * cancels this.
+   * Calls `wake` when the claim can acquire the lock. Calls it immediately if it already can, or if the claim is not
+   * queued. Returns a function that cancels the wait.
    */
   awaitTurn({ key, id }: ClaimRequest, wake: () => void): () => void {
     const state = this.#keys.get(key);
@@ -71,7 +77,7 @@ export class MemoryStore {
     };
   }
 
-  /** Restarts the lease at `ttl` ms. This method and the next two return false for a claim that does not hold the lock. */
+  /** Restarts the lease at `ttl` ms. Returns false if the claim does not hold the lock, or its hold was revoked. */
   renew({ key, id }: ClaimRequest, ttl: number): boolean {
     return this.#change(key, ({ holds }, now) => {
       const mine = holds.get(id);
@@ -81,6 +87,7 @@ export class MemoryStore {
     });
   }
 
+  /** Turns the claim's hold into a shared hold. Returns false if the claim does not hold the lock. */
   downgrade({ key, id }: ClaimRequest): boolean {
     return this.#change(key, ({ holds }) => {
       const mine = holds.get(id);
@@ -89,6 +96,7 @@ export class MemoryStore {
     });
   }
 
+  /** Makes all later tokens of the key larger than `floor`. Returns false if the claim does not hold the lock. */
   raise({ key, id }: ClaimRequest, floor: FencingToken): boolean {
     return this.#change(key, ({ holds }, now) => {
       const held = holds.has(id);
@@ -97,7 +105,7 @@ export class MemoryStore {
     });
   }
 
-  /** Removes the hold or the place of the claim. */
+  /** Removes the claim's hold or queue entry. */
   release({ key, id }: ClaimRequest): void {
     this.#change(key, ({ holds, queue }) => {
       holds.delete(id);
@@ -105,7 +113,7 @@ export class MemoryStore {
     });
   }
 
-  /** Removes all holds of the key. Returns false when there was none. */
+  /** Removes all holds of the key. Returns false if it had none. */
   forceRelease(key: string): boolean {
     return this.#change(key, ({ holds }) => {
       const held = holds.size > 0;
@@ -114,11 +122,12 @@ export class MemoryStore {
     });
   }
 
-  /** Lets the hold with this token be renewed no more. */
+  /** Marks the hold with this token as revoked, so that its next renewal fails. */
   revoke(key: string, token: FencingToken): void {
     for (const hold of this.#keys.get(key)?.holds.values() ?? []) hold.revoked ||= hold.token === token;
   }
 
+  /** True if the claim holds the lock and its hold has been revoked. */
   isRevoked({ key, id }: ClaimRequest): boolean {
     return this.#keys.get(key)?.holds.get(id)?.revoked === true;
   }
@@ -130,6 +139,7 @@ export class MemoryStore {
     });
   }
 
+  /** Returns the key's current holders and waiters. */
   inspect(key: string): LockStatus {
     const state = this.#keys.get(key);
     if (state === undefined) return { key, holders: [], waiters: [] };
@@ -148,7 +158,7 @@ export class MemoryStore {
     return this.#keys.entries().map(([key]) => key);
   }
 
-  /** The number of those keys. */
+  /** The number of keys that have a holder or a waiter. */
   get size(): number {
     return this.#keys.size;
   }
@@ -170,10 +180,7 @@ export class MemoryStore {
     return result;
   }
 
-  /**
-   * Wakes all at the head of the queue that may take the lock now, and sets a timer for the next time at which that may
-   * change.
-   */
+  /** Wakes the waiters at the head of the queue that can acquire the lock now, and sets a timer for the next expiry. */
   #wakeNext(key: string, state: KeyState, now: number): void {
     const { holds, queue } = state;
     if (queue.size === 0) {
@@ -198,7 +205,10 @@ export class MemoryStore {
     this.#nextSweep = Number.POSITIVE_INFINITY;
   }
 
-  /** Plans to look for dead holders at `end` (ms since 1970): keys that nobody asks for again must not stay in memory. */
+  /**
+   * Schedules a sweep for the Unix time `expiry`. Without it, an expired hold whose key is never used again would leak
+   * memory.
+   */
   #sweepAt(end: number, now: number): void {
     if (end >= this.#nextSweep) return;
     this.#nextSweep = end;

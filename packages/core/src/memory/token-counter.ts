@@ -1,12 +1,15 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 
-/** Gives fencing tokens that grow, also after a restart of the process: they follow the clock, in µs. */
+/**
+ * Issues monotonic fencing tokens. They follow the clock in microseconds, so they keep increasing after a process
+ * restart.
+ */
 export class TokenCounter {
   #last = 0n;
-  /** The floors of those keys whose tokens have to be larger than the clock makes them. */
+  /** The floors of the keys that `raise` has moved ahead of the clock. */
   readonly #floors = new Map<string, FencingToken>();
 
-  /** Returns a token that is larger than all before it, and larger than the floor of the key. `now`: ms since 1970. */
+  /** Returns a token that is larger than the key's earlier tokens and its floor. `now` is Unix time in milliseconds. */
   next(key: string, now: number): FencingToken {
     const clock = micros(now);
     this.#last = this.#last < clock ? clock : this.#last + 1n;

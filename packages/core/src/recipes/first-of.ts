@@ -6,14 +6,19 @@ import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** ms after which one lock more is waited for, at most: most holds are short, and each wait takes a place in a queue. */
+/**
+ * The maximum delay before waiting for one more key. Waits are staggered because most holds are short, and each wait
+ * takes a queue entry.
+ */
 const patience = 250;
-/** The number of locks that are waited for at the same time, at most: with some backends, each wait takes a connection. */
+/** Concurrent waits are limited because each one takes a connection on some backends. */
 const most = 8;
 
 /**
- * Runs the task under the first lock that is to be had, and resolves with its result and the place of the lock in `keys`. The holder of one of them may
- * have died or take long, so it waits for more and more of them. Rejects as `withLock` does; with `LockReentryError` only if the caller holds all of those.
+ * Runs the task under whichever lock is acquired first, and resolves with the result and that lock's index in `keys`.
+ * It starts with the first key and gradually waits for more, because any one holder may be slow or may have crashed.
+ *
+ * Rejects like `withLock`, but with `LockReentryError` only if the caller already holds every key that was tried.
  */
 export async function withFirstOf<Result>(
   locks: Locks,
@@ -30,14 +35,14 @@ export async function withFirstOf<Result>(
     const terms = { ...options, waitTimeout: left, signal: over.signal };
     try {
       return await locks.withLock(keys[place] as string, terms, async (lock) => {
-        // Two may become free in the same moment.
+        // Two locks may be granted at the same moment. Only the first runs the task.
         if (taken !== undefined) return undefined;
         taken = place;
         over.abort(new Error("another lock was free"));
         return task(lock, place);
       });
     } catch (error) {
-      // The time is the same for all.
+      // All waits share one deadline, so one failure ends them all. Only a reentry error is specific to its key.
       if (!hasCode(error, "LOCK_REENTRY")) over.abort(error);
       throw error;
     }
@@ -46,7 +51,7 @@ export async function withFirstOf<Result>(
   const waits: Promise<Result | undefined>[] = [];
   while (waits.length < Math.min(keys.length, most) && taken === undefined && !over.signal.aborted) {
     const wait = take(waits.length);
-    // Its error is looked at when all have settled.
+    // The error is handled below, after all waits have settled.
     wait.catch(() => {}).finally(() => settled.abort());
     waits.push(wait);
     await delay(Math.min(patience, (waitTimeout ?? patience * most) / most), {
@@ -56,7 +61,7 @@ export async function withFirstOf<Result>(
   }
   const outcomes = await Promise.allSettled(waits);
   stop?.();
-  // The signal was aborted before the call.
+  // No wait was started, because the signal had already been aborted.
   if (waits.length === 0) throw over.signal.reason;
   if (taken !== undefined) return { place: taken, result: (await waits[taken]) as Result };
   const reasons = outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason as unknown);

@@ -11,51 +11,74 @@ import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** The options of `leader`. All times are ms. As in Kubernetes, `lease` > `renewDeadline` > 1.2 × `retry`. */
+/**
+ * The options of `leader`. Durations are in milliseconds. As in Kubernetes, `lease` > `renewDeadline` > 1.2 × `retry`.
+ */
 export interface LeaderOptions {
-  /** ms for which a dead leader keeps the others out; default 15 000. */
+  /** How long a crashed leader blocks the election of a new one. Default: 15,000. */
   readonly lease?: number | undefined;
   /**
-   * ms for which a leader that cannot renew goes on leading; default 10 000. A quorum or a migration with a ZooKeeper among
-   * its members renews by itself: there the leader goes on while the lock is certain.
+   * How long a leader keeps leading without a successful renewal. Default: 10,000. A quorum or migration that includes
+   * ZooKeeper renews its own locks, so there the leader continues for as long as the lock is certain.
    */
   readonly renewDeadline?: number | undefined;
-  /** ms between two renewals of a leader, and between two looks of an observer; default 2 000. */
+  /** The interval between a leader's renewals, and between an observer's polls. Default: 2,000. */
   readonly retry?: number | undefined;
-  /** A label for people and observers; default `host:pid`. */
+  /** A label that identifies this process to observers. Default: `host:pid`. */
   readonly owner?: string | undefined;
 }
 
-/** One period in which this process leads. */
+/** A period during which this process is the leader. */
 export interface Term {
   /**
-   * A token that is larger in every term, of every process. A resource that checks it can refuse writes of an earlier
-   * leader.
+   * Increases with every term, across all processes. A resource that checks it can reject writes from a former leader.
    */
   readonly fencingToken: FencingToken;
-  /** Aborts when the term ends before `resign`. While this process runs, that is before anybody else can lead. */
+  /**
+   * Aborts if the term ends before `resign` is called. Unless this process is stalled, that happens before another
+   * process can become the leader.
+   */
   readonly signal: Signal;
-  /** Throws `LockLostError` unless the term certainly goes on for `marginMs` more. */
+  /** Throws `LockLostError` unless the term is certain to last for another `marginMs`. */
   throwIfOver(marginMs?: number): void;
-  /** Ends the term. Idempotent. The end of the loop body does it too. */
+  /** Ends the term. Idempotent, and called automatically at the end of each iteration over `terms()`. */
   resign(): Promise<void>;
 }
 
-/** An election, as one process sees it. */
+/** One process's handle on a leader election. */
 export interface Election {
   /**
-   * Campaigns, and yields a term each time this process becomes the leader. Resigns the term at the end of the loop
-   * body. Ends when `signal` aborts. Goes on while the backend fails. Rejects with `LockClosedError`, and with errors
-   * after which no retry can succeed.
+   * Campaigns for leadership, and yields a term each time this process wins. The term is resigned at the end of the
+   * loop body, and the iteration ends when `signal` aborts. Transient backend failures are retried. Rejects with
+   * `LockClosedError` or any other non-retryable error.
    */
   terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Term>;
-  /** Resolves with the present leader; `undefined`: nobody leads. */
+  /** Resolves with the current leader, or with `undefined` if there is none. */
   current(): Promise<HolderStatus | undefined>;
-  /** Yields the present leader, and the new one after every change, until `signal` aborts. */
+  /**
+   * Yields the current leader, and then each change of leader, until `signal` aborts. Yields `undefined` when there is
+   * no leader.
+   */
   observe(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<HolderStatus | undefined>;
 }
 
-/** Returns the election among all processes that use the same `name`. Throws `LockConfigError`. */
+/**
+ * Creates a leader election among all processes that use the same `name`. This process becomes a candidate when it
+ * iterates over `terms()`. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { setTimeout as sleep } from "node:timers/promises";
+ * import { leader } from "@dlock/core/recipes";
+ *
+ * for await (const term of leader(locks, "scheduler").terms()) {
+ *   while (!term.signal.aborted) {
+ *     console.log("Leading with token", term.fencingToken);
+ *     await sleep(1_000);
+ *   }
+ * }
+ * ```
+ */
 export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election {
   checkKey(name, "name");
   const settings = checkLeader(options);
@@ -100,7 +123,7 @@ async function* campaign(
   while (!signal?.aborted) {
     let lock: Lock;
     try {
-      // A campaign has no time limit, even if the locks have a default for other waits.
+      // A campaign waits forever, even if `createLocks` set a default `waitTimeout`.
       lock = await locks.acquire(name, { ttl: lease, owner, signal, waitTimeout: Number.POSITIVE_INFINITY });
     } catch (error) {
       if (signal?.aborted) return;
@@ -122,8 +145,11 @@ class LeaderTerm implements Term {
   readonly #settings: Settings;
   readonly #over = new AbortController();
   readonly #ended = new AbortController();
-  #stop: () => void = () => {};
-  /** Monotonic ms before the last renewal that succeeded. A session goes on for longer than that without one. */
+  readonly #stop: () => void = () => {};
+  /**
+   * When the last successful renewal was sent. The term tracks this itself, because a session can outlive
+   * `renewDeadline` without a renewal.
+   */
   #renewedAt = monotonicNow();
   #isRenewing = false;
 
@@ -157,7 +183,7 @@ class LeaderTerm implements Term {
     await awaitConfirmation(this.#lock.release());
   }
 
-  /** ms for which the term goes on without a renewal. */
+  /** How much longer the term lasts without another renewal. */
   get #left(): number {
     return this.#renewedAt + this.#settings.renewDeadline - monotonicNow();
   }
@@ -176,10 +202,7 @@ class LeaderTerm implements Term {
     }
   }
 
-  /**
-   * Renews once at a time: a server that does not answer gets no further request meanwhile. A failure needs no
-   * handling, because the deadline does not move then.
-   */
+  /** Renews the lock, with at most one request in flight, so that requests do not pile up on an unresponsive server. */
   async #renew(): Promise<void> {
     if (this.#isRenewing) return;
     this.#isRenewing = true;
@@ -188,7 +211,7 @@ class LeaderTerm implements Term {
       await this.#lock.extend();
       this.#renewedAt = askedAt;
     } catch {
-      // The term ends by itself when this goes on.
+      // `#renewedAt` stays unchanged, so the term ends at `renewDeadline` if the failures continue.
     }
     this.#isRenewing = false;
   }
@@ -206,7 +229,7 @@ async function* observe(
   every: number,
   signal: Signal | undefined,
 ): AsyncGenerator<HolderStatus | undefined, void, void> {
-  let last: FencingToken | undefined | "nobody looked yet" = "nobody looked yet";
+  let last: FencingToken | undefined | "not polled yet" = "not polled yet";
   while (!signal?.aborted) {
     try {
       const holder = await current();

@@ -19,34 +19,36 @@ import { LatencyEstimate } from "../time/latency-estimate.js";
 import { onAbort } from "../time/on-abort.js";
 import { withFirstOf } from "./first-of.js";
 
-/** `withAnyStripe` keeps the key of each stripe in memory, and may try them all. */
+/** `withAnyStripe` keeps every stripe's key in memory, and may try all of them. */
 const maxSearchedStripes = 1_000_000;
 
-/** The value that a task of `withAnyStripe` returns to run again under another stripe. */
+/** Return this from a `withAnyStripe` task to run the task again under another stripe. */
 export const nextStripe: unique symbol = Symbol("the next stripe");
 
-/** The work that is done under one of the stripes. `stripe`: its number, from 0. */
+/** A task that runs under the lock of one stripe. `stripe` is the stripe's zero-based index. */
 export type StripeTask<Result> = (lock: Lock, stripe: number) => Result | PromiseLike<Result>;
 
 /**
- * One lock that many calls want, split into `stripes` locks. Each guards a part of the resource, as in a striped map,
- * so fewer calls wait for each.
+ * A contended lock that is split into several locks, known as lock striping. Each stripe guards part of the resource,
+ * so fewer callers wait for each lock.
  */
 export interface Striped {
   /** The number of stripes. */
   readonly stripes: number;
-  /** Returns the number of the stripe of a key, from 0. It is the same in every process. */
+  /** Returns the zero-based index of the stripe that a key hashes to. It is the same in every process. */
   stripeOf(key: string): number;
-  /** Returns the key of the lock of a stripe, without the prefix of the locks. */
+  /** Returns a stripe's lock key, without the prefix of the `Locks` instance. */
   keyOf(stripe: number): string;
-  /** Runs the task under the stripe of the key, as `Locks.withLock` does. */
+  /** Runs the task under the lock of the key's stripe, like `Locks.withLock`. */
   withLock<Result>(key: string, task: Task<Result>): Promise<Result>;
   withLock<Result>(key: string, options: AcquireOptions | undefined, task: Task<Result>): Promise<Result>;
   /**
-   * Runs the task under any stripe: under a free one if there is one, otherwise under the first that is to be had. A
-   * task that returns `nextStripe` runs again under the next stripe. Resolves with `undefined` when it returned that
-   * for every stripe. `waitTimeout` is the limit for all of them together; a default of `createLocks` counts for each wait.
-   * Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
+   * Runs the task under any stripe: a free one if possible, otherwise the first that becomes free. If the task returns
+   * `nextStripe`, it runs again under another stripe; if it does so for every stripe, the call resolves with
+   * `undefined`.
+   *
+   * `waitTimeout` limits the total waiting time, whereas a default set in `createLocks` applies to each wait
+   * separately. Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
    */
   withAnyStripe<Result>(task: StripeTask<Result>): Promise<Exclude<Result, typeof nextStripe> | undefined>;
   withAnyStripe<Result>(
@@ -55,7 +57,18 @@ export interface Striped {
   ): Promise<Exclude<Result, typeof nextStripe> | undefined>;
 }
 
-/** Splits the lock `name` into stripes. Every process has to use the same number of them. Throws `LockConfigError`. */
+/**
+ * Splits the lock `name` into `stripes` locks, to reduce contention. Every process must use the same number of stripes.
+ * Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { striped } from "@dlock/core/recipes";
+ *
+ * const accounts = striped(locks, "accounts", 16);
+ * await accounts.withLock("customer:42", () => console.log("Updating customer 42"));
+ * ```
+ */
 export function striped(locks: Locks, name: string, stripes: number): Striped {
   if (!Number.isSafeInteger(stripes) || stripes < 1) {
     throw new LockConfigError("stripes", stripes, "a whole number from 1", name);
@@ -89,7 +102,10 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
   };
 }
 
-/** Throws `LockConfigError` if the longest key is too long with the prefix of the locks, which only they know. */
+/**
+ * Throws `LockConfigError` if the longest key exceeds the length limit once it is prefixed. Only `locks` knows its
+ * prefix, so the check goes through `prefixed`.
+ */
 function checkRoom(locks: Locks, longest: string): void {
   try {
     locks.prefixed(longest);
@@ -99,7 +115,10 @@ function checkRoom(locks: Locks, longest: string): void {
   }
 }
 
-/** Runs the task as `withAnyStripe` does. `keys`: the locks of the stripes. */
+/**
+ * Implements `withAnyStripe`: tries each stripe without waiting, and then waits for the busy ones. `keys` has one lock
+ * key per stripe.
+ */
 async function anyStripe(
   locks: Locks,
   name: string,
@@ -112,7 +131,7 @@ async function anyStripe(
   let askedAt = monotonicNow();
   let answered = false;
   let isTrying = true;
-  // The time is for waiting, not for the task.
+  // `waitTimeout` covers only waiting, so the deadline is postponed by the task's duration.
   const run = (stripe: number) => async (lock: Lock) => {
     answered = true;
     timer.clear();
@@ -129,20 +148,22 @@ async function anyStripe(
   const timer = new DeadlineTimer(() => over.abort(timeOut(name, waitTimeout, isAnswering())), { background: false });
   timer.set(end);
   const stop = options.signal && onAbort(options.signal, () => over.abort(options.signal?.reason));
-  // Starts with a random stripe: if all calls began with the same one, they would wait for that one.
+  // Start at a random stripe, or all calls would contend for the same one.
   const start = Math.floor(Math.random() * keys.length);
   let busy: number[] = [];
   try {
     const order = keys.map((_key, index) => (start + index) % keys.length);
     for (const [index, stripe] of order.entries()) {
-      [askedAt, answered] = [monotonicNow(), false];
+      askedAt = monotonicNow();
+      answered = false;
       try {
         const done = await locks.tryWithLock(keys[stripe] as string, { ...options, signal: over.signal }, run(stripe));
         if (done !== undefined && done.result !== nextStripe) return done.result;
         if (done !== undefined) continue;
         latency.answered(monotonicNow() - askedAt);
       } catch (error) {
-        // Those who wait survive a short outage. A silent backend is not asked about the other stripes.
+        // On a transient failure, stop trying stripes and start waiting for them, because a wait survives a short
+        // outage.
         if (answered || over.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
         busy = busy.concat(order.slice(index));
         break;
@@ -167,10 +188,11 @@ async function anyStripe(
         run(busy[index] as number)(lock),
       );
       if (result !== nextStripe) return result;
-      // Not with the first one again, which took longer.
-      busy.push(...busy.splice(0, place + 1).slice(0, place));
+      // Drop the stripe that was just used, and move the stripes before it to the back: they were slower to become
+      // free.
+      busy = [...busy.slice(place + 1), ...busy.slice(0, place)];
     } catch (error) {
-      // What the task threw is passed on as it is.
+      // Errors thrown by the task are passed on unchanged.
       if (answered || !hasCode(error, "LOCK_TIMEOUT")) throw error;
       throw timeOut(name, waitTimeout ?? error.waitTimeout, true, error.holder);
     }
@@ -178,15 +200,18 @@ async function anyStripe(
   return undefined;
 }
 
-/** A part of all stripes. */
+/** This process's random offset into the stripes, as a fraction of their number. */
 const ownPart = Math.random();
 
-/** All calls of a process wait for the same stripes, after the first one of each: they share the place in the queue, and the connection. */
+/**
+ * Defines the order in which this process waits for further stripes. All its calls use the same order after their first
+ * stripe, so they can share queue entries and connections.
+ */
 function rankOf(stripe: number, stripes: number): number {
   return (stripe + Math.floor(ownPart * stripes)) % stripes;
 }
 
-/** Returns the deadline in monotonic ms; `Infinity` for a call that has the default of the locks, or does not wait. */
+/** Returns the monotonic deadline, or `Infinity` if the call does not wait or uses the default from `createLocks`. */
 function endOf(name: string, waitTimeout = 0): number {
   return checkDuration("waitTimeout", waitTimeout, 0, name) === 0
     ? Number.POSITIVE_INFINITY
@@ -199,7 +224,7 @@ function timeOut(name: string, waitTimeout = 0, answered: boolean, holder?: stri
   return new LockBackendError(message, { key: name, retryable: true });
 }
 
-/** FNV-1a, 32 bits, over code units. */
+/** The 32-bit FNV-1a hash of a string's UTF-16 code units. */
 function hash(text: string): number {
   let sum = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);

@@ -1,6 +1,9 @@
 import { isLockError } from "../errors/errors.js";
 
-/** Returns the `error.type` of a call or hold that failed. Any other reason than an error of dlock is that of the caller's signal. */
+/**
+ * Returns the `error.type` attribute for a failed call or hold. A reason that is not a dlock error comes from the
+ * caller's abort signal.
+ */
 export function errorType(reason: unknown): string {
   return isLockError(reason) ? reason.code : "ABORTED";
 }

@@ -1,9 +1,11 @@
 import { fitsPattern } from "../contract/key-pattern.js";
 
-/** The most patterns that are derived from keys. Keys may begin with the name of a customer. */
+/**
+ * Limits the cardinality of patterns derived from keys, because a key may start with a customer's name, for example.
+ */
 const mostDerived = 100;
 
-/** Finds the pattern of a key. The patterns are few, however many keys there are. */
+/** Maps keys to a bounded number of patterns, for use as low-cardinality attributes. */
 export class KeyPatterns {
   readonly given: readonly string[];
   readonly #derived = new Set<string>();
@@ -12,7 +14,10 @@ export class KeyPatterns {
     this.given = [...given];
   }
 
-  /** Returns the first given pattern that fits; otherwise `stock:*` for `stock:42`; otherwise `*`. */
+  /**
+   * Returns the first configured pattern that matches. Otherwise derives one, such as `stock:*` for `stock:42`, and
+   * falls back to `*`.
+   */
   of(key: string): string {
     const given = this.given.find((pattern) => fitsPattern(pattern, key));
     if (given !== undefined) return given;

@@ -3,11 +3,11 @@ import { errorType } from "./error-type.js";
 import type { KeyPatterns } from "./key-patterns.js";
 import type { Attributes, MeterLike } from "./open-telemetry.js";
 
-/** Seconds. The default buckets of OpenTelemetry are made for ms. */
+/** Histogram boundaries in seconds. OpenTelemetry's default buckets assume milliseconds. */
 const buckets = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 const outcomes = ["ran", "skipped", "failed"] as const;
 
-/** Returns listeners that count and time the events of locks. */
+/** Returns listeners that record lock events in counters and histograms. */
 export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockListeners {
   const counter = (name: string, description: string) => meter.createCounter(name, { description });
   const histogram = (name: string, description: string) =>
@@ -25,7 +25,8 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
   });
   const about = (key: string): Attributes => ({ "dlock.pattern": patterns.of(key) });
 
-  // Prometheus sees a counter grow only if it was there before.
+  // Initialize the counters to 0, because Prometheus does not see the first increase of a series that did not exist
+  // before.
   for (const request of ["acquire", "renew", "release"]) failures.add(0, { "dlock.request": request });
   for (const pattern of patterns.given) {
     for (const outcome of outcomes) ticks.add(0, { "dlock.pattern": pattern, "dlock.outcome": outcome });

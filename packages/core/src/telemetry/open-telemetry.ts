@@ -7,19 +7,19 @@ interface InstrumentOptions {
   readonly advice?: { readonly explicitBucketBoundaries: number[] };
 }
 
-/** The members that dlock uses of a `Meter` of `@opentelemetry/api` 1.9 or later. */
+/** The subset of `Meter` from `@opentelemetry/api` 1.9 or later that dlock uses. */
 export interface MeterLike {
   createCounter(name: string, options: InstrumentOptions): { add(value: number, attributes: Attributes): void };
   createHistogram(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
   createGauge(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
 }
 
-/** The members that dlock uses of a `Tracer` of `@opentelemetry/api`. */
+/** The subset of `Tracer` from `@opentelemetry/api` that dlock uses. */
 export interface TracerLike {
   startSpan(name: string, options: { readonly startTime: number; readonly attributes: Attributes }): SpanLike;
 }
 
-/** The members that dlock uses of a `Span` of `@opentelemetry/api`. */
+/** The subset of `Span` from `@opentelemetry/api` that dlock uses. */
 export interface SpanLike {
   isRecording(): boolean;
   setAttribute(name: string, value: string): unknown;

@@ -3,16 +3,19 @@ import type { CallInfo, HoldInfo, LockListeners } from "../api/events.js";
 import { errorType } from "./error-type.js";
 import type { Attributes, SpanLike, TracerLike } from "./open-telemetry.js";
 
-/** `SpanStatusCode.ERROR` of OpenTelemetry. */
+/** OpenTelemetry's `SpanStatusCode.ERROR`. */
 const errorStatus = 2;
 
 interface TracedHold {
   readonly span: SpanLike;
-  /** The async context of the call that got the lock. The span of the release has its parent there. */
+  /**
+   * The async context of the call that acquired the lock. The release span is started in it, so that it gets the same
+   * parent.
+   */
   readonly context: AsyncResource;
 }
 
-/** Returns listeners that make a span of each wait, hold and release. Their parent is the active span of the call. */
+/** Returns listeners that create a span for each wait, hold and release, as children of the caller's active span. */
 export function spanListeners(tracer: TracerLike, about: (call: CallInfo) => Attributes): LockListeners {
   const holds = new Map<string, TracedHold>();
   const idOf = ({ key, fencingToken }: HoldInfo) => `${fencingToken} ${key}`;
@@ -37,7 +40,7 @@ export function spanListeners(tracer: TracerLike, about: (call: CallInfo) => Att
   return {
     acquired(hold) {
       start("dlock wait", hold, hold.waited).end(Date.now());
-      // A reentrant call shares the hold, and its span.
+      // A reentrant call shares the existing hold and its span.
       if (holds.has(idOf(hold))) return;
       const span = start("dlock hold", hold, 0);
       if (!span.isRecording()) return;
@@ -54,7 +57,7 @@ export function spanListeners(tracer: TracerLike, about: (call: CallInfo) => Att
   };
 }
 
-/** Ends the span as failed. It gets no message, because messages name the key. */
+/** Ends the span with an error status. The error's message is omitted, because it would reveal the key. */
 function fail(span: SpanLike, reason: unknown): void {
   span.setAttribute("error.type", errorType(reason));
   span.setStatus({ code: errorStatus });

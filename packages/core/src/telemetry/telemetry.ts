@@ -6,24 +6,35 @@ import { metricListeners } from "./metrics.js";
 import type { MeterLike, TracerLike } from "./open-telemetry.js";
 import { spanListeners } from "./spans.js";
 
-/** The options of `telemetry`. At least one of `meter` and `tracer` has to be there. */
+/** The options of `telemetry`. At least one of `meter` and `tracer` is required. */
 export interface TelemetryOptions {
-  /** `metrics.getMeter("dlock")`, called after the SDK has started. Default: no metrics. */
+  /** The result of `metrics.getMeter("dlock")`, which you must call after the SDK has started. Default: no metrics. */
   readonly meter?: MeterLike | undefined;
-  /** `trace.getTracer("dlock")`. Default: no spans. */
+  /** The result of `trace.getTracer("dlock")`. Default: no spans. */
   readonly tracer?: TracerLike | undefined;
   /**
-   * Patterns of whole keys, in which `*` stands for any text. A key is reported as the first pattern that fits. Without
-   * one, `stock:42` is reported as `stock:*`, and a key without a colon as `*`.
+   * Patterns for grouping keys, in which `*` matches any characters. Each key is reported as the first pattern that
+   * matches the whole key. If none matches, `stock:42` is reported as `stock:*`, and a key without a colon as `*`.
    */
   readonly patterns?: readonly string[] | undefined;
-  /** true: spans have the key itself too. Metrics never have it. Default false. */
+  /** If true, spans also include the full key. Metrics never do. Default: false. */
   readonly keysInSpans?: boolean | undefined;
 }
 
 /**
- * Returns listeners that report to OpenTelemetry: `createLocks(url, { on: telemetry({ meter, tracer }) })`. Call it for
- * each `createLocks`. Throws `LockConfigError`.
+ * Returns event listeners that report metrics and spans to OpenTelemetry. Call it separately for each `createLocks`.
+ * Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { telemetry } from "@dlock/core/telemetry";
+ * import { metrics, trace } from "@opentelemetry/api";
+ *
+ * const locks = await createLocks("redis://localhost", {
+ *   on: telemetry({ meter: metrics.getMeter("dlock"), tracer: trace.getTracer("dlock") }),
+ * });
+ * ```
  */
 export function telemetry(options: TelemetryOptions): LockListeners {
   checkTelemetry(options);
@@ -52,7 +63,10 @@ function checkTelemetry(options: TelemetryOptions): void {
   checkOneOf("keysInSpans", keysInSpans, [true, false]);
 }
 
-/** Returns listeners that tell both. An event that neither hears gets no listener, so that core does not make it. */
+/**
+ * Combines two sets of listeners. An event that neither set handles gets no listener, so that core can skip creating
+ * it.
+ */
 function both(first: LockListeners, second: LockListeners): LockListeners {
   const names = Object.keys({ ...first, ...second }) as LockEventName[];
   const listenerOf =

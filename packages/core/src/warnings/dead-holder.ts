@@ -7,10 +7,13 @@ import { delay } from "../time/delay.js";
 import type { StatusLookup } from "./status-lookup.js";
 import { silentThread } from "./threads.js";
 
-/** ms after which a new hold of this process is known to it. */
+/** Time for an in-flight grant to arrive, so that a new hold of this process is not mistaken for a dead one. */
 const answerTime = 250;
 
-/** Resolves with a warning if a holder of the lock has ended: then others wait until its lease is over. */
+/**
+ * Resolves with a warning if a holder of the lock seems to have exited, which blocks the waiters until its lease
+ * expires.
+ */
 export async function deadHolder(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
   const { key, holders } = status;
   const warning = (holder: HolderStatus, who: string): ProviderNotice => {
@@ -18,7 +21,7 @@ export async function deadHolder(status: LockStatus, lookup: StatusLookup): Prom
     return { code: "DEAD_HOLDER", message, key };
   };
   const dead = holders.find(({ owner }) => hasEnded(owner));
-  // A label of the user's may look like the default one.
+  // A custom owner label may resemble `host:pid`, so first rule out that this process holds the lock under that label.
   if (dead && !holdsOfProcess(status).some(({ owner }) => owner === dead.owner)) {
     return warning(
       dead,
@@ -41,14 +44,15 @@ export async function deadHolder(status: LockStatus, lookup: StatusLookup): Prom
 }
 
 /**
- * Returns the holder that has the label of this very process, and is none of its holds. A process that starts again in a container has the host name
- * and the number of the one before it. A hold of this process is not known either while its answer is on the way.
+ * Returns a holder that has this process's label but is not one of its holds. That happens when a process restarts in a
+ * container and gets its predecessor's host name and PID. It also happens briefly while a grant for this process is in
+ * flight.
  */
 function formerSelf({ key, holders }: LockStatus): HolderStatus | undefined {
   return holders.find((holder) => holder.owner === processLabel() && !isOfProcess(key, holder));
 }
 
-/** True if the default label `host:pid` names a process of this machine that does not run any more. */
+/** True if `owner` is a default `host:pid` label, and names a process on this machine that is no longer running. */
 function hasEnded(owner: string): boolean {
   const [, host, pid] = /^(.+):(\d+)(?:\/\d+)?$/.exec(owner) ?? [];
   if (host !== hostname()) return false;
@@ -60,7 +64,7 @@ function hasEnded(owner: string): boolean {
   }
 }
 
-/** Returns the end of a sentence about a lock whose holder is gone. */
+/** Describes when the lock of a dead holder becomes free, as the end of a sentence. */
 function whenFree({ expiresIn }: HolderStatus): string {
   if (expiresIn === undefined) return "when its session is over";
   if (expiresIn === Number.POSITIVE_INFINITY) return "only after forceRelease";

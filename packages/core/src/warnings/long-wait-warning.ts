@@ -9,20 +9,24 @@ import { longWait, selfDeadlock, suspiciousTime } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
 
 /**
- * Warns people who wait long for a lock that will not be free soon, because its holder has died or is a section of this
- * very process.
+ * Emits a warning when a long wait is unlikely to end soon, because the holder has died or this process holds the lock
+ * itself.
  */
 export class LongWaitWarning {
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
   readonly #request: LockRequest;
-  readonly #lookupTimer = new DeadlineTimer(() => void this.#checkHolder(), { background: true });
+  readonly #lookupTimer = new DeadlineTimer(
+    () => {
+      void this.#checkHolder();
+    },
+    { background: true },
+  );
   readonly #ownHoldsTimer = new DeadlineTimer(() => this.#checkOwnHolds(), { background: true });
-  /** Monotonic ms at which the wait began. */
   #since = 0;
-  /** The holds of this process that a warning was given about. */
+  /** The holds of this process that have already caused a warning. */
   readonly #told = new WeakSet<Hold>();
-  /** The warning that was given last, and the holders that it was about. */
+  /** The code of the last warning and the tokens of its holders, used to suppress duplicates. */
   #reported = "";
 
   constructor(holds: HoldRegistry, lookup: StatusLookup, request: LockRequest) {
@@ -31,7 +35,7 @@ export class LongWaitWarning {
     this.#request = request;
   }
 
-  /** Starts when the lock was refused, and somebody waits for its holder. */
+  /** Starts the timers. Call it when the lock was denied and a caller begins to wait. */
   start(): void {
     this.#since = monotonicNow();
     this.#lookupTimer.set(this.#since + longWait);
@@ -43,7 +47,7 @@ export class LongWaitWarning {
     this.#ownHoldsTimer.clear();
   }
 
-  /** Looks at the holds of these locks: exact, and without a question to the backend. */
+  /** Checks the holds of this `Locks` instance. That is exact, and needs no request to the backend. */
   #checkOwnHolds(): void {
     let wait = Number.POSITIVE_INFINITY;
     for (const hold of this.#holds.of(this.#request.key)) {
@@ -62,19 +66,21 @@ export class LongWaitWarning {
     return monotonicNow() - this.#since;
   }
 
-  /** ms until it is likely that this call waits in vain for a hold of its own process. */
+  /** Returns the time left until waiting for this process's own hold counts as a likely deadlock. */
   #timeLeft(hold: Hold): number {
     return suspiciousTime(hold, this.#request.ttl) - Math.min(this.#waited, hold.heldFor);
   }
 
-  /** Asks the backend for the holder, which may have died, or belong to other locks of this process. */
+  /**
+   * Looks up the holder on the backend, to detect a dead holder or a hold of another `Locks` instance in this process.
+   */
   async #checkHolder(): Promise<void> {
     this.#lookupTimer.set(monotonicNow() + this.#waited);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
     const elsewhere = holdsOfProcess(status).find((hold) => hold.context !== this.#holds && this.#timeLeft(hold) <= 0);
     const notice = (await deadHolder(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waited));
-    // One warning about the same holders is enough.
+    // Warn only once about the same holders.
     const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
     if (notice === undefined || reported === this.#reported) return;
     this.#reported = reported;

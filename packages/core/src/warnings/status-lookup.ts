@@ -1,10 +1,12 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
-/** The most lookups at a time. */
 const most = 10;
 
-/** Asks the backend who holds a lock, for warnings only: few at a time, and without errors. */
+/**
+ * Looks up the holders of a lock for warnings. Lookups are best-effort: their concurrency is limited, and errors are
+ * ignored.
+ */
 export class StatusLookup {
   readonly #provider: LockProvider;
   #running = 0;
@@ -15,16 +17,16 @@ export class StatusLookup {
   }
 
   /**
-   * Resolves with the holders; with `undefined` when they are not known, or when too many lookups run already. Never
+   * Resolves with the lock's status, or with `undefined` if the lookup fails or too many lookups are in flight. Never
    * rejects.
    */
   async inspect(key: string): Promise<LockStatus | undefined> {
     if (this.#running >= most || this.#closed) return undefined;
-    this.#running++;
-    // Nothing depends on it: a caller who waits learns of a failure by its own calls.
+    this.#running += 1;
+    // Errors can be ignored, because a waiter learns of a backend failure from its own requests.
     const ask = async () => this.#provider.inspect?.(key, { holdersOnly: true });
     const status = await ask().catch(() => undefined);
-    this.#running--;
+    this.#running -= 1;
     return status;
   }
 

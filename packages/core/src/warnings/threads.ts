@@ -2,24 +2,31 @@ import { BroadcastChannel, isMainThread, threadId } from "node:worker_threads";
 import { processLabel } from "../api/process-label.js";
 import { delay } from "../time/delay.js";
 
-/** All threads of this process hear it. */
+/** The broadcast channel on which the threads of this process ping each other. */
 const name = "dlock.threads";
-/** ms; a thread that computes for longer holds its lock all the same, which the warning says. */
+/**
+ * A thread that is busy for longer than this misses the ping although it still holds its lock. The warning mentions
+ * that.
+ */
 const answerTime = 500;
 
 let channel: BroadcastChannel | undefined;
 
-/** Lets the other threads of this process find out that this worker thread runs. */
+/** Makes this worker thread reply to pings, so that other threads can check that it is alive. */
 export function answerThreads(): void {
   if (isMainThread || channel !== undefined) return;
-  const own = (channel = new BroadcastChannel(name));
+  const own = new BroadcastChannel(name);
+  channel = own;
   own.onmessage = (event) => {
     if ((event as { data?: unknown }).data === threadId) own.postMessage(`${threadId} runs`);
   };
   own.unref();
 }
 
-/** Resolves with the number of the worker thread of this process that has this label, if it does not answer: one that was terminated releases nothing. */
+/**
+ * If `owner` is the label of another worker thread of this process, pings that thread and resolves with its ID if it
+ * does not reply. A terminated worker never releases its locks.
+ */
 export async function silentThread(owner: string): Promise<number | undefined> {
   const [ofProcess, number] = owner.split("/");
   const thread = Number(number);
@@ -27,7 +34,9 @@ export async function silentThread(owner: string): Promise<number | undefined> {
   const asking = new BroadcastChannel(name);
   try {
     const answer = new Promise<undefined>((resolve) => {
-      asking.onmessage = (event) => (event as { data?: unknown }).data === `${thread} runs` && resolve(undefined);
+      asking.onmessage = (event) => {
+        if ((event as { data?: unknown }).data === `${thread} runs`) resolve(undefined);
+      };
     });
     asking.unref();
     asking.postMessage(thread);

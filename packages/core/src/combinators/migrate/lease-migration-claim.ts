@@ -4,7 +4,7 @@ import { commonTtl } from "../member-claim.js";
 import { MigrationClaim } from "./migration-claim.js";
 import type { MigrationTerms } from "./migration-terms.js";
 
-/** A claim to two backends that both give leases: the holder renews both. */
+/** A migration claim for two lease-based backends. Core calls `renew`, which renews both leases. */
 export class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
   constructor(terms: MigrationTerms, request: ClaimRequest) {
     super(terms, request, { renewsHere: false });

@@ -12,20 +12,31 @@ import { SessionMigrationClaim } from "./session-migration-claim.js";
 
 /** The two backends of a migration. */
 export interface Migration {
+  /** The backend that the fleet is leaving. */
   readonly from: LockProvider;
+  /** The backend that the fleet is moving to. */
   readonly to: LockProvider;
   /**
-   * A name for each backend. It has to be the same in every process, and in both directions of a migration: locks are
-   * taken in the order of the names, so that processes that move on and processes that move back never wait for each
-   * other.
+   * A name for each backend, which must be the same in every process and in both directions of a migration. The
+   * backends are locked in the order of their names, so processes that migrate forward cannot deadlock with processes
+   * that roll back.
    */
   readonly names: { readonly from: string; readonly to: string };
 }
 
 /**
- * Returns a provider that holds every lock on both backends, so that a fleet can move from one to the other while it
- * runs: first all processes change from `from` to this provider, then from this provider to `to`. Closing it closes
- * neither backend. Throws `LockConfigError`.
+ * Returns a provider that holds every lock on both backends, so that a fleet can switch backends without downtime.
+ * First move all processes from `from` to this provider, and then from this provider to `to`.
+ *
+ * Closing the returned provider closes neither backend. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { migrate } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(migrate({ from: redis, to: zookeeper, names: { from: "redis", to: "zookeeper" } }));
+ * ```
  */
 export function migrate({ from, to, names }: Migration): LockProvider {
   const source = { name: checkText("names.from", names?.from), provider: checkProvider("from", from) };
@@ -33,11 +44,12 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   if (source.name === target.name || from === to) {
     throw new LockConfigError("names", source.name, "two different backends, each by its own name");
   }
-  // Not in the order of their URLs: processes reach the same backend by other hosts, by a proxy, or with a client of their own.
+  // Order by name, not by URL: processes may reach the same backend through different hosts, a proxy or their own
+  // client.
   const sides = (source.name < target.name ? [from, to] : [to, from]) as [LockProvider, LockProvider];
   const guarantees: Guarantees = {
     ...combinedGuarantees(sides.map((side) => side.guarantees)),
-    // During a migration, processes that use one backend only wait in another queue than those that use both.
+    // Processes that use one backend and processes that use both wait in different queues, so there is no FIFO order.
     order: "none",
   };
   const raisesTokens = sides.every(canRaise);
@@ -70,11 +82,11 @@ export function migrate({ from, to, names }: Migration): LockProvider {
 }
 
 /**
- * Shows a hold on both backends once, with the larger of its two tokens, which is the one that it was given. Who has only the first backend comes last: he
- * may still wait for the second.
+ * Merges the statuses of both backends. A hold on both appears once, with the larger token, which is the token that its
+ * holder received. Claims that hold only the first backend come last, because they may still be waiting for the second.
  */
 function merge(key: string, statuses: readonly (LockStatus | undefined)[]): LockStatus {
-  // Several holds of one owner have the same order on both sides.
+  // One owner's holds have the same order on both backends, so sorting by token pairs them up.
   const [first = [], second = []] = statuses.map((status) => status?.holders.toSorted(byToken));
   const others = [...first];
   const holders = second.map((holder) => {

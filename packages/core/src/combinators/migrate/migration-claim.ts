@@ -9,10 +9,10 @@ import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
 import type { MigrationTerms, Pair } from "./migration-terms.js";
 
-/** ms that one renewal, raise or try to release may take. */
+/** The maximum timeout for one renewal, raise or release request. */
 const longestCallTimeout = 4_000;
 
-/** A claim to a lock on two backends. It always takes the first before the second. */
+/** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
 export abstract class MigrationClaim {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
   readonly request: ClaimRequest;
@@ -20,18 +20,24 @@ export abstract class MigrationClaim {
   readonly lost: Signal = this.#lost.signal;
   readonly #terms: MigrationTerms;
   readonly #renewsHere: boolean;
-  /** Earlier claims that were replaced, until the backend has confirmed their release. */
+  /** The pending releases of claims that were replaced. */
   readonly #leaving = new Set<Promise<unknown>>();
   #claims: Pair<MemberClaim>;
-  /** True while both backends grant the lock, and the caller has the token. */
+  /** True while the lock is held on both backends and the caller has received the token. */
   #complete = false;
-  /** True if this claim took the first in vain, because the second could not be reached. Another key may be on another server. */
+  /**
+   * True if this claim acquired the first backend and then could not reach the second. It is tracked per claim as well
+   * as per migration, because another key may succeed on a different server and clear the shared flag.
+   */
   #secondFailed = false;
   #released = false;
   #wake: () => void = () => {};
   #holder: string | undefined;
 
-  /** `renewsHere`: a lease is renewed here also after `tryAcquire` resolved, because core does not renew a session. */
+  /**
+   * With `renewsLeases`, this claim keeps renewing leases after `tryAcquire` resolves, because core does not renew a
+   * session claim.
+   */
   constructor(terms: MigrationTerms, request: ClaimRequest, { renewsHere }: { readonly renewsHere: boolean }) {
     this.request = request;
     this.#terms = terms;
@@ -65,7 +71,8 @@ export abstract class MigrationClaim {
     await this.#take(claims, deadline);
     if (first.token === undefined || second.token === undefined) return this.#refused(claims, deadline);
     const token = first.token > second.token ? first.token : second.token;
-    // This has to come before anybody sees the token: the next holder may use one of the backends only.
+    // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
+    // token.
     const raised = await Promise.all(claims.map((claim) => claim.raise(token)));
     if (this.#released) return undefined;
     if (raised.includes(false)) {
@@ -80,8 +87,9 @@ export abstract class MigrationClaim {
   async waitTurn(signal: Signal): Promise<void> {
     const [first, second] = this.#claims;
     const waiting = first.token === undefined ? first : second;
+    // Do not wait if there is no pending attempt to wait for, or if the state of either hold calls for a new attempt.
     const isWorthACall =
-      !waiting.asked || waiting.sessionOver || (waiting === second && (!first.certain || second.certain));
+      !waiting.hasAttempted || waiting.sessionOver || (waiting === second && (!first.certain || second.certain));
     if (isWorthACall) return;
     const wait = new AbortController();
     this.#wake = () => wait.abort();
@@ -105,7 +113,10 @@ export abstract class MigrationClaim {
     return this.#all((claim) => claim.renew(ttl));
   }
 
-  /** Takes the first, then the second. Asks both at once when both were held: proving a hold then takes one round trip. */
+  /**
+   * Acquires the first backend, then the second. If both are already held, confirms them in parallel, in a single round
+   * trip.
+   */
   async #take([first, second]: Pair<MemberClaim>, deadline: number): Promise<void> {
     if (this.#secondFailed || (this.#terms.secondFailed && first.token === undefined)) {
       await this.#reachSecond(deadline);
@@ -114,7 +125,8 @@ export abstract class MigrationClaim {
     let secondFailed = false;
     try {
       if (first.token !== undefined && second.token !== undefined) {
-        // The holder renews a complete hold, also when one backend does not answer now.
+        // Core keeps renewing a complete lease hold even if one backend fails to respond now, so do not renew it here
+        // too.
         const keepAlive = this.#renewsHere || !this.#complete;
         const takes = await Promise.allSettled([
           first.take(deadline, { keepAlive }),
@@ -128,19 +140,24 @@ export abstract class MigrationClaim {
         secondFailed = false;
       }
     } catch (error) {
-      // Whoever cannot get both keeps nobody out of one.
       if (secondFailed) {
-        this.#secondFailed = this.#terms.secondFailed = true;
+        // A claim that cannot get both backends must not block other clients on the first.
+        this.#terms.secondFailed = true;
+        this.#secondFailed = true;
         this.#replace(() => true);
+      } else if (!this.#complete && first.deadline <= monotonicNow()) {
+        // Holding only the second backend would deadlock with a client that holds the first and waits for the second.
+        this.#replace((claim) => claim === second);
       }
-      // A claim that held the second without the first would block the holder of the first, who waits for the second.
-      else if (!this.#complete && first.deadline <= monotonicNow()) this.#replace((claim) => claim === second);
       throw error;
     }
     if (first.token === undefined) this.#replace((claim) => claim === second);
   }
 
-  /** Rejects if the second backend cannot be reached now. The first is not taken before that is known. What will not pass is for the claim itself to say. */
+  /**
+   * Rejects if the second backend is unreachable, so that the first is not locked for nothing. Non-retryable errors are
+   * ignored here: if they affect locking, the attempt itself reports them.
+   */
   async #reachSecond(deadline: number): Promise<void> {
     const { key } = this.request;
     const [, second] = this.#terms.sides;
@@ -150,7 +167,8 @@ export abstract class MigrationClaim {
     await withDeadline(look, deadline, late, { background: false }).catch((error: unknown) => {
       if (isRetryable(error)) throw error;
     });
-    this.#secondFailed = this.#terms.secondFailed = false;
+    this.#terms.secondFailed = false;
+    this.#secondFailed = false;
   }
 
   async #refused(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
@@ -162,7 +180,7 @@ export abstract class MigrationClaim {
     return undefined;
   }
 
-  /** Gives up those claims that were used, and makes new ones in their place. */
+  /** Releases each used claim that matches the predicate, and replaces it with a new claim. */
   #replace(which: (claim: MemberClaim) => boolean): void {
     if (this.#released) return;
     const renewed = this.#claims.map((claim, side) => {
@@ -175,7 +193,7 @@ export abstract class MigrationClaim {
       this.#leaving.add(leaving);
       return this.#makeClaim(side as 0 | 1);
     });
-    this.#claims = renewed as unknown as Pair<MemberClaim>; // as many as there were
+    this.#claims = renewed as unknown as Pair<MemberClaim>; // `map` preserves the length.
   }
 
   #makeClaim(side: 0 | 1): MemberClaim {
@@ -191,7 +209,7 @@ export abstract class MigrationClaim {
     return claim;
   }
 
-  /** Asks both. Resolves with false as soon as one of them says so. */
+  /** Sends a request to both backends. Resolves with false as soon as either of them does. */
   async #all(ask: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
     if (this.#released || !this.#complete) return false;
     const refusal = new LockBackendError("refused");

@@ -3,11 +3,15 @@ import type { LockProvider } from "../../contract/provider.js";
 /** One value for each of the two backends. */
 export type Pair<Value> = readonly [Value, Value];
 
-/** What all claims of a migration have in common. */
+/** The state that all claims of one migration share. */
 export interface MigrationTerms {
+  /** The two backends, in locking order. */
   readonly sides: Pair<LockProvider>;
-  /** True if the first was taken in vain, because the second could not be reached. */
+  /**
+   * True if a claim acquired the first backend and then could not reach the second. Claims then probe the second
+   * backend first.
+   */
   secondFailed: boolean;
-  /** True if both backends can raise their tokens. */
+  /** True if both backends support `raise`. */
   readonly raisesTokens: boolean;
 }

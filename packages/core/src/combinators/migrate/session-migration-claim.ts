@@ -3,13 +3,16 @@ import type { SessionClaim } from "../../contract/claim.js";
 import { MigrationClaim } from "./migration-claim.js";
 import type { MigrationTerms } from "./migration-terms.js";
 
-/** A claim to two backends of which one gives sessions: the lease of the other is renewed here. */
+/**
+ * A migration claim in which at least one backend uses sessions. If the other uses leases, this claim renews them
+ * itself.
+ */
 export class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
   constructor(terms: MigrationTerms, request: ClaimRequest) {
     super(terms, request, { renewsHere: true });
   }
 
-  /** A dead holder keeps the lock as long as one of the backends keeps it. */
+  /** A crashed holder blocks the lock until both backends have expired it, so the longer ttl applies. */
   get ttl(): number {
     return Math.max(...this.claims.map(({ claim }) => claim.ttl ?? this.request.ttl));
   }

@@ -5,22 +5,25 @@ import { DeadlineTimer } from "../../time/deadline-timer.js";
 export interface VoteCount {
   readonly yes: number;
   readonly no: number;
-  /** The errors of the members that gave no answer, or none yet, by their index among those that were asked. */
+  /** The errors of the members that failed or have not responded yet, keyed by the index of their vote. */
   readonly failed: ReadonlyMap<number, unknown>;
 }
 
-/** ms that one iteration of a busy event loop may take. */
+/** Allows for one iteration of a busy event loop. */
 const grace = 5;
 
-/** Returns the monotonic ms until which slower members are waited for, when a majority has answered now what was asked at `since`. */
+/**
+ * Call this when a majority has just responded to requests sent at `since`. Returns the monotonic time until which to
+ * wait for the slower members: as long again as the majority took, plus a small margin.
+ */
 export function endOfGrace(since: number): number {
   return monotonicNow() * 2 - since + grace;
 }
 
 /**
- * Counts votes. Resolves when all have voted, or soon after it is certain whether `needed` of them say yes. Then it
- * waits as long again as it took so far, for members that are only a little slower. A member that does not answer does
- * not delay the result. Never rejects. `since`: monotonic ms at which they were asked.
+ * Counts the members' votes. Resolves when all members have voted, or after a short grace period once it is certain
+ * whether `needed` of them vote yes. The grace period lets slightly slower members take part, without letting an
+ * unresponsive member hold up the result. `since` is the monotonic time at which the requests were sent. Never rejects.
  */
 export function countVotes(
   votes: readonly Promise<boolean>[],
@@ -35,7 +38,7 @@ export function countVotes(
     const end = (): void => {
       timer.clear();
       for (const index of silent) failed.set(index, new Error("no answer yet"));
-      // A copy: answers may still come.
+      // Return copies, because late responses still update the originals.
       resolve({ ...counts, failed: new Map([...failed].sort(([one], [other]) => one - other)) });
     };
     const timer = new DeadlineTimer(end, { background: false });
@@ -53,7 +56,7 @@ export function countVotes(
       };
       vote.then(
         (yes) => {
-          counts[yes ? "yes" : "no"]++;
+          counts[yes ? "yes" : "no"] += 1;
           answered();
         },
         (error: unknown) => {

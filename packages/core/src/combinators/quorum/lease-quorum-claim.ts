@@ -4,7 +4,7 @@ import { commonTtl } from "../member-claim.js";
 import { QuorumClaim } from "./quorum-claim.js";
 import type { QuorumMembers } from "./quorum-members.js";
 
-/** A claim to a quorum whose members all give leases: the holder renews a majority of them. */
+/** A quorum claim whose members all use leases. Core calls `renew`, which has to succeed on a majority. */
 export class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
   constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
     super(quorumMembers, request, false);

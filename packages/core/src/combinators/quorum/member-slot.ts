@@ -7,25 +7,31 @@ import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, type MemberClaimTerms, newClaim } from "../member-claim.js";
 import type { QuorumMember } from "./quorum-members.js";
 
-/** Earlier claims that a member may owe a confirmation for before it gets another one: each is given up for seconds, by many calls. */
+/**
+ * A member with this many unconfirmed releases gets no new attempt, because each release is retried for several
+ * seconds.
+ */
 const mostLeaving = 3;
-/** Nobody sees it. */
+/** Caught in `join`, so it never reaches a caller. */
 const tooLate = new Error("too late");
 
 /**
- * One member's part in a claim to a quorum: the present claim to the member, and earlier ones that the member has not
- * removed yet.
+ * A quorum claim's state on one member: the current claim, and earlier claims whose release the member has not
+ * confirmed yet.
  */
 export class MemberSlot {
   readonly name: string;
   readonly #makeClaim: (claim?: Claim) => MemberClaim;
   readonly #key: string;
-  /** Earlier claims by the promises of their release, until the member has confirmed it. */
+  /** Earlier claims that are still being released, keyed by the promise of that release. */
   readonly #leaving = new Map<Promise<unknown>, MemberClaim>();
   #claim: MemberClaim;
   #closed = false;
 
-  /** `request` returns the request as it is at present. `first`: a claim that was made for it already. */
+  /**
+   * `request` returns the request with its current ttl. `first` is an existing claim to start with, instead of a new
+   * one.
+   */
   constructor({ name, provider }: QuorumMember, request: () => ClaimRequest, terms: MemberClaimTerms, first?: Claim) {
     this.name = name;
     this.#key = request().key;
@@ -37,21 +43,21 @@ export class MemberSlot {
     return this.#claim;
   }
 
-  /** True if the member has granted the lock to the present claim. */
+  /** True if the member has granted the lock to the current claim. */
   get held(): boolean {
     return this.#claim.token !== undefined;
   }
 
-  /** True if the member has neither a present claim nor an earlier one. */
+  /** True if the current claim is unused and no release is pending. */
   get empty(): boolean {
     return !this.#claim.used && this.#leaving.size === 0;
   }
 
-  /** Resolves with true when the member grants the lock. */
+  /** Attempts to acquire the lock on the member. Resolves with true if the member grants it. */
   async ask(limit: number): Promise<boolean> {
     const granted = this.#leaving.size < mostLeaving && (await this.#claim.take(limit)) !== undefined;
     if (granted || this.#leaving.size === 0) return granted;
-    // The refusal may come from our own earlier claim that is not removed yet.
+    // One of this slot's own earlier claims may be what blocks the lock, so report a failure instead of contention.
     const [why] = [...this.#leaving.values()].flatMap((claim) => claim.releaseFailure ?? []);
     const reason = why === undefined ? "" : `: ${messageOf(why)}`;
     const message = `has not confirmed yet that an earlier claim to "${this.#key}" is gone${reason}`;
@@ -59,8 +65,8 @@ export class MemberSlot {
   }
 
   /**
-   * Resolves with true when the member confirms the token that it gave. If it gives another one, somebody else may have
-   * had the lock meanwhile.
+   * Resolves with true if the member still holds the lock with the same token. A different token means that another
+   * client may have held the lock in between.
    */
   prove(limit: number, keepAlive: boolean): Promise<boolean> {
     const claim = this.#claim;
@@ -79,8 +85,9 @@ export class MemberSlot {
   }
 
   /**
-   * Keeps the member in a hold that a majority has already, if it grants the lock by `until` (monotonic ms). Otherwise
-   * undoes the attempt. So it does for a token larger than that of the hold, which `inspect` would show. Never rejects.
+   * Adds a slow member to a hold that already has a majority, if its pending attempt is granted by `deadline`.
+   * Otherwise it releases the attempt. It also releases a grant whose token is larger than the hold's, because
+   * `inspect` would report that token instead. Never rejects.
    */
   async join(answer: Promise<FencingToken | undefined>, token: FencingToken, until: number): Promise<void> {
     const claim = this.#claim;
@@ -96,16 +103,17 @@ export class MemberSlot {
     await this.#orReplace(claim, joined).catch(() => this.replace(claim));
   }
 
-  /** Adds the member to a hold that a majority has already. Never rejects. */
+  /** Makes a new attempt to add the member to a hold that already has a majority. Never rejects. */
   async fill(token: FencingToken, limit: number, keepAlive: boolean): Promise<void> {
-    // The present claim is as old as the last one, and the ttl may be another by now.
+    // The unused claim was created when its predecessor was released, and the ttl may have changed since then.
     void this.#claim.giveUp();
-    const claim = (this.#claim = this.#makeClaim());
+    const claim = this.#makeClaim();
+    this.#claim = claim;
     const joined = async () => (await claim.take(limit, { keepAlive })) !== undefined && (await claim.raise(token));
     await this.#orReplace(claim, joined).catch(() => this.replace(claim));
   }
 
-  /** Gives the claim up, if it was used, and makes a new one in its place. */
+  /** Releases the claim and replaces it with a new one. Does nothing if the claim is unused or was already replaced. */
   replace(claim: MemberClaim = this.#claim): void {
     if (this.#closed || this.#claim !== claim || !claim.used) return;
     const leaving: Promise<unknown> = claim.giveUp().then((failure) => {
@@ -116,12 +124,15 @@ export class MemberSlot {
     this.#claim = this.#makeClaim();
   }
 
-  /** One promise for each earlier claim; it resolves when the member has confirmed the release. */
+  /** Returns a promise for each earlier claim, which resolves when its release has finished or timed out. */
   left(): readonly Promise<unknown>[] {
     return [...this.#leaving.keys()];
   }
 
-  /** Gives everything up, for good. Rejects with the error that prevents it; goes on trying in the background then. */
+  /**
+   * Releases all claims and stops creating new ones. If a release fails, rejects with its error and keeps retrying in
+   * the background.
+   */
   async close(): Promise<void> {
     this.#closed = true;
     const failures = await Promise.all([this.#claim.giveUp(), ...this.#leaving.keys()]);
@@ -131,9 +142,9 @@ export class MemberSlot {
 
   async #orReplace(claim: MemberClaim, ask: () => Promise<boolean>): Promise<boolean> {
     const granted = await ask();
-    // One that was revoked has to keep others out until the holder knows.
+    // A revoked claim is kept, so that it excludes other clients until the holder has learned of the revocation.
     if (!granted && !claim.claim.revoked) this.replace(claim);
-    // A later answer may have said that the claim is gone, before this one came.
+    // Responses can arrive out of order: a later request may already have found the claim gone and replaced it.
     return granted && this.#claim === claim;
   }
 }

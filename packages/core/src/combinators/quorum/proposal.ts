@@ -8,8 +8,8 @@ import { endOfGrace } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
 
 /**
- * Returns the token to propose to these claims: the latest time that the clock of a member has reached. So it is no
- * further ahead than the largest token that they would give by themselves. `undefined`: no majority takes a proposal.
+ * Picks the token to propose: the latest time on any member's clock. That is no further ahead than the largest token
+ * that the members would issue themselves. Returns `undefined` if fewer than `needed` members accept proposals.
  */
 export function tokenToPropose(claims: readonly Claim[], needed: number): FencingToken | undefined {
   let [latest, known] = [0, 0];
@@ -22,40 +22,43 @@ export function tokenToPropose(claims: readonly Claim[], needed: number): Fencin
 }
 
 /**
- * The usual life of a lock in a quorum: every member grants it with the token that was proposed, and confirms its
- * release. Both calls return at the majority. A token that a majority gave needs no raise: each of them gave only smaller
- * ones before and gives only larger ones later, and every other majority has one of them.
+ * The fast path of a quorum lock: every member grants the lock with the proposed token, and later confirms the release.
+ * Both calls resolve as soon as a majority has responded.
  *
- * It repeats and undoes nothing. At the first answer that is another one or is missing, it ends, and
- * leaves its attempts to the slots of the members.
+ * A token that a majority accepted needs no `raise` round. Each of those members issued only smaller tokens before and
+ * issues only larger ones afterwards, and every other majority includes at least one of them.
+ *
+ * A proposal never retries or rolls back. On the first denial, different token, error or timeout, it ends and hands its
+ * attempts to the `MemberSlot`s.
  */
 export class Proposal {
   readonly attempts: SentAttempt[] = [];
   readonly asked: Instant = new Instant();
-  /** Monotonic ms until which the other members may join the hold of a majority. */
+  /** The monotonic time until which slower members may still join the majority's hold. */
   #joinUntil = 0;
   readonly #needed: number;
   readonly #onTrouble: () => void;
-  // The holder may have blocked the event loop for a few ms: the answers that have arrived are read first.
+  // The holder may have blocked the event loop briefly, so process responses that have already arrived before timing
+  // out.
   readonly #timer = new DeadlineTimer(() => afterAnswers(Number.NEGATIVE_INFINITY, this.#timedOut), {
     background: true,
   });
-  /** The number of calls without an answer. */
+  /** The number of requests that are awaiting a response. */
   #open = 0;
-  /** Settles the call that waits for a majority. */
+  /** Resolves the pending `acquire` or `release`. */
   #settle: (agreed: boolean) => void = () => {};
   #released = false;
   #ended = false;
 
-  /** `onTrouble` is called when it cannot go on. It has to call `leaveTo`. */
+  /** `onFallback` is called when the fast path cannot continue. It must call `transferTo`. */
   constructor(needed: number, onTrouble: () => void) {
     this.#needed = needed;
     this.#onTrouble = onTrouble;
   }
 
   /**
-   * Resolves with true when a majority has granted the lock with this token, and with false when the proposal ends before.
-   * `deadline`: monotonic ms.
+   * Resolves with true once a majority has granted the lock with `token`, or with false if the proposal ends first.
+   * `deadline` is a monotonic time.
    */
   acquire(claims: readonly Claim[], token: FencingToken, deadline: number): Promise<boolean> {
     const outcome = this.#begin(claims.length, deadline);
@@ -67,10 +70,11 @@ export class Proposal {
       answer.then((given) => {
         if (this.#ended) return;
         attempt.token = given;
-        // A claim undoes by itself what it is granted after its release.
+        // After a release, the token no longer matters: a released claim undoes a late grant on its own.
         if (given !== token && !this.#released) return this.#onTrouble();
         this.#answered();
-        if (++granted !== this.#needed) return;
+        granted += 1;
+        if (granted !== this.#needed) return;
         this.#joinUntil = Math.min(endOfGrace(this.asked.at), deadline);
         if (this.#open > 0) this.#timer.set(this.#joinUntil);
         this.#settle(true);
@@ -79,33 +83,34 @@ export class Proposal {
     return outcome;
   }
 
-  /** Resolves with true when a majority has confirmed it, and with false when the proposal ends before. */
+  /** Resolves with true once a majority has confirmed the release, or with false if the proposal ends first. */
   release(deadline: number): Promise<boolean> {
     this.#released = true;
     const outcome = this.#begin(this.attempts.length, deadline);
     let freed = 0;
     const confirmed = (): void => {
       this.#answered();
-      if (++freed === this.#needed) this.#settle(true);
+      freed += 1;
+      if (freed === this.#needed) this.#settle(true);
     };
     for (const { claim } of this.attempts) invoke(() => claim.release()).then(confirmed, this.#failed);
     return outcome;
   }
 
   /**
-   * Ends the proposal: the slots go on with its attempts, each with that of its member. Returns their votes. `token`: that
-   * of the hold, while there is one.
+   * Ends the proposal, hands each attempt to its member's slot, and returns the attempts' votes. `token` is the hold's
+   * token, or `undefined` if the lock is not held.
    */
   leaveTo(slots: readonly MemberSlot[], token: FencingToken | undefined): readonly Promise<boolean>[] {
     this.#ended = true;
     this.#timer.clear();
     this.#settle(false);
     return this.attempts.map((attempt, index) => {
-      const slot = slots[index] as MemberSlot; // each member has one
+      const slot = slots[index] as MemberSlot; // There is one slot per member.
       const answer = slot.claim.adopt(attempt, token === undefined);
       if (token !== undefined) void slot.join(answer, token, this.#joinUntil);
       const vote = answer.then((given) => given !== undefined);
-      // Nobody counts the votes after a majority has decided.
+      // Once a majority has decided, nothing awaits the votes. Prevent an unhandled rejection.
       vote.catch(() => {});
       return vote;
     });
@@ -114,11 +119,14 @@ export class Proposal {
   #begin(calls: number, deadline: number): Promise<boolean> {
     this.#open += calls;
     this.#timer.set(deadline);
-    return new Promise((resolve) => (this.#settle = resolve));
+    return new Promise((resolve) => {
+      this.#settle = resolve;
+    });
   }
 
   #answered(): void {
-    if (--this.#open === 0) this.#timer.clear();
+    this.#open -= 1;
+    if (this.#open === 0) this.#timer.clear();
   }
 
   readonly #failed = (): void => {

@@ -11,35 +11,39 @@ import { lastsLongEnough, noMajority, type QuorumMembers } from "./quorum-member
 import { giveUpAll, VotingRounds } from "./voting-rounds.js";
 
 /**
- * A claim to a lock that a majority of members has to grant, as the Redlock algorithm does it. It begins as a `Proposal`
- * where it can. Whatever a proposal cannot do is done by `VotingRounds`, with a `MemberSlot` for each member.
+ * A claim that a majority of the members must grant, as in the Redlock algorithm. It starts on the fast path, a
+ * `Proposal`, whenever possible. All other cases are handled by `VotingRounds`, with one `MemberSlot` per member.
  */
 export abstract class QuorumClaim {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
   readonly request: ClaimRequest;
-  /** Left out where no member can tell of a loss. */
+  /** `undefined` if no member can report a lost hold. */
   readonly lost: Signal | undefined;
   readonly #lost: AbortController | undefined;
   readonly #members: QuorumMembers["members"];
   readonly #needed: number;
   readonly #renewsHere: boolean;
-  /** ms that one call to one member may take. */
+  /** The timeout for one request to one member. */
   readonly #callTimeout: number;
-  /** The first claim to each member. */
+  /** The initial claim on each member. */
   readonly #first: readonly Claim[];
-  /** Set until the slots are made. */
+  /** Set while the claim is on the fast path, which ends when the slots are created. */
   #proposal: Proposal | undefined;
   #madeSlots: readonly MemberSlot[] | undefined;
-  /** The votes of the attempts that the slots took over from a proposal without a majority. */
+  /** The votes of the attempts that the slots took over from a proposal that did not win a majority. */
   #adopted: readonly Promise<boolean>[] = [];
-  /** The token of the hold, while there is one. Every later token exceeds the floor, also those of members that join later. */
+  /** The hold's token, or `undefined` if the lock is not held. */
   #token: FencingToken | undefined;
+  /** All later tokens must exceed this value. Members that join the hold later are raised to it too. */
   #floor: FencingToken = 0n;
   #ttl: number;
   #released = false;
   #madeRounds: VotingRounds | undefined;
 
-  /** `renewsHere`: members are renewed here also while the lock is held, because core does not renew a session. */
+  /**
+   * With `renewsLeases`, this claim keeps renewing the members' leases while the lock is held, because core does not
+   * renew a session claim.
+   */
   constructor(
     { members, needed, callTimeout, raisesTokens }: QuorumMembers,
     request: ClaimRequest,
@@ -70,20 +74,23 @@ export abstract class QuorumClaim {
     const isFirst = this.#proposal === undefined && this.#madeSlots === undefined && this.#lost === undefined;
     const token = isFirst && this.request.mode === "exclusive" ? tokenToPropose(this.#first, this.#needed) : undefined;
     if (token === undefined) return this.#rounds.begin(deadline);
-    const proposal = (this.#proposal = new Proposal(this.#needed, () => this.#makeSlots()));
+    const proposal = new Proposal(this.#needed, () => this.#makeSlots());
+    this.#proposal = proposal;
     const askedAt = proposal.asked.at;
     const limit = Math.min(deadline, askedAt + this.#callTimeout);
     await proposal.acquire(this.#first, token, limit);
     if (this.#proposal === proposal && lastsLongEnough(askedAt, this.request.ttl)) {
-      return (this.#token = this.#floor = token);
+      this.#floor = token;
+      this.#token = token;
+      return token;
     }
     if (this.#proposal === proposal) this.#makeSlots();
     return this.#rounds.resume({ answers: this.#adopted, askedAt, limit }, deadline);
   }
 
   /**
-   * Resolves when so many members have confirmed it that others can get the lock. Goes on with the other members in the
-   * background.
+   * Resolves once a majority has confirmed the release, so that other clients can acquire the lock. The remaining
+   * members are released in the background.
    */
   async release(): Promise<void> {
     const proposal = this.#token === undefined ? undefined : this.#proposal;
@@ -97,7 +104,7 @@ export abstract class QuorumClaim {
     if (freed.yes < this.#needed) throw noMajority(this.#slots, this.#needed, freed.failed, this.request.key);
   }
 
-  /** The members that hold the lock, or are about to. */
+  /** The members that hold the lock or, on the fast path, are expected to grant it. */
   protected get holding(): readonly { readonly claim: Claim }[] {
     return this.#madeSlots === undefined ? (this.#proposal?.attempts ?? []) : this.heldClaims;
   }
@@ -106,7 +113,10 @@ export abstract class QuorumClaim {
     return this.#held.map(({ claim }) => claim);
   }
 
-  /** Monotonic ms up to which a majority certainly holds, while it is renewed here. */
+  /**
+   * The monotonic time until which a majority certainly holds the lock. Valid only while this claim renews the leases
+   * itself.
+   */
   protected get majorityEnd(): number {
     const ends = this.heldClaims.map((claim) => claim.deadline).sort((one, other) => other - one);
     return ends[this.#needed - 1] ?? Number.NEGATIVE_INFINITY;
@@ -115,7 +125,8 @@ export abstract class QuorumClaim {
   protected async renewMajority(ttl: number): Promise<boolean> {
     this.#ttl = ttl;
     const alive = !this.revoked && (await this.#askHolders((slot) => slot.renew(ttl))) && !this.revoked;
-    // Asks members again that lost the lock: otherwise the hold would lose every member that fails once.
+    // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
+    // permanently.
     if (alive) for (const slot of this.#slots) if (slot.empty) void this.#fill(slot);
     return alive;
   }
@@ -129,19 +140,21 @@ export abstract class QuorumClaim {
   }
 
   get #rounds(): VotingRounds {
-    return (this.#madeRounds ??= new VotingRounds(this.#slots, {
+    this.#madeRounds ??= new VotingRounds(this.#slots, {
       request: this.request,
       needed: this.#needed,
       callTimeout: this.#callTimeout,
       isReleased: () => this.#released,
       won: (token) => {
-        this.#token = this.#floor = token;
+        this.#floor = token;
+        this.#token = token;
         if (!this.#renewsHere) for (const claim of this.heldClaims) claim.stopRenewing();
       },
-    }));
+    });
+    return this.#madeRounds;
   }
 
-  /** Makes the slots, which go on with the attempts of the proposal. */
+  /** Leaves the fast path: creates the slots, which take over the attempts of the proposal, if there is one. */
   #makeSlots(): readonly MemberSlot[] {
     const terms = { callTimeout: this.#callTimeout, onDoubt: (reason: unknown) => this.#doubt(reason) };
     const request = () => ({ ...this.request, ttl: this.#ttl });
@@ -149,7 +162,7 @@ export abstract class QuorumClaim {
     this.#madeSlots = slots;
     this.#adopted = this.#proposal?.leaveTo(slots, this.#token) ?? [];
     this.#proposal = undefined;
-    // The release has returned at the majority, and nobody waits for the others.
+    // `release` may already have resolved on a majority, so the remaining members have to be released from here.
     if (this.#released) for (const slot of slots) slot.close().catch(() => {});
     return slots;
   }
@@ -159,7 +172,9 @@ export abstract class QuorumClaim {
     return this.#askHolders((slot) => slot.raise(floor));
   };
 
-  /** Asks the members that granted the lock whether they still hold it. That restarts their leases. */
+  /**
+   * Confirms that a majority still holds the lock, which also restarts the leases. Releases all members if it does not.
+   */
   async #prove(deadline: number): Promise<FencingToken | undefined> {
     const limit = Math.min(deadline, monotonicNow() + this.#callTimeout);
     if (await this.#askHolders((slot) => slot.prove(limit, this.#renewsHere))) return this.#token;
@@ -180,7 +195,10 @@ export abstract class QuorumClaim {
     }
   }
 
-  /** Asks the members that hold the lock. Resolves with true when a majority agrees. Rejects when nobody knows. */
+  /**
+   * Sends a request to each member that holds the lock. Resolves with true if a majority confirms, and with false if a
+   * majority is impossible. Rejects if failed requests leave the outcome unknown.
+   */
   async #askHolders(ask: (slot: MemberSlot) => Promise<boolean>): Promise<boolean> {
     if (this.#token === undefined) return false;
     const slots = this.#held;

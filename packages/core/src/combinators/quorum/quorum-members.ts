@@ -5,35 +5,38 @@ import { monotonicNow } from "../../time/clock.js";
 
 /** One member of a quorum. */
 export interface QuorumMember {
-  /** The name in errors. */
+  /** Identifies the member in error messages. */
   readonly name: string;
   readonly provider: LockProvider;
 }
 
-/** The members of a quorum, and the rules by which they decide. */
+/** The members of a quorum, and the settings that all its claims share. */
 export interface QuorumMembers {
   readonly members: readonly QuorumMember[];
-  /** The number of members that are a majority. */
+  /** The size of a majority. */
   readonly needed: number;
-  /** Returns the ms that one call to one member may take, for a lock of this ttl. */
+  /** Returns the timeout for one request to one member, given the lock's ttl. */
   readonly callTimeout: (ttl: number | undefined) => number;
-  /** True if all members can raise their tokens. */
+  /** True if all members support `raise`. */
   readonly raisesTokens: boolean;
 }
 
-/** True if a tenth of a lease is left that was asked for at `askedAt` (monotonic ms), less the drift of clocks. */
+/**
+ * Returns true if at least a tenth of a lease requested at `sentAt` remains, after allowing 1% plus 2 ms for clock
+ * drift.
+ */
 export function lastsLongEnough(askedAt: number, ttl: number): boolean {
   return askedAt + ttl * 0.99 - 2 - monotonicNow() >= ttl / 10;
 }
 
-/** Returns the holder that a majority of the members names. */
+/** Returns the owner that a majority of the members reports as the holder, if there is one. */
 export function majorityHolder(told: readonly (string | undefined)[], needed: number): string | undefined {
   return told.find((one) => one !== undefined && told.filter((other) => other === one).length >= needed);
 }
 
 /**
- * Makes the error for too few answers. `failed`: the errors of the members that did not answer, by their index in
- * `asked`.
+ * Creates the error for a request to which too few members responded. `failed` maps an index in `members` to that
+ * member's error.
  */
 export function noMajority(
   asked: readonly Pick<QuorumMember, "name">[],

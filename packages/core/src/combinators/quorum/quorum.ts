@@ -18,31 +18,48 @@ import { SessionQuorumClaim } from "./session-quorum-claim.js";
 
 /** The options of `quorum`. */
 export interface QuorumOptions {
-  /** The names of the members in errors, in their order; without credentials. Default: `member 1`, `member 2` … */
+  /**
+   * Names for the members in error messages, in the order of the providers. Do not include credentials. Default:
+   * `member 1`, `member 2` and so on.
+   */
   readonly names?: readonly string[] | undefined;
-  /** ms that one call to one member may take; default three quarters of the ttl, a second at most. */
+  /**
+   * The timeout in milliseconds for one request to one member. Default: three quarters of the ttl, but at most 1,000.
+   */
   readonly memberTimeout?: number | undefined;
 }
 
-/** Each lock asks all of them. */
+/** Every lock sends a request to every member, so their number is limited. */
 export const mostMembers = 100;
-/** ms that the first connect to one member may take. */
+/** The timeout for the initial connection to one member, unless `memberTimeout` is longer. */
 const connectTimeout = 5_000;
 const noAnswer = () => new LockBackendError("no answer", { retryable: true });
 const fields = ["names", "memberTimeout"];
 
 /**
  * Returns a provider that runs the Redlock algorithm over independent providers: a lock is held while a majority of
- * them holds it. Closing it closes none of them. Throws `LockConfigError`.
+ * them holds it. Closing the returned provider closes none of the members. Throws `LockConfigError`.
  *
- * A member that forgets its locks when it restarts has to stay away for the longest ttl. Otherwise two clients may hold
+ * A member that loses its locks in a restart must stay down for the longest ttl in use. Otherwise two clients may hold
  * the same lock.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { quorum } from "@dlock/core/combinators";
+ *
+ * // a, b and c are providers for three independent servers.
+ * const locks = await createLocks(quorum([a, b, c]));
+ * ```
  */
 export function quorum(providers: readonly LockProvider[], options: QuorumOptions = {}): LockProvider {
   const quorumMembers = quorumMembersOf(providers, options);
   const { members, needed } = quorumMembers;
   const guarantees = guaranteesOf(providers);
-  /** Resolves with the answers of the members that answer in time. Rejects when they are no majority. */
+  /**
+   * Sends a request to all members, and resolves with the responses that arrive in time. Rejects if they are not a
+   * majority.
+   */
   const polled = async <Answer>(key: string, ask: (provider: LockProvider) => Promise<Answer>) => {
     const answers: Answer[] = [];
     const votes = members.map(async ({ provider }) => {
@@ -63,8 +80,8 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     ...(providers.some((one) => one.capacityFor) && { capacityFor: (key) => smallestCapacity(providers, key, needed) }),
     claim(request) {
       checkRequest(guarantees, request);
-      // A mark lets any later tick evict a lease by its token. Members have tokens of their own, so `evict` finds the
-      // parts of a lease by their owner, and could take a part of the same owner's next run for one of the old run.
+      // A job's finished mark lets a later tick evict the job's lease by its token. But members have their own tokens,
+      // so `evict` matches their holds by owner, and could evict part of the same owner's next run by mistake.
       if (request.key.endsWith(markTag) && request.owner.startsWith(markTag)) {
         throw new LockConfigError(
           "key",
@@ -76,16 +93,17 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
       return new Claim(quorumMembers, request);
     },
     ...(offers("inspect") && {
-      // The token is the largest that any member gave, which need not be one of the first who answer.
+      // Waits for all members: the hold's token is the largest that any member issued, and that member may be the
+      // slowest.
       inspect,
     }),
     ...(offers("list") &&
       offers("inspect") && {
-        // Every lock that a majority has is known to one of so many members at least.
+        // Any two majorities overlap, so listing a majority of the members finds every held lock.
         list: (pattern: string) => listMembers(providers, pattern, inspect, members.length - needed),
       }),
     ...(offers("forceRelease") && {
-      // Waits for all members: one that ended its hold after this resolved could end a later hold.
+      // Waits for all members: a request that arrived after this call resolved could end the next holder's hold.
       forceRelease: async (key: string) =>
         (await polled(checkKey(key), async (one) => one.forceRelease?.(key))).includes(true),
     }),
@@ -97,7 +115,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     async connect() {
       const { yes, failed } = await countVotes(
         members.map(async ({ provider }) => {
-          // Without a limit, a silent member would hide the errors of the others.
+          // Without a timeout, an unresponsive member would keep the other members' errors from being reported.
           const by = monotonicNow() + Math.max(connectTimeout, quorumMembers.callTimeout(undefined));
           await withDeadline(async () => provider.connect?.(), by, noAnswer, { background: false });
           return true;
@@ -141,12 +159,15 @@ function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
     fencing: providers.every(canRaise) ? least.fencing : "best-effort",
     order: "none",
     waiting: "poll",
-    // Members that admit k holders each would admit more than k of them together.
+    // If each member admitted k holders, more than k clients could each win a majority.
     modes: least.modes.filter((mode) => mode !== "semaphore"),
   };
 }
 
-/** Shows the holders of a majority. A claim that only a minority of members knows is about to come or to go. */
+/**
+ * Reports only the holders that a majority knows. A claim on a minority of the members is still being acquired or
+ * released.
+ */
 function merge(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
   const byOwner = new Map<string, HolderStatus[]>();
   for (const holder of statuses.flatMap((status) => status?.holders ?? [])) {
@@ -158,7 +179,8 @@ function merge(key: string, needed: number, statuses: readonly (LockStatus | und
 
 function merged(seen: readonly HolderStatus[], needed: number): HolderStatus {
   const [first] = seen as [HolderStatus];
-  // The holder's own, or that of a member that joined the hold later: nothing tells the two apart.
+  // This is either the holder's token or the token of a member that joined the hold later. The two cannot be
+  // distinguished.
   const fencingToken = seen.reduce((most, one) => (one.fencingToken > most ? one.fencingToken : most), 0n);
   const ends = seen.map(({ expiresIn }) => expiresIn ?? Number.POSITIVE_INFINITY).sort((one, other) => other - one);
   const expiresIn = ends[needed - 1] ?? Number.POSITIVE_INFINITY;

@@ -4,7 +4,7 @@ import type { Signal } from "../../contract/signal.js";
 import { QuorumClaim } from "./quorum-claim.js";
 import type { QuorumMembers } from "./quorum-members.js";
 
-/** A claim to a quorum with sessions among its members: the leases of the other members are renewed here. */
+/** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
 export class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   declare readonly lost: Signal;
 

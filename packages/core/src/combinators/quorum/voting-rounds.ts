@@ -6,39 +6,43 @@ import { countVotes } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
 import { lastsLongEnough, majorityHolder, noMajority } from "./quorum-members.js";
 
-/** The most rounds after the first one, when several claims split the votes. The pauses between them grow. */
+/**
+ * How often a round is retried when competing claims split the vote. Retries use exponential backoff with full jitter.
+ */
 const moreRounds = 6;
-/** ms of the first pause, at most. */
+/** The upper bound of the delay before the first retry. */
 const firstPause = 10;
 
 type Outcome = FencingToken | "split" | undefined;
 
-/** One question to all members. */
+/** One attempt on every member. */
 interface Round {
-  /** True for a member that grants the lock. */
+  /** Each promise resolves with true if its member grants the lock. */
   readonly answers: readonly Promise<boolean>[];
-  /** Monotonic ms. */
   readonly askedAt: number;
-  /** Monotonic ms until which the members may answer. */
+  /** The monotonic time by which the members must respond. */
   readonly limit: number;
 }
 
-/** What the rounds know of the claim that they vote on. */
+/** What `VotingRounds` needs from its `QuorumClaim`. */
 interface VotingTerms {
   readonly request: ClaimRequest;
-  /** The number of members that are a majority. */
+  /** The size of a majority. */
   readonly needed: number;
-  /** ms that one call to one member may take. */
+  /** The timeout for one request to one member. */
   readonly callTimeout: number;
   isReleased(): boolean;
-  /** Called as soon as the claim holds the lock, so that no release comes in between. */
+  /**
+   * Called synchronously when the lock is won, so that a release cannot run before the claim has recorded its token.
+   */
   won(token: FencingToken): void;
 }
 
-/** Takes the lock of a quorum by rounds of votes. A round without a majority is undone at every member. */
+/**
+ * Acquires a quorum lock through rounds of voting. A round that does not win a majority is rolled back on every member.
+ */
 export class VotingRounds {
-  /** The owner that a majority named in the last round that was lost. */
-  holder: string | undefined;
+  #holder: string | undefined;
   readonly #slots: readonly MemberSlot[];
   readonly #needed: number;
   readonly #terms: VotingTerms;
@@ -49,17 +53,22 @@ export class VotingRounds {
     this.#terms = terms;
   }
 
-  /** Settles as `tryAcquire` of a claim does. */
+  /** The holder that a majority reported in the most recent lost round. */
+  get holder(): string | undefined {
+    return this.#holder;
+  }
+
+  /** Tries to acquire the lock. Has the same contract as `Claim.tryAcquire`. */
   begin(deadline: number): Promise<FencingToken | undefined> {
     return this.#rounds(deadline, this.#round(deadline));
   }
 
-  /** Like `begin`, where the members were asked already for the first round. */
+  /** Like `begin`, but for a first round whose requests have already been sent. */
   resume(first: Round, deadline: number): Promise<FencingToken | undefined> {
     return this.#rounds(deadline, this.#decide(first));
   }
 
-  /** Votes again as long as the votes are split. */
+  /** Retries while the vote is split, up to the retry limit or the deadline. */
   async #rounds(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
     for (let round = 0; ; round++) {
       const outcome = await (round === 0 ? first : this.#round(deadline));
@@ -82,18 +91,19 @@ export class VotingRounds {
     const votes = await countVotes(answers, this.#needed, askedAt);
     if (this.#terms.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
-      this.holder = majorityHolder(
+      this.#holder = majorityHolder(
         this.#slots.map(({ claim }) => claim.claim.holder),
         this.#needed,
       );
       await giveUpAll(this.#slots, limit);
-      // Of an even number of members, fewer than a majority can refuse.
+      // Throw only if the failed members could have completed a majority. With an even number of members, half of them
+      // can deny the lock, which is a definite result although fewer than a majority responded.
       const isUnknown = votes.yes + votes.failed.size >= this.#needed;
       if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajority(this.#slots, votes.failed);
-      // Without any grant there is a holder, or somebody will soon be one.
+      // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
       return votes.yes > 0 ? "split" : undefined;
     }
-    // An answer that comes after this is too late.
+    // Release the attempts on the other members: a grant that arrives from now on is too late to join the hold.
     for (const slot of this.#slots) if (!slot.held) slot.replace();
     if (lastsLongEnough(askedAt, this.#terms.request.ttl)) return this.#raiseTokens();
     await giveUpAll(this.#slots, limit);
@@ -101,8 +111,8 @@ export class VotingRounds {
   }
 
   /**
-   * Chooses the token of a hold that was won, the largest of all, and makes every later token of the members larger. This comes before
-   * anybody sees the token: the next majority shares a member with this one, but perhaps not the one that gave it.
+   * Picks the largest of the members' tokens for the hold, and raises the members to it. This must happen before the
+   * caller gets the token: the next majority overlaps this one, but may not include the member that issued the token.
    */
   async #raiseTokens(): Promise<FencingToken | undefined> {
     const slots = this.#slots.filter((slot) => slot.held);
@@ -126,7 +136,7 @@ export class VotingRounds {
   }
 }
 
-/** Gives up all claims to members. Waits until `until` (monotonic ms) for those that held the lock. */
+/** Releases the claims on all members. Waits until `deadline` for the members that had granted the lock. */
 export async function giveUpAll(slots: readonly MemberSlot[], until: number): Promise<void> {
   const holding = slots.filter((slot) => slot.held);
   for (const slot of slots) slot.replace();

@@ -15,20 +15,23 @@ import { onAbort } from "../../time/on-abort.js";
 import { silenceError, withDeadline } from "../../time/with-deadline.js";
 import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
 
-/** A run without a mark only cannot be replaced, so a failing backend does not get more time than this. */
+/** Bounds the retries for writing a mark. Giving up is harmless, except that the run cannot be replaced early. */
 const markTimeoutMs = 3_000;
-/** The holder of a connection lock learns of a revocation at its next heartbeat, after a third of this. */
+/**
+ * Kept short because the holder of a connection lock only notices a revocation at its next heartbeat, every third of
+ * the ttl.
+ */
 const connectionMarkTtlMs = 9_000;
 
-/** Leaves the lease of a run to expire at the end of its span, and marks it as finished. Never rejects. */
+/** Lets a run's lease expire at the end of its span, and marks the run as finished. Never rejects. */
 export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
   const hold = markableHold(lock, span);
-  // The mock of a lock in a user's test may return no promise.
+  // A mock lock in a user's test may not return a promise.
   const left = Promise.resolve(lock.expireIn(Math.max(0, span.until - monotonicNow()))).catch(() => false);
-  // A section that the task left running still shares the hold, so the run is not finished.
+  // If a critical section started by the task still shares the hold, the run has not finished.
   if (hold === undefined || hold.shares > 0) return;
   const { provider, releases } = hold.context;
-  // The mark names the lease by its token, so no later lease may have the same one.
+  // The mark identifies the lease by its token, which is only safe if no later lease can get the same token.
   if (provider.evict === undefined || provider.guarantees.fencing === "best-effort") return;
   const done = releases.begin();
   if (await left) await retry((deadline) => writeLeaseMark(hold, span, deadline));
@@ -36,8 +39,9 @@ export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
 }
 
 /**
- * Marks a run as finished on a backend that ends a lock with its process. `over` resolves when the process should release the
- * lock: at the end of the span, or when another caller has revoked the mark. Neither promise rejects.
+ * Marks a run as finished on a backend whose locks end with their process. `marked` resolves when the mark has been
+ * written or skipped. `over` resolves when this process should release the lock: at the end of the span, or when
+ * another caller revokes the mark. Neither promise rejects.
  */
 export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
   const ended = new AbortController();
@@ -45,26 +49,32 @@ export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>
   const over = delay(span.until - monotonicNow(), { background: false, signal: ended.signal }).then(stopListening);
   const hold = markableHold(lock, span);
   const provider = hold?.context.provider;
-  // Where each lock takes one of a limited number of connections, marks would take them from the application's locks.
+  // If each lock takes a connection from a limited pool, marks would starve the application's own locks.
   const canMark = provider?.revoke !== undefined && provider.capacityFor?.(lock.key) === undefined;
   if (hold === undefined || !canMark) return { marked: Promise.resolve(), over };
   const marked = retry((deadline) => holdMark(hold, span, deadline, () => ended.abort()));
   return { marked, over };
 }
 
-/** Returns `undefined` for a lock that has ended or is about to, and for one of another copy of this package. */
+/**
+ * Returns the lock's hold, or `undefined` if it cannot be marked: it has ended or is about to, it comes from another
+ * instance of this package, or its provider has no `inspect`.
+ */
 function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
   if (!(lock instanceof LockHandle) || lock.ended || until - monotonicNow() < shortestTtl) return undefined;
   return lock.hold.context.provider.inspect === undefined ? undefined : lock.hold;
 }
 
-/** Resolves with false if it removed the mark of an earlier run instead, and has to be called again. */
+/**
+ * Writes the mark as a lease. Resolves with false if an earlier run's mark was in the way; that mark is removed, and
+ * the caller should retry.
+ */
 async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Promise<boolean> {
   const { key, fencingToken, context } = hold;
   const ttl = Math.ceil(span.until - monotonicNow());
   if (ttl < shortestTtl) return true;
   const claim = markClaim(hold, markLabel(span, fencingToken), ttl);
-  // A route has sent the mark to another kind of backend.
+  // A route sent the mark's key to a backend without leases, so skip the mark.
   if (!isLease(claim.claim)) return true;
   if ((await acquire(hold, claim, deadline)) !== undefined) return true;
   const removeEarlier = async (): Promise<boolean> => {
@@ -77,12 +87,15 @@ async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Prom
   return withDeadline(removeEarlier, deadline, () => silenceError(key, sentAt), { background: false });
 }
 
-/** Holds the mark until the hold ends. Resolves with false while the previous run has not released its mark yet. */
+/**
+ * Acquires the mark and keeps it until the job's hold ends. Resolves with false if the previous run has not released
+ * its mark yet.
+ */
 async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: () => void): Promise<boolean> {
   if (hold.keepAlive.ended) return true;
   const { provider, releases } = hold.context;
   const { backendTimeout } = hold.request;
-  // A session has one timeout for all its locks, and a shorter ttl causes a warning.
+  // A session has a single timeout for all its locks, so a shorter ttl would only trigger a warning.
   const maxTtlMs = provider.guarantees.alive === "session" ? Number.POSITIVE_INFINITY : connectionMarkTtlMs;
   const ttl = Math.min(hold.keepAlive.ttl, maxTtlMs);
   const claim = markClaim(hold, markLabel(span, undefined), ttl);
@@ -116,7 +129,10 @@ async function acquire({ context }: Hold, claim: TrackedClaim, deadline: number)
   }
 }
 
-/** Repeats the step until it resolves with true. Never rejects: the job has run, with or without its mark. */
+/**
+ * Retries `step` with backoff until it resolves with true, fails permanently or times out. Never rejects, because the
+ * job has run with or without its mark.
+ */
 async function retry(step: (deadline: number) => Promise<boolean>): Promise<void> {
   const deadline = monotonicNow() + markTimeoutMs;
   for (let tries = 0; monotonicNow() < deadline; tries++) {

@@ -8,33 +8,39 @@ import { backoff } from "../../time/backoff.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
 
-/** The time for which a run keeps its lock, also after its task. Times are monotonic ms. */
+/** The period for which a run keeps its lock, even after its task has finished. Times are monotonic milliseconds. */
 export interface RunSpan {
-  /** The time of the tick. */
+  /** When the tick occurred. */
   readonly since: number;
   readonly until: number;
-  /** True if an explicit `atLeast` set the end, which a later tick has to respect. */
+  /** True if an explicit `atLeast` set the end of the span. A later tick must not shorten such a span. */
   readonly isStrict: boolean;
 }
 
 /**
- * The proof that a run has finished: a second lock beside the job's, whose owner label describes the run. It needs nothing
- * but the provider contract, and earlier releases see the job's own lock as they always did.
+ * Proof that a run has finished: a second lock next to the job's lock, whose owner label describes the run. It needs
+ * only the standard provider contract, and leaves the job's own lock unchanged for earlier releases of dlock.
  */
 export interface FinishedMark extends RunSpan {
-  /** The token of the run's lease. `undefined`: the run's process holds the lock, and releases it when the mark is revoked. */
+  /**
+   * The token of the run's lease, or `undefined` if the run's process still holds the lock and releases it when the
+   * mark is revoked.
+   */
   readonly leaseToken: FencingToken | undefined;
   /** The token of the mark's own lock. */
   readonly token: FencingToken;
 }
 
-/** A process that holds a finished run's lock itself learns of the revocation at its next heartbeat, well within this time. */
+/**
+ * How long to wait for a process to release a finished run's lock. It notices the revocation at its next heartbeat,
+ * well within this time.
+ */
 export const maxReleaseWaitMs = 30_000;
 
 /** A stored format: see "The mark of a finished run" in docs/jobs.md. Later releases may append fields. */
 const labelFormat = new RegExp(`^${markTag} (?:token=(\\d+)|since=(\\d+)) kept=(\\d+) strict=([01])(?: |$)`);
 
-/** Returns the owner label of a mark. */
+/** Encodes a run as the owner label of its mark. */
 export function markLabel({ since, until, isStrict }: RunSpan, leaseToken: FencingToken | undefined): string {
   const wallSince = Math.max(0, Math.ceil(Date.now() - (monotonicNow() - since)));
   const run = leaseToken === undefined ? `since=${wallSince}` : `token=${leaseToken}`;
@@ -47,7 +53,7 @@ export async function soleHolder(provider: LockProvider, key: string): Promise<H
   return status?.holders.length === 1 ? status.holders[0] : undefined;
 }
 
-/** Resolves with the mark of a job. It may be that of an earlier run than the one that holds the lock now. */
+/** Reads a job's mark. The mark may belong to an earlier run than the run that holds the lock now. */
 export async function readMark(provider: LockProvider, key: string): Promise<FinishedMark | undefined> {
   const holder = await soleHolder(provider, markKeyOf(key));
   const fields = labelFormat.exec(holder?.owner ?? "");
@@ -59,27 +65,29 @@ export async function readMark(provider: LockProvider, key: string): Promise<Fin
     return { ...common, leaseToken, since, until: since + Number(kept) };
   }
   if (holder.expiresIn === undefined || !Number.isFinite(holder.expiresIn)) return undefined;
-  // The mark expires with the lease, so the backend's clock tells the age of the run, whatever the clocks of the processes say.
+  // The mark expires together with the lease, so the run's age can be derived from the backend's clock, regardless of
+  // clock skew between processes.
   const until = monotonicNow() + holder.expiresIn;
   return { ...common, leaseToken: BigInt(leaseToken), since: until - Number(kept), until };
 }
 
 /**
- * Frees the lock of the run that wrote the mark, and the mark. Each request names a token, because the mark may be that of an
- * earlier run. Waits until `waitUntil` (monotonic ms) for a process that holds the lock itself, and rejects after that.
+ * Frees the lock of the run that wrote the mark, and then the mark. Each request targets a specific token, so a stale
+ * mark cannot end a newer run. If the run's process still holds the lock, this waits for it to release until
+ * `waitUntil`, a monotonic time, and then rejects.
  */
 export async function endFinishedRun(refusal: Refusal, mark: FinishedMark, waitUntil: number): Promise<void> {
   const { provider, key } = refusal;
   const { leaseToken, token } = mark;
   if (leaseToken !== undefined) {
     await refusal.send(async () => provider.evict?.(key, leaseToken));
-    // The next run would have to remove this mark before it writes its own. The lock is free now, so a failure here
-    // must not cost the run.
+    // Removing the mark now saves the next run from doing so before it writes its own. The lock is already free, so a
+    // failure here must not prevent that run.
     await refusal.send(async () => provider.evict?.(markKeyOf(key), token)).catch(() => {});
     return;
   }
   await refusal.send(async () => provider.revoke?.(markKeyOf(key), token));
-  // The holder releases the job's lock first, and its mark after that.
+  // The holder releases the job's lock before the mark, so the lock is free once the mark is gone.
   for (let polls = 0; monotonicNow() < waitUntil; polls++) {
     await delay(backoff(polls, 250), { background: true });
     const current = await refusal.send(() => readMark(provider, key));

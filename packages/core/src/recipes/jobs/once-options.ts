@@ -3,70 +3,77 @@ import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { defaultBackendTimeout } from "../../time/default-timeout.js";
 
-/** The shortest `every`, in ms. */
+/** The minimum value of `every`. */
 const shortestPeriod = 20;
-/** The longest default of `atLeast`: 24 days, which every backend and Node's timers can keep. */
+/** Caps the default `atLeast` at 24 days, which every backend and Node's timers support. */
 const maxAtLeastMs = 24 * 86_400_000;
 
-/** The options of `once`. One of `next`, `every` and `ttl` has to be there. All times are ms. */
+/** The options of `once`. At least one of `next`, `every` and `ttl` is required. Durations are in milliseconds. */
 export interface OnceOptions {
   /**
-   * The time of the next tick, as your scheduler tells it. `every` is then the time until that tick, and 24 days at
-   * most, so the ticks need not be regular. `null`: there is no next tick, and `every` is 30 000.
+   * The time of the next tick, as reported by your scheduler. Use it instead of `every` for irregular schedules: the
+   * period is then the time until that tick, up to 24 days. Pass `null` if there is no next tick; the period is then
+   * 30,000.
    */
   readonly next?: { getTime(): number } | null | undefined;
   /**
-   * ms from one tick to the next. At most one process runs the task in that time, or in 24 days if that is shorter: a
-   * monthly job needs a scheduler that calls it monthly.
+   * The interval between ticks. At most one process runs the task per interval, or per 24 days if the interval is
+   * longer. A monthly job therefore needs a scheduler that calls it monthly.
    */
   readonly every?: number | undefined;
   /**
-   * ms from the start for which the other processes are kept out, also when the task or its process has ended. Default:
-   * `every` less a tenth, and 24 days at most; 0 without `every`. A later tick may cut the default short, but never a
-   * value that you give.
+   * How long other processes are locked out, counted from the start of the run, even if the task finishes or its
+   * process exits. Default: 90% of the period, up to 24 days, or 0 if there is no period. A later tick may shorten the
+   * default, but never a value that you set.
    */
   readonly atLeast?: number | undefined;
   /**
-   * ms for which a process that died in the task keeps the others out, if `atLeast` is over before that. Default 30
-   * 000, or `every` if that is shorter. With `next` it is half of that time at most, but 500 at least.
+   * How long a process that crashes during the task blocks the others, if that is later than the end of `atLeast`.
+   * Default: 30,000, or `every` if that is shorter. With `next`, the default is at most half of the period, but at
+   * least 500.
    */
   readonly ttl?: number | undefined;
   /**
-   * ms after which the lock is not renewed any more, so that the others need not wait for a task that hangs. Default:
-   * never.
+   * How long to keep renewing the lock, so that a task that hangs cannot block other processes forever. Default: no
+   * limit.
    */
   readonly maxHold?: number | undefined;
-  /** true: after a task that throws, the next process tries again in the same tick. Default false: the tick is over. */
+  /**
+   * If true, the lock is released when the task throws, so that another process can retry in the same tick. Default:
+   * false, so a failed run uses up its tick.
+   */
   readonly retryFailed?: boolean | undefined;
-  /** A label for people who inspect the lock; default `host:pid`. */
+  /** A label that identifies the holder when the lock is inspected. Default: `host:pid`. */
   readonly owner?: string | undefined;
 }
 
-/** The options of `once` with their defaults. */
+/** The options of `once`, validated and with defaults applied. */
 export interface OnceTerms {
   readonly ttl: number;
   readonly atLeast: number;
-  /** True if the caller gave `atLeast`. */
+  /** True if the caller set `atLeast` explicitly. */
   readonly isStrict: boolean;
-  /** The time until the caller's next tick; `undefined` if the options do not tell it. */
+  /** The time until the caller's next tick, or `undefined` if the options do not determine it. */
   readonly periodMs: number | undefined;
-  /** True if the period comes from `next`, and so depends on how late in its tick the call comes. */
+  /** True if the period was derived from `next`, and therefore depends on how late in its tick the call was made. */
   readonly hasNext: boolean;
   readonly maxHold: number;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
-  /** ms from the call after which the next tick may begin. */
+  /** How soon after the call the next tick may begin, allowing for clock skew. */
   readonly tick: number;
-  /** ms for which a backend that cannot be reached is asked again. */
+  /** How long to keep retrying while the backend is unreachable. */
   readonly outage: number;
 }
 
 /**
- * Throws the `LockConfigError` with which `once` would reject these options, so that a mistake shows at start-up and not at
- * the first tick.
+ * Validates options for `once`, and throws the `LockConfigError` that `once` would reject with. Call it at startup to
+ * catch a mistake before the first tick.
  *
  * @example
  * ```ts
+ * import { checkOnceOptions } from "@dlock/core/recipes";
+ *
  * checkOnceOptions({ every: Number(process.env.REPORT_EVERY) }, "report");
  * ```
  */
@@ -75,7 +82,7 @@ export function checkOnceOptions(options: OnceOptions, key?: string): void {
   if ((owner ?? undefined) !== undefined) checkText("owner", owner, key);
 }
 
-/** Throws `LockConfigError`. */
+/** Validates the options and applies their defaults. Throws `LockConfigError`. */
 export function checkOnce(options: OnceOptions, key: string | undefined): OnceTerms {
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
   const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
@@ -89,22 +96,22 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
   if (every !== undefined && !(typeof every === "number" && every >= shortestPeriod)) {
     throw new LockConfigError("every", every, `${shortestPeriod} milliseconds or more`, key);
   }
-  // The tenth is for clocks that differ, and for the day that has 23 hours.
+  // The 10% margin allows for clock skew, and for the 23-hour day when daylight saving time starts.
   const tick = 0.9 * (every ?? Number.POSITIVE_INFINITY);
-  // `every: Infinity` has no default, and is refused here.
+  // With `every: Infinity` there is no usable default, so `checkEnd` rejects it.
   const defaultAtLeast = Number.isFinite(tick) ? Math.min(tick, maxAtLeastMs) : (every ?? 0);
   const atLeast = checkEnd("atLeast", options.atLeast ?? defaultAtLeast, key);
-  // A scheduler that reports no next tick, or the current one, says nothing about the period.
+  // The period is unknown if the scheduler reports no next tick, or reports the current tick as the next.
   const knowsPeriod = Number.isFinite(every) && next !== null && (next === undefined || every !== shortestPeriod);
   if (options.every !== undefined && atLeast >= options.every) {
     throw new LockConfigError("atLeast", atLeast, `less than every (${every}): the next tick would be missed`, key);
   }
-  // Half of the time: a process that dies early in the task does not cost the next tick.
+  // With half of the period as its ttl, a process that crashes early in the task does not block the next tick.
   const longestTtl = next === undefined ? (every ?? 0) : Math.max(500, (every ?? 0) / 2);
   const { ttl = Math.min(30_000, Math.ceil(longestTtl)) } = options;
   return {
     ttl: checkTtl(ttl, key),
-    // The caller cannot know how late in its tick the call comes.
+    // With `next`, cap `atLeast` instead of rejecting it: the caller cannot know how late in its tick the call is made.
     atLeast: next === undefined ? atLeast : Math.min(atLeast, tick),
     isStrict: (options.atLeast ?? undefined) !== undefined,
     periodMs: knowsPeriod ? every : undefined,
@@ -113,12 +120,13 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
     retryFailed: checkOneOf("retryFailed", retryFailed, [true, false], key),
     owner,
     tick,
-    // As waiters ask it. Who gets the lock last has to keep it for some time: others may have asked a moment before, and ask again.
+    // Retry as long as a waiter would by default, but for at most half of the period. A process that gets the lock late
+    // still has to keep it for a while, because other processes may be about to retry.
     outage: Math.min(defaultBackendTimeout, (every ?? Number.POSITIVE_INFINITY) / 2),
   };
 }
 
-/** Returns the ms until the next tick. Schedulers go by the wall clock, so this does too. */
+/** Returns the milliseconds until the next tick. It uses the wall clock, because schedulers do. */
 function timeUntil(next: { getTime(): number } | null, key: string | undefined): number {
   if (next === null) return 30_000;
   const time = typeof next.getTime === "function" ? next.getTime() : Number.NaN;

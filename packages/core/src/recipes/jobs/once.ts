@@ -8,27 +8,32 @@ import { checkOnce, type OnceOptions, type OnceTerms } from "./once-options.js";
 import { runJob } from "./run-job.js";
 import { TickPlan } from "./tick-plan.js";
 
-/** The time from the call within which a healthy backend grants the lock. */
+/** A healthy backend grants the lock within this time. A later grant suggests an outage. */
 const punctualMs = 250;
-/** The time within which all processes have reached a backend that has come back: their backoff is a second at most. */
+/** After an outage, all processes reach the backend within this time, because their backoff is at most one second. */
 const stragglersMs = 2_500;
 
 /**
- * Runs the task unless another process runs it, or did in the same tick. Resolves with `undefined` then. When every
- * process calls it at every tick, the task runs once a tick. The clocks of the processes may differ by less than the
- * time that `atLeast` leaves of the tick.
+ * Runs a scheduled task in only one process per tick. Call it from every process at every tick. Resolves with
+ * `{ result }` in the process that ran the task, and with `undefined` if another process is running it or already ran
+ * it in this tick. Clock skew between the processes must be less than the period minus `atLeast`.
  *
- * When the task is over, the lock stays at the backend for the rest of `atLeast` (`Lock.expireIn`). Neither this
- * process nor `close` waits for that. Where a backend ends a hold with its process, as ZooKeeper does, this process keeps
- * the lock, and runs until then. If a finished run has kept the lock for too long, for example because the schedule was
- * shortened, a later tick replaces it, or emits the warning `JOB_BLOCKED`.
+ * After the task finishes, the lock stays on the backend for the rest of `atLeast` (see `Lock.expireIn`), and neither
+ * this process nor `close` waits for it. On a backend whose locks end with their process, such as ZooKeeper, this
+ * process keeps the lock and stays alive until then. If a finished run keeps the lock too long, for example because the
+ * schedule was shortened, a later tick replaces that run or emits the warning `JOB_BLOCKED`.
  *
- * While the backend fails or is silent, it retries for 10 seconds, or for half of `every` if that is shorter, and then
- * rejects as `tryWithLock` does. The event `tickEnded` tells the outcome.
+ * If the backend fails or does not respond, `once` retries for 10 seconds, or for half of the period if that is
+ * shorter, and then rejects like `tryWithLock`. The `tickEnded` event reports the outcome of each call.
  *
  * @example
  * ```ts
- * new Cron("0 3 * * *", (job) => once(locks, "report", { next: job.nextRun() }, sendReport));
+ * import { once } from "@dlock/core/recipes";
+ * import { Cron } from "croner";
+ *
+ * new Cron("0 3 * * *", async (job) => {
+ *   await once(locks, "report", { next: job.nextRun() }, () => console.log("Sending the report"));
+ * });
  * ```
  */
 export async function once<Result>(
@@ -50,9 +55,10 @@ export async function once<Result>(
 function spanOf({ atLeast, tick, isStrict }: OnceTerms, calledAt: number): RunSpan {
   const now = monotonicNow();
   const isLate = now > calledAt + punctualMs;
-  // After an outage the other processes come one after the other. That does not move the end into the next tick.
+  // After an outage, the other processes' retries trickle in, so keep the lock until they have all arrived. The cap
+  // below keeps that from reaching into the next tick.
   const end = isLate ? now + Math.max(atLeast, stragglersMs) : calledAt + atLeast;
-  // The margin is for rounding: `expireIn` and `extend` refuse more than the longest timer.
+  // `expireIn` and `extend` reject durations above the timer limit. The extra millisecond allows for rounding.
   const until = Math.min(end, calledAt + Math.max(atLeast, tick), now + longestTimer - 1);
   return { since: calledAt, until, isStrict };
 }

@@ -1,4 +1,4 @@
-/** Each unit takes over at two of it, so that rounding loses little. */
+/** A unit is used only for values of at least 2, so that rounding loses little precision. */
 const units = [
   ["days", 86_400_000],
   ["hours", 3_600_000],
@@ -6,7 +6,7 @@ const units = [
   ["seconds", 1_000],
 ] as const;
 
-/** Returns a duration for a message, such as "21.6 hours". */
+/** Formats a duration for a message, such as "21.6 hours". */
 export function readableDuration(ms: number): string {
   const [unit, unitMs] = units.find(([, each]) => ms >= 2 * each) ?? [];
   return unitMs === undefined ? `${Math.max(0, Math.round(ms))} ms` : `${Number((ms / unitMs).toFixed(1))} ${unit}`;

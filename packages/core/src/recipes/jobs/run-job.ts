@@ -16,16 +16,19 @@ import type { RunSpan } from "./finished-mark.js";
 export interface Job {
   readonly plan: TryPlan;
   readonly ttl: number;
-  /** The ttl of the first request, which is in force if the process dies before it renews the lock. */
+  /** The ttl of the initial request, which applies if the process crashes before its first renewal. */
   readonly firstTtl: number;
   readonly maxHold: number;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
-  /** Called when the task begins. */
+  /** Returns how long the run keeps its lock. Called when the task starts. */
   span(): RunSpan;
 }
 
-/** Runs the task if the job gets its lock, and emits `tickEnded`. Resolves with `undefined` if the lock is not free. */
+/**
+ * Runs the task if the job acquires its lock, and emits `tickEnded`. Resolves with `undefined` if the lock is already
+ * held.
+ */
 export async function runJob<Result>(
   locks: Locks,
   key: string,
@@ -76,19 +79,22 @@ async function tryJob<Result>(
         inProcess = true;
         continue;
       }
-      // Every process may have called at this moment, and there is no other call until the next tick.
+      // Retry during an outage: all processes may have hit it at the same moment, and the whole tick would be missed.
       const isOutage = !hasBegun && isRetryable(error) && hadNoEffect(error);
       const leftMs = job.plan.retryUntil - monotonicNow();
       if (!isOutage || leftMs <= 0) throw error;
       await delay(Math.min(leftMs, backoff(failures)), { background: false });
     } finally {
-      // The process may exit as soon as the call has settled.
+      // Wait for the mark, because the process may exit as soon as this call settles.
       if (marked !== undefined) await awaitConfirmation(marked);
     }
   }
 }
 
-/** Calls `finish` after the task, unless the lock is to be released for a retry. */
+/**
+ * Runs the task, then calls `finish` to keep the lock. If the task fails and `retryFailed` is set, it skips `finish` so
+ * that the lock is released.
+ */
 async function runTask<Result>(
   lock: Lock,
   job: Job,
@@ -111,14 +117,14 @@ async function runTask<Result>(
 }
 
 /**
- * Renews the lock until `last` (monotonic ms), so that it lasts until `until`, and for `ttl` from each renewal. The
- * renewals of core would keep it beyond the tick. Never rejects.
+ * Renews the lock until `lastRenewalAt`, each time so that it lasts until `until`, or for `ttl` if that is longer.
+ * Core's own renewals would reuse the long initial ttl, and keep the lock beyond the tick. Never rejects.
  */
 async function keepUntil(last: number, until: number, ttl: number, lock: Lock, over: Signal): Promise<void> {
   while (monotonicNow() < last) {
     await delay(ttl / 3, { background: true, signal: over });
     if (over.aborted) return;
-    // A renewal that fails is tried again: the lease lasts that long, and the lock itself tells of a loss.
+    // Ignore a failed renewal: the lease outlasts the next iteration, and the lock's own signal reports a loss.
     await lock.extend(Math.max(ttl, Math.ceil(until - monotonicNow()))).catch(() => {});
   }
 }

@@ -11,26 +11,29 @@ import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } 
 import { readableDuration } from "./readable-duration.js";
 import { runJob } from "./run-job.js";
 
-/** The options of `runNow`. All times are ms. */
+/** The options of `runNow`. Durations are in milliseconds. */
 export interface RunNowOptions {
-  /** The time for which a process that died in the task keeps the lock; default 30,000. */
+  /** How long a process that crashes during the task keeps the lock. Default: 30,000. */
   readonly ttl?: number | undefined;
-  /** The time after which the lock is no longer renewed, for a task that hangs. Default: never. */
+  /** How long to keep renewing the lock, so that a task that hangs cannot keep it forever. Default: no limit. */
   readonly maxHold?: number | undefined;
-  /** A label for people who inspect the lock; default `host:pid`. */
+  /** A label that identifies the holder when the lock is inspected. Default: `host:pid`. */
   readonly owner?: string | undefined;
 }
 
 /**
- * Runs a job of `once` outside of its schedule, and resolves with the result of the task. It replaces the lock of a run that
- * has finished or failed, also one with an explicit `atLeast`. That lock keeps its end, so the next tick runs as usual.
+ * Runs a `once` job outside its schedule, and resolves with the task's result. It takes over the lock of a run that has
+ * finished or failed, even one with an explicit `atLeast`. The lock keeps its original expiry, so the next tick runs as
+ * usual.
  *
- * It never overlaps another run: it rejects with `LockTimeoutError` if the lock is held and not marked as finished. The
- * message says why that may be. Otherwise it rejects as `once` does, and emits `tickEnded` too.
+ * It never overlaps another run. If the lock is held and not marked as finished, it rejects with a `LockTimeoutError`
+ * that lists the possible causes. Otherwise it fails in the same ways as `once`, and it also emits `tickEnded`.
  *
  * @example
  * ```ts
- * await runNow(locks, "nightly-report", sendReport);
+ * import { runNow } from "@dlock/core/recipes";
+ *
+ * await runNow(locks, "report", () => console.log("Sending the report"));
  * ```
  */
 export function runNow<Result>(locks: Locks, key: string, task: Task<Result>): Promise<Result>;
@@ -62,9 +65,9 @@ export async function runNow<Result>(
 class RunNowPlan implements TryPlan {
   readonly retryUntil = monotonicNow() + defaultBackendTimeout;
   readonly recheckUntil = this.retryUntil;
-  /** The span of the run that was replaced. A free lock is free again after the task. */
+  /** The span of the replaced run. The default is empty, so a lock that was free is released right after the task. */
   span: RunSpan = { since: 0, until: 0, isStrict: false };
-  /** The whole key, once the backend has refused it. */
+  /** The job's key. After the backend has denied the lock, this is the full key, including prefixes. */
   key: string;
   holder: HolderStatus | undefined;
   #hasEndedRun = false;
@@ -99,7 +102,7 @@ function notFinished(key: string, holder: HolderStatus | undefined): LockTimeout
       "The job is still running, its process died in it, or that run could not leave a mark, as on a quorum or with dlock 0.3.0 and earlier. " +
       `If you are sure that it is over, release the lock by force${token} with a grace of 0, and try again.`,
   );
-  // The stack begins with the message.
+  // Recapture the stack, because it starts with the message that was just replaced.
   Error.captureStackTrace(error, notFinished);
   return error;
 }

@@ -7,12 +7,17 @@ import { endFinishedRun, type FinishedMark, maxReleaseWaitMs, readMark, soleHold
 import type { OnceTerms } from "./once-options.js";
 import { readableDuration } from "./readable-duration.js";
 
-/** The ticks of a cron schedule come together in all processes. A run that is older than this belongs to another tick. */
+/**
+ * A cron schedule fires at about the same time in all processes, so a run older than this belongs to an earlier tick.
+ */
 const sameTickMs = 300_000;
-/** A mark that was written or read slowly seems to end later than its lock does, by up to this time. */
+/** Latency in writing or reading a mark can make it seem to outlast its lock by up to this long. */
 const markLatencyMs = 5_000;
 
-/** The plan of one call of `once`: replaces the finished run of an earlier tick, and warns if such a run blocks the job. */
+/**
+ * Handles contention for one call of `once`: replaces an earlier tick's finished run, or warns if a run is blocking the
+ * job.
+ */
 export class TickPlan implements TryPlan {
   readonly retryUntil: number;
   readonly recheckUntil: number;
@@ -22,7 +27,8 @@ export class TickPlan implements TryPlan {
 
   constructor(terms: OnceTerms, calledAt: number) {
     this.retryUntil = calledAt + terms.outage;
-    // The run may have begun before this call, so its lock expires before this call's `atLeast` is over.
+    // Another process's run may have started before this call, so stop rechecking well before this call's `atLeast`
+    // ends. By then that run's lock may have expired.
     this.recheckUntil = calledAt + 0.75 * terms.atLeast;
     this.#terms = terms;
     this.#calledAt = calledAt;
@@ -33,7 +39,8 @@ export class TickPlan implements TryPlan {
     const { provider, key } = refusal;
     if (periodMs === undefined) return false;
     try {
-      // A backend, route or user that cannot have marks still gets the warning.
+      // Ignore a permanent failure to read the mark: a backend, route or user without marks should still get the
+      // warning.
       const [holder, mark] = await refusal.send(() =>
         Promise.all([soleHolder(provider, key), readMark(provider, key).catch(ignoreUnlessRetryable)]),
       );
@@ -44,7 +51,7 @@ export class TickPlan implements TryPlan {
       }
       if (holder !== undefined) this.#warnIfBlocked(refusal, holder, mark, periodMs);
     } catch (error) {
-      // The backend has refused the lock, so the call is skipped whatever went wrong afterwards.
+      // The backend already denied the lock, so the tick is skipped regardless of this error.
       if (this.#hasEndedRun || isRetryable(error)) {
         const what = `"${key}" was skipped, and dlock could not check or replace the run that holds its lock`;
         refusal.warn({ code: "JOB_BLOCKED", message: `${what}: ${messageOf(error)}`, key, error });
@@ -53,11 +60,12 @@ export class TickPlan implements TryPlan {
     return false;
   }
 
-  /** True if the run's lock would have expired by the time of this call, had it been taken with the options of this call. */
+  /** True if the run's lock would have expired by now, had it been acquired with this call's options. */
   #mayReplace({ since, until, isStrict }: FinishedMark, periodMs: number): boolean {
     const { tick, atLeast, hasNext } = this.#terms;
     if (isStrict || this.#calledAt >= until || this.#calledAt - since < Math.max(tick, atLeast)) return false;
-    // The time until `next` is also short for a call that comes late in the same tick. But that lock expires before `next`.
+    // The time until `next` is also short if this call is merely late in the same tick. In that case the run's lock
+    // expires before `next`, so only replace a lock that outlasts `next`.
     return !hasNext || until - markLatencyMs > this.#calledAt + periodMs;
   }
 
@@ -66,9 +74,9 @@ export class TickPlan implements TryPlan {
     const leaseToken = mark?.leaseToken ?? holder.fencingToken;
     const run = holder.tokenMayDiffer || leaseToken === holder.fencingToken ? mark : undefined;
     const blockedMs = run === undefined ? holder.expiresIn : run.until - monotonicNow();
-    // A job that is still running renews its lease for a ttl, which may be longer than the period.
+    // A job that is still running renews its lease for a full ttl, which may be longer than the period.
     const usualMs = run === undefined ? Math.max(periodMs, ttl) : periodMs;
-    // A lock that ends with its process has no known end, so only its age shows that it has outlasted a tick.
+    // A lock that ends with its process has no expiry, so only its age can show that it has outlasted a tick.
     const heldMs = blockedMs === undefined ? Date.now() - (holder.since ?? Date.now()) : 0;
     const ageMs = run === undefined ? heldMs : this.#calledAt - run.since;
     const blocksNextTick = (blockedMs ?? heldMs) > usualMs;
