@@ -90,6 +90,13 @@ describe("dlock run", () => {
   });
 });
 
+test("an error with its own message keeps it, after the name of the configuration file", async () => {
+  const files = { "locks.json": JSON.stringify({ backends: { a: { migrate: { from: "a", to: "memory:" } } } }) };
+  expect(await shell("$DLOCK list --config locks.json", files)).toBe(
+    "dlock: locks.json: backends.a contains a circular reference (a → a). Remove one of these references.",
+  );
+});
+
 test("dlock once runs the command in the first process of a tick only", async () => {
   const url = sqlite();
   const tick = () => dlock(url, "once", "k", "--every", "1h", ...sh("echo ran; exit 3"));

@@ -21,7 +21,10 @@ const current = new AsyncLocalStorage<Lock>();
  */
 export function currentLock(): Lock {
   const lock = current.getStore();
-  if (lock === undefined) throw new LockConfigError("currentLock()", lock, "a call inside of @WithLock or @Once");
+  if (lock === undefined) {
+    const message = "currentLock() found no lock. Call it inside a method that is decorated with @WithLock or @Once.";
+    throw new LockConfigError("currentLock()", lock, "a call inside @WithLock or @Once", undefined, undefined, message);
+  }
   return lock;
 }
 

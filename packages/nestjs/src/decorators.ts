@@ -92,14 +92,18 @@ function decorator<Args extends unknown[]>(
   return (target, name, descriptor) => {
     const original: unknown = descriptor?.value;
     if (descriptor === undefined || typeof original !== "function" || typeof target === "function") {
-      throw new LockConfigError(label, String(name), "a method that is not static, with experimentalDecorators");
+      const accepted = "an instance method, with experimentalDecorators enabled";
+      const message = `${label} cannot decorate ${String(name)}. Use it on ${accepted}.`;
+      throw new LockConfigError(label, String(name), accepted, undefined, undefined, message);
     }
     Inject(MethodRunner)(target, property);
     async function guarded(this: Record<string | symbol, unknown> | undefined, ...args: Args): Promise<unknown> {
       const runner = this?.[property] as MethodRunner | undefined;
       if (runner === undefined) {
-        const accepted = "a method of an object that Nest has made, called after its constructor";
-        throw new LockConfigError(label, `${target.constructor.name}.${String(name)}`, accepted);
+        const method = `${target.constructor.name}.${String(name)}`;
+        const accepted = "an instance that Nest created, after its constructor has returned";
+        const message = `${method} uses ${label}, but Nest has not injected its locks. Call it on ${accepted}.`;
+        throw new LockConfigError(label, method, accepted, undefined, undefined, message);
       }
       // Decorators above this one may have wrapped the method again, and the scheduler reads its metadata from the
       // outermost function.

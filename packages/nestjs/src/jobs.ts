@@ -47,7 +47,8 @@ function checkJob(name: string, options: OnceOptions, method: object, modules: M
     if (!(error instanceof LockConfigError)) throw error;
     if (error.field !== "every" || error.value !== undefined) throw error.within(`@Once of ${name}: `);
     const accepted = "a method that also has @Cron or @Interval, or the period as an option: @Once(key, { every })";
-    throw new LockConfigError("@Once", name, accepted);
+    const message = `${name} uses @Once but has no schedule. Add @Cron or @Interval, or write @Once(key, { every }).`;
+    throw new LockConfigError("@Once", name, accepted, undefined, undefined, message);
   }
 }
 

@@ -27,7 +27,7 @@ test("calls with one key run one after the other, and each sees its lock", async
   const shop = (await start({ providers: [Shop] })).get(Shop);
   expect(await Promise.all([1, 2, 3].map((count) => shop.sell("tea", count)))).toEqual(Array(3).fill("stock:tea"));
   expect(shop.stock).toBe(4);
-  expect(currentLock).toThrow("inside of @WithLock");
+  expect(currentLock).toThrow("inside a method that is decorated with @WithLock");
 });
 
 test("a method that is called by another one sees its own lock, and the other sees its own again afterwards", async () => {
@@ -82,5 +82,5 @@ test("what cannot be locked is refused when the class is defined", () => {
       static async run(): Promise<void> {}
     }
     return Static;
-  }).toThrow("not static");
+  }).toThrow("an instance method");
 });

@@ -21,7 +21,7 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
     return [failure(/takes no writes|is a replica/.test(String(error)) ? "replica" : "reachable", error)];
   }
   const server = (await provider.diagnose?.().catch((error: unknown) => [failure("server", error)])) ?? [];
-  const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend answers" }, ...server];
+  const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend responds" }, ...server];
   // An unreachable or read-only server cannot grant a lock, so the test would only wait until it times out.
   if (server.some(({ check, level }) => ["replica", "reachable"].includes(check) && level === "fail")) return server;
   const clients = [await open(), await open()] as const;
@@ -51,7 +51,10 @@ async function tryLock(provider: LockProvider, locks: Locks, other: Locks): Prom
   const findings = [await roundTrip(lock), clock(since, asked, granted)];
   if (provider.list) findings.push(...(await listing(locks, key)));
   if (!(await lock.release())) throw releaseError ?? lock.signal.reason;
-  return [{ check: "rights", level: "ok", message: "a lock was taken, waited for, renewed and released" }, ...findings];
+  return [
+    { check: "rights", level: "ok", message: "a test lock was acquired, contended, renewed and released" },
+    ...findings,
+  ];
 }
 
 async function roundTrip(lock: Lock): Promise<Finding> {
@@ -64,7 +67,7 @@ async function roundTrip(lock: Lock): Promise<Finding> {
   const [, , median = 0] = times.sort((one, other) => one - other);
   const message = `a renewal takes ${median.toFixed(1)} ms`;
   if (median < slowTrip) return { check: "round trip", level: "ok", message };
-  return { check: "round trip", level: "warn", message: `${message}: use a server nearby, and a long ttl` };
+  return { check: "round trip", level: "warn", message: `${message}: use a closer server, and a long ttl` };
 }
 
 /**
@@ -74,12 +77,20 @@ async function roundTrip(lock: Lock): Promise<Finding> {
 function clock(since: number | undefined, asked: number, granted: number): Finding {
   const check = "clock";
   if (since === undefined) {
-    return { check, level: "warn", message: "the backend tells no time, or one that is days ahead: look at its clock" };
+    return {
+      check,
+      level: "warn",
+      message: "the backend reports no time, or a time that is days ahead: check its clock",
+    };
   }
   const off = Math.max(since - granted, asked - since);
-  if (off < clockTolerance) return { check, level: "ok", message: "it agrees with that of this machine" };
-  const how = `${formatDuration(off)} ${since > granted ? "ahead of" : "behind"} that of this machine`;
-  return { check, level: "warn", message: `it is ${how}: let NTP correct it slowly, because a jump ends leases early` };
+  if (off < clockTolerance) return { check, level: "ok", message: "it matches this machine's clock" };
+  const how = `${formatDuration(off)} ${since > granted ? "ahead of" : "behind"} this machine's clock`;
+  return {
+    check,
+    level: "warn",
+    message: `it is ${how}: let NTP correct it slowly, because a jump makes leases expire early`,
+  };
 }
 
 /**

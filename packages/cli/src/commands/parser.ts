@@ -10,16 +10,16 @@ import { run, type RunOptions } from "./run.js";
 import { inspect, list } from "./show.js";
 
 const aboutBackend = `
-The backend is that of --url or --config, of DLOCK_URL or DLOCK_CONFIG, or of the
-nearest dlock.config.json. Other users of a machine can read --url: keep a password
-in DLOCK_URL or in the file.`;
+The backend comes from --url or --config, then DLOCK_URL or DLOCK_CONFIG, then the
+nearest dlock.config.json. Other users of the machine can see --url, so keep
+passwords in DLOCK_URL or in the file.`;
 
 const aboutCommand = `
 The command gets DLOCK_KEY and DLOCK_FENCING_TOKEN. If the lock is lost, the command
-and its children are killed. What it leaves in the background ends with it.
+and its children are killed. Its background processes are killed when it exits.
 
-Exit status: that of the command, or
-  124  the lock was lost, and the command was ended
+Exit status: the command's own, or
+  124  the lock was lost, and the command was terminated
   125  dlock failed
   126  the command cannot run
   127  the command was not found`;
@@ -39,7 +39,7 @@ export function createParser(
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error:/, "dlock:")) })
     .option("--url <url>", "the backend, such as redis://localhost or sqlite:./locks.db")
     .addOption(new Option("--config <file>", "a configuration file").conflicts("url"))
-    .option("--json", "print JSON, one object in each line")
+    .option("--json", "print JSON, one object per line")
     .configureHelp({ showGlobalOptions: true })
     .addHelpText("after", `${aboutBackend}\n${examples("run deploy -- ./deploy.sh", "list", "help run")}`);
   const subcommand = (usage: string, description: string, ...shown: readonly string[]): Command =>
@@ -50,10 +50,15 @@ export function createParser(
   const withCommand = (command: Command, conflict: number): Command =>
     command
       .usage("[options] <key> -- <command...>")
-      .option("-c, --command <string>", "run this string with $SHELL -c, in place of -- <command...>")
-      .option("--ttl <time>", "how long the lock outlives a dlock that died (default: 30s)", durationWithin(10))
+      .option("-c, --command <string>", "run this string with $SHELL -c, instead of -- <command...>")
+      .option("--ttl <time>", "how long the lock stays held if dlock crashes (default: 30s)", durationWithin(10))
       .option("--owner <label>", "the name that others see (default: host:pid)")
-      .option("-E, --conflict-exit-code <status>", "the status if the lock is not free", wholeNumber(0, 255), conflict)
+      .option(
+        "-E, --conflict-exit-code <status>",
+        "the exit status if the lock is already held",
+        wholeNumber(0, 255),
+        conflict,
+      )
       .hook("preAction", () => {
         if (hasOneCommand(command)) return;
         const start = `dlock ${command.name()} KEY`;
@@ -71,34 +76,36 @@ export function createParser(
     "run encode --limit 3 -w 10m -- ffmpeg -i in.mov out.mp4",
   )
     .addOption(new Option("-n, --nonblock", "do not wait for the lock").conflicts("wait"))
-    .option("-w, --wait <time>", "wait so long at most, such as 5s (default: for ever)", durationWithin(0))
+    .option("-w, --wait <time>", "the maximum time to wait, such as 5s (default: forever)", durationWithin(0))
     .option("-s, --shared", "share the lock with other readers")
-    .option("--limit <number>", "admit so many holders at a time", wholeNumber(1, 2 ** 31 - 1));
+    .option("--limit <number>", "the maximum number of concurrent holders", wholeNumber(1, 2 ** 31 - 1));
   withCommand(running, 1).action((key: string, argv: string[], options: RunOptions & ShellOption) =>
     perform(program.opts(), () => run(key, commandLine(argv, options), all(options))),
   );
 
   const ticking = subcommand(
     "once <key> [command...]",
-    "run a command on one of the machines that all start it at the same time",
+    "run a scheduled command on only one of the machines that start it",
     "once report --every 5m -- ./report.sh",
     "once report --now -- ./report.sh",
   )
-    .option("--every <time>", "the time from one start to the next, as in the crontab", durationWithin(20, Infinity))
-    .option("--now", "run it although this tick has had its run, unless that run has not finished");
+    .option("--every <time>", "the interval between runs, matching the crontab", durationWithin(20, Infinity))
+    .option("--now", "run it outside its schedule, unless another run is in progress");
   withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) => {
     const { now, every } = options;
     const command = commandLine(argv, options);
     if (now) return perform(program.opts(), () => onceNow(key, command, all(options)));
     if (every === undefined) {
-      return ticking.error("dlock: give the time between two ticks, such as --every 5m, or --now");
+      return ticking.error("dlock: specify the interval between runs, such as --every 5m, or --now");
     }
     return perform(program.opts(), () => once(key, command, every, all(options)));
   });
 
-  subcommand("list [pattern]", "show the locks that are in use; * stands for any text", "list 'order:*' --json").action(
-    (pattern: string | undefined) => perform(program.opts(), () => list(pattern ?? "*", program.opts())),
-  );
+  subcommand(
+    "list [pattern]",
+    "show the locks that are in use; * matches any characters",
+    "list 'order:*' --json",
+  ).action((pattern: string | undefined) => perform(program.opts(), () => list(pattern ?? "*", program.opts())));
 
   subcommand("inspect <key>", "show who holds a lock, and who waits for it", "inspect deploy").action((key: string) =>
     perform(program.opts(), () => inspect(key, program.opts())),
@@ -111,21 +118,21 @@ export function createParser(
     "release deploy --any --grace 0 --yes",
   )
     .option("--token <token>", "end the hold with this fencing token, as inspect shows it", parseToken)
-    .addOption(new Option("--any", "end whatever holds the lock has now").conflicts("token"))
+    .addOption(new Option("--any", "end all current holds on the lock").conflicts("token"))
     .addOption(
-      new Option("--grace <time>", "take the lock away if it is not given up in this time")
+      new Option("--grace <time>", "how long the holder has to release the lock before it is evicted")
         .argParser(durationWithin(0))
         .default(30_000, "30s"),
     )
-    .option("-y, --yes", "do not ask");
+    .option("-y, --yes", "do not prompt for confirmation");
   releasing.action((key: string, options: ReleaseOptions & { readonly any?: true }) => {
     if (options.token === undefined && !options.any) {
-      releasing.error("dlock: say which hold to end: --token with the number that dlock inspect shows, or --any");
+      releasing.error("dlock: specify which hold to end: --token with the number that dlock inspect shows, or --any");
     }
     return perform(program.opts(), () => release(key, all(options)));
   });
 
-  subcommand("doctor", "try a lock, and say what is wrong with the backend", "doctor --url redis://localhost").action(
+  subcommand("doctor", "test a lock, and diagnose problems with the backend", "doctor --url redis://localhost").action(
     () => perform(program.opts(), () => doctor(program.opts())),
   );
 

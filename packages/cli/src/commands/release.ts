@@ -74,12 +74,12 @@ async function end(
 }
 
 function plan(holders: readonly HolderStatus[], grace: number): string {
-  const asked = `The holder is told at its next renewal, and has ${formatDuration(grace)} to give the lock up.`;
+  const asked = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
   const longest = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
   if (longest <= grace || !Number.isFinite(longest)) return asked;
   const safe = longest <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(longest / 1_000)}s is safe` : "";
   return [
-    `${asked} It may not hear of it in that time${safe}.`,
+    `${asked} Its next renewal may come later than that${safe}.`,
     "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
     "If the holder's process is dead, --grace 0 frees the lock immediately.",
   ].join("\n");
@@ -88,13 +88,14 @@ function plan(holders: readonly HolderStatus[], grace: number): string {
 function outcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
   const how = (owner: string): string =>
     certain
-      ? `the hold of ${owner} has ended: its holder was told, or it ran out`
-      : `the hold of ${owner} has ended without a word from its holder, which may still work`;
+      ? `the hold of ${owner} has ended: its holder was notified, or its lease expired`
+      : `the hold of ${owner} has ended without confirmation from its holder, which may still be running`;
   return ended.map(({ owner }) => printable(`${key}  ${how(owner)}`));
 }
 
 async function confirm(): Promise<boolean> {
-  if (!process.stdin.isTTY) throw new Error("nothing was released: without a terminal to ask in, add --yes");
+  if (!process.stdin.isTTY)
+    throw new Error("nothing was released: there is no terminal to prompt for confirmation, so add --yes");
   process.stderr.write("Release it? [y/N] ");
   for await (const answer of createInterface({ input: process.stdin })) {
     process.stdin.destroy();

@@ -18,7 +18,7 @@ export type Take = (locks: Locks, task: (lock: Lock) => Promise<void>, signal: A
  */
 export async function runCommand(argv: readonly string[], options: BackendOptions, take: Take): Promise<Exit> {
   if (process.platform === "win32") {
-    throw new Error("a command can run under a lock on Linux and macOS, not on Windows");
+    throw new Error("running a command under a lock is supported on Linux and macOS, but not on Windows");
   }
   const command = new Command(argv);
   const stopped = new AbortController();
@@ -65,7 +65,7 @@ export async function runCommand(argv: readonly string[], options: BackendOption
 function statusOfEnd(end: CommandEnd | Loss, [program]: readonly string[], { json }: BackendOptions): number {
   if (typeof end === "number") return end;
   if ("reason" in end) {
-    report(`${end.reason}; the command does not run any more`, json);
+    report(`${end.reason}; the command is no longer running`, json);
     return exitStatus.lost;
   }
   const isMissing = end.code === "ENOENT";

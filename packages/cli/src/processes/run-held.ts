@@ -29,7 +29,8 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
     return { marks: command.marks, terminateAt: end - 2 * step(), killAt: end - step() };
   };
   let plan = planNow();
-  if (plan.terminateAt <= machineNow()) return { reason: `the hold on "${lock.key}" was about to end when it began` };
+  if (plan.terminateAt <= machineNow())
+    return { reason: `the hold on "${lock.key}" was about to expire when it was granted` };
   const tell = (next: WatchPlan): void => {
     plan = next;
     watcher.tell(next);

@@ -94,9 +94,12 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
   }
   const loaded = (await importPackage(adapter.package)) ?? (await importFirst(startingFiles(), adapter.package));
   if (loaded === undefined) {
-    const inBundle = `a bundle does not find it by a URL: createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
-    const accepted = `its adapter to be installed: npm install ${adapter.install}; ${inBundle}`;
-    throw new LockConfigError("url", `${scheme}:`, accepted);
+    const inBundle = `createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
+    const accepted = `its adapter to be installed: npm install ${adapter.install}; in a bundle, ${inBundle}`;
+    const message =
+      `No adapter found for ${scheme}: URLs. Run "npm install ${adapter.install}". ` +
+      `A bundled program cannot load an adapter by URL, and has to call ${inBundle}.`;
+    throw new LockConfigError("url", `${scheme}:`, accepted, undefined, undefined, message);
   }
   return factoryOf(loaded, "url", `${scheme}:`, adapter.package);
 }

@@ -6,7 +6,7 @@ export function reportOptionsTwice({ url, ...beside }: ProviderEntry, context: P
   for (const [name, value] of Object.entries(beside)) {
     const text = typeof value === "string" ? value : JSON.stringify(value);
     if (text === undefined || !query.has(name) || query.get(name) === text) continue;
-    const message = `the option ${name} has one value in the URL and another beside it, which counts: remove it from the URL`;
+    const message = `The option ${name} has different values in the URL and in the options, and the URL's value is ignored. Remove it from the URL.`;
     context.emit({ code: "OPTION_TWICE", message });
   }
 }

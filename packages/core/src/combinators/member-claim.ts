@@ -187,7 +187,8 @@ export class MemberClaim {
     renewal.confirm();
     if (validity.end >= leaseEnd(renewal.askedAt, ttl)) return true;
     const { key } = this.#request;
-    throw new LockBackendError(`a shorter lease of "${key}" may still be on its way`, { key, retryable: true });
+    const message = `Cannot confirm the renewal of "${key}": an earlier renewal with a shorter ttl may still be in flight.`;
+    throw new LockBackendError(message, { key, retryable: true });
   }
 
   /**

@@ -54,7 +54,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   ): NonNullable<LockProvider[Name]> => {
     const provider = find(key);
     const method = provider[name];
-    if (!method) throw new LockConfigError(name, key, "a key whose backend can do that", key);
+    if (!method) throw new LockConfigError(name, key, "a key whose backend supports this method", key);
     return method.bind(provider) as NonNullable<LockProvider[Name]>; // Binding does not change the signature.
   };
   const offers = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);

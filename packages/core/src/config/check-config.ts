@@ -131,10 +131,16 @@ function checkLevels(backends: Config["backends"]): void {
   const levelOfNamed = (name: string, above: readonly string[]): number => {
     const path = [...above, name];
     const place = childPath("backends", path[0] as string); // `path` contains at least `name`.
-    if (above.includes(name)) throw new LockConfigError(place, path.join(" → "), "no circle");
+    if (above.includes(name)) {
+      const cycle = path.join(" → ");
+      const message = `${place} contains a circular reference (${cycle}). Remove one of these references.`;
+      throw new LockConfigError(place, cycle, "no circular reference", undefined, undefined, message);
+    }
     const level = known.get(name) ?? levelOf(backends[name], path);
     if (level > mostLevels || path.length > mostLevels) {
-      throw new LockConfigError(place, Math.max(level, path.length), `${mostLevels} levels at most`);
+      const depth = Math.max(level, path.length);
+      const message = `${place} is nested ${depth} levels deep. Use at most ${mostLevels} levels.`;
+      throw new LockConfigError(place, depth, `at most ${mostLevels} levels`, undefined, undefined, message);
     }
     known.set(name, level);
     return level;

@@ -41,7 +41,9 @@ export function findConfig(): FoundConfig {
     const above = index > last ? border : undefined;
     const unsafe = above && changeableByOthers([file, ...folders.slice(0, index + 1)]);
     if (found.length > 1 && unsafe === undefined) {
-      throw new LockConfigError("configuration file", found.join(" and "), "one of them");
+      const files = found.join(" and ");
+      const message = `Found more than one configuration file in ${folder}: ${files}. Keep only one of them.`;
+      throw new LockConfigError("configuration file", files, "one of them", undefined, undefined, message);
     }
     return { file, above, unsafe };
   }

@@ -16,7 +16,7 @@ import { refuseClient } from "./refuse-client.js";
 const accepted =
   "a URL such as sqlite:./locks.db, the path of a .json, .js, .mjs or .ts file, { url, ...options }, { backends } or a LockProvider; without it DLOCK_URL, DLOCK_CONFIG or a dlock.config.json";
 const nothingSet =
-  "a URL such as redis://localhost:6379 or sqlite:./locks.db; or the same in createLocks(…), or in a dlock.config.json";
+  "a URL such as redis://localhost:6379 or sqlite:./locks.db; you can also pass it to createLocks(…) or put it in a dlock.config.json";
 
 /** A validated configuration or entry, and where it came from. */
 export interface LoadedConfig {
@@ -71,13 +71,13 @@ function placeIn(name: string): string | undefined {
 function search(context: ProviderContext): string {
   const { file, above, unsafe } = findConfig();
   if (file === undefined) throw new LockConfigError("where", undefined, nothingSet);
-  const remedy = `DLOCK_CONFIG=${file} takes it`;
+  const remedy = `Set DLOCK_CONFIG=${file} to use it`;
   if (unsafe !== undefined) {
-    const why = `${file} is not taken, because it lies above ${above}, and others than this user may change ${unsafe}`;
-    context.emit({ code: "CONFIG_BEYOND", message: `${why}: ${remedy}` });
-    throw new LockConfigError("where", undefined, `${nothingSet}; ${why}: ${remedy}`);
+    const why = `${file} was skipped, because it is above the project root ${above} and other users can modify ${unsafe}`;
+    context.emit({ code: "CONFIG_BEYOND", message: `${why}. ${remedy} anyway.` });
+    throw new LockConfigError("where", undefined, `${nothingSet}. ${why}. ${remedy} anyway.`);
   }
-  const hint = above === undefined ? "" : `, which lies above ${above}: ${remedy} from everywhere`;
+  const hint = above === undefined ? "" : `, which is above the project root ${above}. ${remedy} from any directory.`;
   context.emit({ code: "CONFIG_FOUND", message: `the configuration is ${file}${hint}` });
   return file;
 }

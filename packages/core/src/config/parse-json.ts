@@ -57,14 +57,14 @@ export function parseJson(text: string, onRepeated: (repeated: RepeatedName) => 
   }
 
   function value(depth: number): unknown {
-    if (depth > deepest) refuse("fewer objects inside each other");
+    if (depth > deepest) refuse("less deeply nested values");
     if (takes("{")) return object(depth);
     if (takes("[")) return list(depth);
-    if (!plainValue.test(next)) refuse("a value: text in double quotes, a number, true, false, null, { or [");
+    if (!plainValue.test(next)) refuse("a value: a string in double quotes, a number, true, false, null, { or [");
     if (next.includes(damaged)) refuse("");
     const parsed = parsePlain(next);
     if (parsed === undefined) {
-      refuse(next.startsWith('"') ? "a text in which \\ is written as \\\\" : "a number as in JSON");
+      refuse(next.startsWith('"') ? "a string in which \\ is written as \\\\" : "a valid JSON number");
     }
     step();
     return parsed;
@@ -117,8 +117,8 @@ function parsePlain(text: string): unknown {
 /** Recognizes common mistakes, and returns a more helpful description of what was expected. */
 function usualMistake(found: string): string | undefined {
   if (found.includes(damaged) || found.startsWith("\0")) return "text in UTF-8";
-  if (found === '"') return "a text that ends with a quotation mark in the same line";
+  if (found === '"') return "a closing quotation mark";
   if (found.startsWith("```")) return "the text without the ``` around it";
-  if (/^['`\u2018-\u201f]/.test(found)) return 'texts in plain double quotes, such as "default"';
+  if (/^['`\u2018-\u201f]/.test(found)) return 'strings in plain double quotes, such as "default"';
   return undefined;
 }

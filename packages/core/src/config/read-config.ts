@@ -58,8 +58,8 @@ function defaultOf({ default: found }: { readonly default: unknown }): unknown {
 function parse(file: string, text: string, context: ProviderContext): unknown {
   try {
     return parseJson(text, ({ name, lines: [first, second] }) => {
-      const message = `${shownPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}, which counts`;
-      context.emit({ code: "CONFIG_REPEATED", message: `${message}: remove one of them` });
+      const message = `${shownPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}`;
+      context.emit({ code: "CONFIG_REPEATED", message: `${message}. The second value wins. Remove one of them.` });
     });
   } catch (error) {
     if (!(error instanceof JsonMistake)) throw error;

@@ -22,5 +22,7 @@ export function refuseClient(where: unknown): void {
   // This is an entry. A third-party adapter's options may have the same names as a client's members.
   if ("url" in where) return;
   const client = clients.find(({ members }) => members.every((member) => member in where));
-  if (client !== undefined) throw new LockConfigError("where", client.value, client.accepted);
+  if (client === undefined) return;
+  const message = `Expected a lock provider but got ${client.value}. Wrap it in ${client.accepted}.`;
+  throw new LockConfigError("where", client.value, client.accepted, undefined, undefined, message);
 }

@@ -19,8 +19,9 @@ export function checkPem(kind: "ca" | "cert" | "key", content: unknown, field: s
   const [begin, what] = kinds[kind];
   const text = textOf(content);
   if (begin.test(text) && (kind !== "ca" || isReadable(text))) return;
-  const where = file === undefined ? "and not the name of a file" : `which ${file} does not have`;
-  throw new LockConfigError(field, "what is there", `the text of ${what} (PEM), ${where}`);
+  const advice = file === undefined ? "Pass the contents of the file, not its name." : `Check the file ${file}.`;
+  const message = `${field} does not contain ${what} in PEM format. ${advice}`;
+  throw new LockConfigError(field, "…", `${what} in PEM format`, undefined, undefined, message);
 }
 
 function textOf(content: unknown): string {

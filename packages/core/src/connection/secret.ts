@@ -61,7 +61,9 @@ export function takePassword<Url>(
   const [whole = "", start = "", file] = fileInUrl.exec(text) ?? [];
   const places = [userinfo.test(text) || file, password, passwordFile].filter((place) => place);
   if (places.length > 1) {
-    throw new LockConfigError("password", "…", "a single place for it: the URL, the option password or passwordFile");
+    const accepted = "only one of the URL, the option password and the option passwordFile";
+    const message = `The password is set more than once. Use ${accepted}.`;
+    throw new LockConfigError("password", "…", accepted, undefined, undefined, message);
   }
   if (file !== undefined) {
     return { url: `${start}@${text.slice(whole.length)}` as Url, password: secretFile("url", file) };
@@ -81,12 +83,12 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
       throw new LockConfigError(
         field,
         typeof secret,
-        "text that is not empty, or a function that returns it or a promise of it",
+        "a non-empty string, or a function that returns one or a promise of one",
       );
     }
     return async () => secret;
   }
-  const late = () => unread(field, `its function gave nothing for ${readTimeout} ms`);
+  const late = () => unread(field, `its function did not return within ${readTimeout} ms`);
   return () =>
     readRenewable(secret, async () => {
       let said: unknown;
@@ -98,7 +100,7 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
         throw isLockError(error) ? error : unread(field, `its function failed: ${messageOf(error)}`, error);
       }
       if (typeof said === "string" && said !== "") return said;
-      throw new LockConfigError(field, typeof said, "a function that returns text, or a promise of it");
+      throw new LockConfigError(field, typeof said, "a function that returns a non-empty string, or a promise of one");
     });
 }
 
@@ -145,10 +147,14 @@ export async function readRenewable<Value>(source: object, read: () => Promise<V
     return value;
   } catch (error) {
     if (!(error instanceof LockConfigError) || !worked.has(source)) throw error;
-    throw unread(error.field, `what was good before is not now: ${error.message}`, error);
+    throw unread(error.field, `the value was valid before, but no longer is: ${error.message}`, error);
   }
 }
 
 function unread(field: string, why: string, cause?: unknown): LockBackendError {
-  return new LockBackendError(`${field} is not known at present: ${why}`, { cause, retryable: true, noEffect: true });
+  return new LockBackendError(`${field} is temporarily unavailable: ${why}`, {
+    cause,
+    retryable: true,
+    noEffect: true,
+  });
 }

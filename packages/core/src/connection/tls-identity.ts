@@ -31,7 +31,7 @@ function refusalOf(check: () => unknown): Error | undefined {
     if (typeof said !== "object" || !("then" in said)) return refused(said);
     // Node cannot wait for a promise, so the check fails however it settles. A rejection must not crash the process.
     Promise.resolve(said).catch(() => {});
-    return refused("checkServerIdentity has to answer at once, by undefined or an Error, not by a promise");
+    return refused("checkServerIdentity returned a promise. It must return undefined or an Error synchronously.");
   } catch (error) {
     return refused(error);
   }

@@ -110,7 +110,7 @@ export function requestedTls(url: unknown, said: string | undefined, tls: unknow
     throw new LockConfigError("url", url, "tls=true or tls=false in its query");
   }
   if (said === "false" && asked) {
-    throw new LockConfigError("url", url, "no tls=false where its scheme or options beside it ask for TLS");
+    throw new LockConfigError("url", url, "no tls=false, because the scheme or the tls option requires TLS");
   }
   return asked || said === "true" ? checkTls(tls === undefined ? {} : tls) : undefined;
 }
@@ -135,15 +135,11 @@ export function withSecureContext<Options extends ConnectionOptions>(
     const { reason, message }: { readonly reason?: string; readonly message: string } = error as Error;
     // Cut off the value that Node quotes after "Received", because it may be a secret.
     const [said] = message.split(" Received ");
-    const accepted = `certificates, keys and options that node:tls takes; it says: ${reason ?? said}`;
+    const problem = files === "" ? (reason ?? said) : `${reason ?? said} (${files})`;
+    const accepted = `certificates, keys and options that node:tls accepts; it reported: ${problem}`;
     // Keep only OpenSSL errors as the cause. They never quote a secret, but Node's own errors may.
     const cause = reason === undefined ? undefined : error;
-    throw new LockConfigError(
-      field,
-      "these options",
-      files === "" ? accepted : `${accepted} (${files})`,
-      undefined,
-      cause,
-    );
+    const text = `Cannot use the ${field} options, because node:tls reported: ${problem}. Check the certificates and keys.`;
+    throw new LockConfigError(field, "these options", accepted, undefined, cause, text);
   }
 }

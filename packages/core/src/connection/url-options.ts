@@ -1,7 +1,6 @@
 import { LockConfigError } from "../errors/errors.js";
 
-const wellFormed =
-  "options behind one ?, joined by &; where the character itself is meant, it is written as %3F, %23, %26 or %3B";
+const wellFormed = "options after a single ?, separated by &; write a literal ?, #, & or ; as %3F, %23, %26 or %3B";
 /**
  * These match an option with the wrong separator, which would silently become part of a name or of another option's
  * value. Ignoring a TLS option in this way would leave the connection unencrypted.

@@ -17,7 +17,8 @@ export function workingDirectory(): string | undefined {
 export function wholePath(path: string): string {
   const folder = isAbsolute(path) ? "" : workingDirectory();
   if (folder !== undefined) return resolve(folder, path);
-  const accepted =
-    "one that exists: it was deleted; DLOCK_URL, or DLOCK_CONFIG with the whole path of a file, needs none";
-  throw new LockConfigError("working directory", undefined, accepted);
+  const message =
+    "The working directory has been deleted, so a relative path cannot be resolved. " +
+    "Use an absolute path, or set DLOCK_URL, or set DLOCK_CONFIG to an absolute path.";
+  throw new LockConfigError("working directory", undefined, "a directory that exists", undefined, undefined, message);
 }

@@ -115,8 +115,8 @@ export class LockReentryError extends LockError {
 
   constructor(key: string, { upgrade = false }: { readonly upgrade?: boolean } = {}) {
     const held = upgrade
-      ? `"${key}" is held shared by the withLock this call runs in: to take it exclusively would wait for itself; ask for exclusive first and downgrade()`
-      : `"${key}" is held by the withLock this call runs in: waiting for it would never end; reentrant: true shares that hold`;
+      ? `"${key}" is held shared by the enclosing withLock, so acquiring it exclusively would deadlock. Acquire it as exclusive first and downgrade() it later.`
+      : `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Pass reentrant: true to share that hold.`;
     super("LOCK_REENTRY", held, key);
   }
 }
@@ -169,6 +169,12 @@ export class LockClosedError extends LockError {
   }
 }
 
+/**
+ * The `message` argument of each `LockConfigError`. A private field would make the types of two instances of this
+ * package incompatible.
+ */
+const customMessages = new WeakMap<LockConfigError, string>();
+
 /** An argument or a configuration value is invalid. Retrying the same call does not help. */
 export class LockConfigError extends LockError {
   static {
@@ -206,6 +212,7 @@ export class LockConfigError extends LockError {
     this.field = place;
     this.value = typeof shown === "string" ? beginning(shown) : shown;
     this.accepted = wanted;
+    if (message !== undefined) customMessages.set(this, text);
   }
 
   /**
@@ -213,8 +220,11 @@ export class LockConfigError extends LockError {
    * of the enclosing object.
    */
   within(place: string): LockConfigError {
-    const field = place.endsWith(" ") ? `${place}${this.field}` : `${place}.${this.field}`;
-    return new LockConfigError(field, this.value, this.accepted, this.key, this.cause);
+    const isFileName = place.endsWith(" ");
+    const field = isFileName ? `${place}${this.field}` : `${place}.${this.field}`;
+    const custom = customMessages.get(this);
+    const message = custom && (isFileName ? `${place}${custom}` : `${place}: ${custom}`);
+    return new LockConfigError(field, this.value, this.accepted, this.key, this.cause, message);
   }
 }
 

@@ -58,7 +58,7 @@ function checkTelemetry(options: TelemetryOptions): void {
     throw new LockConfigError("meter", meter, 'metrics.getMeter("dlock") of @opentelemetry/api 1.9 or later');
   }
   if (!Array.isArray(patterns) || patterns.some((pattern) => typeof pattern !== "string")) {
-    throw new LockConfigError("patterns", patterns, 'a list of texts, such as ["stock:*"]');
+    throw new LockConfigError("patterns", patterns, 'an array of strings, such as ["stock:*"]');
   }
   checkOneOf("keysInSpans", keysInSpans, [true, false]);
 }

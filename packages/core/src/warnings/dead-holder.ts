@@ -17,7 +17,7 @@ const answerTime = 250;
 export async function deadHolder(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
   const { key, holders } = status;
   const warning = (holder: HolderStatus, who: string): ProviderNotice => {
-    const message = `"${key}" is waited for, and held by ${who}, and the lock is free ${whenFree(holder)}`;
+    const message = `A call is waiting for "${key}", which is held by ${who}. The lock will be free ${whenFree(holder)}`;
     return { code: "DEAD_HOLDER", message, key };
   };
   const dead = holders.find(({ owner }) => hasEnded(owner));
@@ -25,19 +25,19 @@ export async function deadHolder(status: LockStatus, lookup: StatusLookup): Prom
   if (dead && !holdsOfProcess(status).some(({ owner }) => owner === dead.owner)) {
     return warning(
       dead,
-      `"${dead.owner}", but no such process runs here: unless that is in another container, it has ended`,
+      `"${dead.owner}", but no such process is running on this host. Unless it runs in another container, it has exited`,
     );
   }
   const former = formerSelf(status);
   if (former) {
     await delay(answerTime, { background: true });
     const later = await lookup.inspect(key);
-    const who = `"${former.owner}", as this process is called, but by none of its sections: a former process with this name has ended`;
+    const who = `"${former.owner}". That is this process's label, but not one of its locks, so an earlier process with the same label has exited`;
     if (later && formerSelf(later)?.fencingToken === former.fencingToken) return warning(former, who);
   }
   for (const holder of holders) {
     const thread = await silentThread(holder.owner);
-    const who = `worker thread ${thread} of this process, which does not answer: unless it computes, it has ended without release()`;
+    const who = `worker thread ${thread} of this process, which does not respond. Unless it is busy, it has exited without calling release()`;
     if (thread !== undefined) return warning(holder, who);
   }
   return undefined;
@@ -66,7 +66,7 @@ function hasEnded(owner: string): boolean {
 
 /** Describes when the lock of a dead holder becomes free, as the end of a sentence. */
 function whenFree({ expiresIn }: HolderStatus): string {
-  if (expiresIn === undefined) return "when its session is over";
+  if (expiresIn === undefined) return "when its session expires";
   if (expiresIn === Number.POSITIVE_INFINITY) return "only after forceRelease";
   return `in ${Math.ceil(expiresIn / 1_000)} s`;
 }

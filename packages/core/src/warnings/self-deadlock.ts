@@ -20,7 +20,9 @@ function isServer(): boolean {
 
 /** Creates the warning for a call that has been waiting for a hold of its own process. */
 export function selfDeadlock({ key, owner, isLent }: Hold, waited: number): ProviderNotice {
-  const message = `"${key}" was waited for for ${Math.round(waited)} ms while "${owner}" in this very process held it`;
-  const remedy = isLent ? "is a release() missing? withLock releases by itself" : "does it wait for itself?";
+  const message = `A call has waited ${Math.round(waited)} ms for "${key}", which "${owner}" holds in the same process`;
+  const remedy = isLent
+    ? "is a release() missing? withLock releases automatically."
+    : "is the holder waiting for that call?";
   return { code: "SELF_DEADLOCK", message: `${message}: ${remedy}`, key };
 }

@@ -5,6 +5,6 @@ export const safeTtl = 100;
 
 /** Creates the warning for a ttl so short that an ordinary process pause can outlast it. */
 export function shortTtl(key: string, ttl: number): ProviderNotice {
-  const message = `"${key}" has a ttl of ${ttl} ms, which an ordinary pause of Node can use up: times are in milliseconds, so 30 seconds are 30000`;
+  const message = `"${key}" has a ttl of ${ttl} ms, so an ordinary garbage collection pause can make it expire. Durations are in milliseconds: 30 seconds are 30000.`;
   return { code: "SHORT_TTL", message, key };
 }

@@ -130,7 +130,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
 function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOptions): QuorumMembers {
   checkFields("quorum", options, fields);
   if (!Array.isArray(providers) || providers.length < 3 || new Set(providers).size < providers.length) {
-    throw new LockConfigError("quorum", providers, "three or more different providers, an odd number for best");
+    throw new LockConfigError("quorum", providers, "three or more different providers, preferably an odd number");
   }
   const { names, memberTimeout } = options;
   if (names !== undefined && names.length !== providers.length) {

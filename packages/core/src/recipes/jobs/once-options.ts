@@ -87,11 +87,11 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
   const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
   if (next !== undefined && options.every !== undefined) {
-    throw new LockConfigError("every", options.every, "nothing beside next, which says the same", key);
+    throw new LockConfigError("every", options.every, "either every or next, not both", key);
   }
   const every = next === undefined ? options.every : timeUntil(next, key);
   if (every === undefined && options.ttl === undefined) {
-    throw new LockConfigError("every", every, "the ms between two ticks, or next, or a ttl", key);
+    throw new LockConfigError("every", every, "the milliseconds between two ticks, unless next or ttl is set", key);
   }
   if (every !== undefined && !(typeof every === "number" && every >= shortestPeriod)) {
     throw new LockConfigError("every", every, `${shortestPeriod} milliseconds or more`, key);
