@@ -43,11 +43,11 @@ export async function opened<Server extends { readonly stop: () => Promise<unkno
 }
 
 /** A script that prints those of the pids in a file that are alive. */
-export const livingIn = (file: string) =>
+export const printLivePids = (file: string) =>
   `for pid in $(cat ${file}); do case $(ps -o stat= -p $pid) in ""|Z*) ;; *) echo alive $pid;; esac; done`;
 
 /** A script that ignores SIGTERM, with children that do too: in its group, in another group, and in another session. It writes all pids to a file. */
-export const stubborn = (file: string) => `trap "" TERM; echo $$ > ${file}
+export const ignoringSigterm = (file: string) => `trap "" TERM; echo $$ > ${file}
   (sleep 300 & echo $! >> ${file})
   (perl -e 'setpgrp; exec "sleep", 300' & echo $! >> ${file})
   perl -MPOSIX -e 'setsid; exec "sleep", 300' & echo $! >> ${file}

@@ -23,7 +23,7 @@ const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
 const costly = (...rows: readonly Row[]) => (isAll ? rows : []);
 const { ca } = servers.authority;
 const [trusting, certified] = [{ ca }, { ca, ...servers.certificate }];
-const sound = /^ok +rights /;
+const healthy = /^ok +rights /;
 
 async function quorumWithout(dead: number) {
   const { nodes } = await opened(startRedisQuorum(3));
@@ -90,11 +90,11 @@ const onRedis: readonly Row[] = [
       () => servers.redisUser("resetkeys", "~dlock:*", "~{*}:dlock:*", "resetchannels", "&dlock1.*"),
     ],
     ["NO_CHANNEL", "no SUBSCRIBE", /^warn +waiting .*\+subscribe/, () => servers.redisUser("-subscribe")],
-    ["", "nothing in a cluster", sound, async () => (await opened(startRedisCluster(2))).url],
+    ["", "nothing in a cluster", healthy, async () => (await opened(startRedisCluster(2))).url],
     [
       "",
       "nothing in a cluster, with node-redis",
-      sound,
+      healthy,
       async () => `${(await opened(startRedisCluster(2))).url}?driver=node-redis`,
     ],
     ["NO_CHANNEL", "no PUBLISH", /^warn +waiting .*\+publish/, () => servers.redisUser("-publish")],
@@ -176,7 +176,7 @@ const onRedis: readonly Row[] = [
         return `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
       },
     ],
-    ["", "nothing, with TLS", sound, () => secureRedis(certified)],
+    ["", "nothing, with TLS", healthy, () => secureRedis(certified)],
     ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*\bcert\b/, () => secureRedis(trusting)],
     [
       "LOCK_CONFIG",
@@ -257,7 +257,7 @@ const onPostgres: readonly Row[] = [
       /^fail .*too many connections.*raise the limit/,
       async () => (await servers.database("ALTER ROLE NAME CONNECTION LIMIT 0")).asRole,
     ],
-    ["", "nothing, with TLS", sound, () => securePostgres(certified)],
+    ["", "nothing, with TLS", healthy, () => securePostgres(certified)],
     [
       "LOCK_CONFIG",
       "no TLS at the client",
@@ -295,7 +295,7 @@ const onMariadb: readonly Row[] = [
     },
   ],
   ...costly(
-    ["", "nothing, with TLS", sound, () => secureMariadb(certified)],
+    ["", "nothing, with TLS", healthy, () => secureMariadb(certified)],
     ["LOCK_CONFIG", "no TLS at the client", /^fail +configuration .*TLS/, () => servers.mariadbUser("SSL")],
     ["LOCK_CONFIG", "an unknown authority", /^fail +configuration .*\bca\b/, () => secureMariadb({})],
     ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*certificate/, () => secureMariadb(trusting)],
@@ -343,7 +343,7 @@ const onZooKeeper: readonly Row[] = [
       /^warn +configuration .*sessionTimeout/,
       () => chroot("long?sessionTimeout=40000"),
     ],
-    ["", "nothing, with TLS", sound, () => secureZooKeeper(certified)],
+    ["", "nothing, with TLS", healthy, () => secureZooKeeper(certified)],
     ["LOCK_CONFIG", "no client certificate", /^fail +configuration .*\bcert\b/, () => secureZooKeeper(trusting)],
   ),
 ];

@@ -5,43 +5,43 @@ import { requestFor, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { tableOfPs } from "../src/processes/process-table.js";
-import { dlock, folder, livingIn, opened, program, sqlite, start, stubborn } from "./dlock.js";
+import { dlock, folder, printLivePids, opened, program, sqlite, start, ignoringSigterm } from "./dlock.js";
 
 const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
 const rounds = isAll ? 25 : 1;
 const together = 8;
 
-interface Place {
+interface Target {
   readonly url: string;
   readonly link?: () => Promise<{ readonly url: string; freeze(): void }>;
 }
 
-async function onServer(opening: Promise<Required<Place> & { stop(): Promise<unknown> }>, rest = ""): Promise<Place> {
+async function onServer(opening: Promise<Required<Target> & { stop(): Promise<unknown> }>, rest = ""): Promise<Target> {
   const server = await opened(opening);
   const link = async () => {
-    const one = await server.link();
-    return { url: one.url + rest, freeze: () => one.freeze() };
+    const proxy = await server.link();
+    return { url: proxy.url + rest, freeze: () => proxy.freeze() };
   };
   return { url: server.url + rest, link };
 }
 
-const places = [
+const targets = [
   ["redis", () => onServer(openRedis())],
   ["postgres", () => onServer(openPostgres())],
   ["zookeeper", () => onServer(openZooKeeper(), "/cli?sessionTimeout=4000")],
-  ["sqlite", async (): Promise<Place> => ({ url: sqlite() })],
+  ["sqlite", async (): Promise<Target> => ({ url: sqlite() })],
 ] as const;
 
 type Fault = "frozen link" | "SIGKILL" | "SIGSTOP";
 
 /** Resolves with what the next command has seen alive of the first one. */
-async function survivors({ url, link }: Place, key: string, fault: Fault) {
+async function survivors({ url, link }: Target, key: string, fault: Fault) {
   const pids = `${folder()}/pids`;
-  const way = fault === "frozen link" ? await link?.() : undefined;
-  const first = start(way?.url ?? url, "run", key, "--ttl", "4s", "--", "sh", "-c", stubborn(pids));
+  const proxy = fault === "frozen link" ? await link?.() : undefined;
+  const first = start(proxy?.url ?? url, "run", key, "--ttl", "4s", "--", "sh", "-c", ignoringSigterm(pids));
   await first.printed("began");
-  const next = dlock(url, "run", key, "--", "sh", "-c", `${livingIn(pids)}; wc -l < ${pids}`);
-  if (fault === "frozen link") way?.freeze();
+  const next = dlock(url, "run", key, "--", "sh", "-c", `${printLivePids(pids)}; wc -l < ${pids}`);
+  if (fault === "frozen link") proxy?.freeze();
   else first.child.kill(fault);
   const { stdout } = await next;
   first.child.kill("SIGCONT");
@@ -49,13 +49,13 @@ async function survivors({ url, link }: Place, key: string, fault: Fault) {
   return stdout.trim();
 }
 
-async function expectNoSurvivors(name: string, place: Place, faults: readonly Fault[]) {
+async function expectNoSurvivors(name: string, target: Target, faults: readonly Fault[]) {
   const runs = faults.flatMap((fault) => Array.from({ length: rounds }, () => fault)).entries();
   const dead = new Map<string, number>();
   const lane = async () => {
     for (const [index, fault] of runs) {
       // The next command has found four pids, and none of them alive.
-      expect(await survivors(place, `k${index}`, fault), fault).toBe("4");
+      expect(await survivors(target, `k${index}`, fault), fault).toBe("4");
       dead.set(fault, (dead.get(fault) ?? 0) + 1);
     }
   };
@@ -63,7 +63,7 @@ async function expectNoSurvivors(name: string, place: Place, faults: readonly Fa
   if (rounds > 1) console.log(name, [...dead].map(([fault, count]) => `${fault}: ${count} of ${rounds}`).join(", "));
 }
 
-describe.each(places.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
+describe.each(targets.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
   test("commands exclude each other; list shows one that runs, and release ends it", { retry: 0 }, async () => {
     const [{ url }, inside] = [await open(), `${folder()}/inside`];
     const section = () => dlock(url, "run", "k", "--", "sh", "-c", `mkdir ${inside} && sleep 0.3 && rmdir ${inside}`);
@@ -78,8 +78,8 @@ describe.each(places.filter(([name]) => name === "sqlite" || isSelected(name)))(
   });
 
   test("the command and its children are dead before the next one starts", async () => {
-    const place = await open();
-    await expectNoSurvivors(name, place, ["SIGKILL", "SIGSTOP", ...(place.link ? (["frozen link"] as const) : [])]);
+    const target = await open();
+    await expectNoSurvivors(name, target, ["SIGKILL", "SIGSTOP", ...(target.link ? (["frozen link"] as const) : [])]);
   });
 });
 
@@ -125,24 +125,24 @@ test.runIf(isSelected("zookeeper"))(
     const fencingToken = await win(claim);
     await claim.raise!(fencingToken + 1_000_000n);
     const release = (...args: string[]) => dlock(url, "release", "k", "--yes", ...args);
-    const [said, json] = await Promise.all([
+    const [plain, json] = await Promise.all([
       release("--token", `${fencingToken}`),
       release("--token", `${fencingToken}`, "--json"),
     ]);
     expect(JSON.parse(json.stdout)).toEqual({ key: "k", ended: [], certain: false });
-    const [, shown] = /may be the hold of web:1, which shows token (\d+) now/.exec(said.stderr) ?? [];
-    expect([said.status, (await release("--token", `${shown}`, "--grace", "0")).status]).toEqual([1, 0]);
+    const [, shown] = /may be the hold of web:1, which shows token (\d+) now/.exec(plain.stderr) ?? [];
+    expect([plain.status, (await release("--token", `${shown}`, "--grace", "0")).status]).toEqual([1, 0]);
   },
 );
 
 test("when its watcher is killed, dlock kills the command itself", async () => {
   const pids = `${folder()}/pids`;
-  const running = start(sqlite(), "run", "k", "--", "sh", "-c", stubborn(pids));
+  const running = start(sqlite(), "run", "k", "--", "sh", "-c", ignoringSigterm(pids));
   await running.printed("began");
   const watcher = execFileSync("pgrep", ["-P", String(running.child.pid), "-f", "watcher-program"]);
   process.kill(Number(watcher), "SIGKILL");
   expect((await running.ended).status).toBe(124);
-  expect(execFileSync("sh", ["-c", livingIn(pids)], { encoding: "utf8" })).toBe("");
+  expect(execFileSync("sh", ["-c", printLivePids(pids)], { encoding: "utf8" })).toBe("");
 });
 
 test.runIf(spawnSync("tmux", ["-V"]).status === 0)(
@@ -151,14 +151,17 @@ test.runIf(spawnSync("tmux", ["-V"]).status === 0)(
     const home = folder();
     const tmux = (...args: string[]) => execFileSync("tmux", ["-S", `${home}/tmux`, ...args], { encoding: "utf8" });
     const screen = () => tmux("capture-pane", "-p", "-J");
-    writeFileSync(`${home}/job`, `echo $PPID > dlock; read word < /dev/tty; echo got-$word\n${stubborn("pids")}`);
+    writeFileSync(
+      `${home}/job`,
+      `echo $PPID > dlock; read word < /dev/tty; echo got-$word\n${ignoringSigterm("pids")}`,
+    );
     tmux("-f", "/dev/null", "new-session", "-d", "-c", home, "sh");
     onTestFinished(() => void tmux("kill-server"));
     const line = `${process.execPath} ${program} run k --url ${sqlite()} --ttl 4s -- sh job; echo status-$?`;
     tmux("send-keys", line, "Enter", "typed", "Enter");
     await expect.poll(screen).toMatch(/got-typed\s+began/);
     process.kill(Number(readFileSync(`${home}/dlock`, "utf8")), "SIGKILL");
-    await expect.poll(() => execFileSync("sh", ["-c", livingIn(`${home}/pids`)], { encoding: "utf8" })).toBe("");
+    await expect.poll(() => execFileSync("sh", ["-c", printLivePids(`${home}/pids`)], { encoding: "utf8" })).toBe("");
     await expect.poll(screen).toContain("status-137");
   },
 );

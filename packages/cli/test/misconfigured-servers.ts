@@ -41,9 +41,9 @@ const unique = () => `n${crypto.randomUUID().slice(0, 8)}`;
 export const redis = shared(() => startRedis({ appendonly: "yes" }));
 export const ownRedis = (...args: Parameters<typeof startRedis>) => opened(startRedis(...args));
 
-export async function redisUser(...rights: string[]) {
+export async function redisUser(...permissions: string[]) {
   const [{ client, url }, name] = [await redis(), unique()];
-  await client.call("ACL", "SETUSER", name, "on", ">secret", "~*", "&*", "+@all", ...rights);
+  await client.call("ACL", "SETUSER", name, "on", ">secret", "~*", "&*", "+@all", ...permissions);
   return url.replace("//", `//${name}:secret@`);
 }
 
@@ -101,12 +101,12 @@ export async function galeraNode() {
 /** Debian has no MySQL. So MariaDB is asked for another variable that is OFF. */
 export async function groupMember() {
   const { url, host, port } = await mariadb();
-  const [asked, other] = ["'group_replication_single_primary_mode'", "'general_log'"];
+  const [requested, substitute] = ["'group_replication_single_primary_mode'", "'general_log'"];
   const relay = await listening((client) => {
     const server = connect(port, host).on("error", () => {});
     server.pipe(client).on("close", () => server.destroy());
     client.on("data", (data) =>
-      server.write(data.toString("latin1").replace(asked, other.padEnd(asked.length)), "latin1"),
+      server.write(data.toString("latin1").replace(requested, substitute.padEnd(requested.length)), "latin1"),
     );
   });
   return url.replace(`:${port}`, `:${relay}`);

@@ -6,11 +6,14 @@ test("dlock release ends nothing without --yes or with another token, and says w
   const url = sqlite();
   await using locks = await createLocks(url, { owner: "web:1", ttl: 600_000 });
   const token = String((await locks.acquire("k")).fencingToken);
-  const [unasked, other] = await Promise.all([
+  const [unconfirmed, other] = await Promise.all([
     dlock(url, "release", "k", "--token", token),
     dlock(url, "release", "k", "--token", "1", "--yes"),
   ]);
-  expect(unasked).toMatchObject({ status: 125, stderr: expect.stringMatching(/held by web:1[^]*is safe[^]*--yes/) });
+  expect(unconfirmed).toMatchObject({
+    status: 125,
+    stderr: expect.stringMatching(/held by web:1[^]*is safe[^]*--yes/),
+  });
   expect(other).toMatchObject({ status: 1, stderr: 'dlock: "k" has no hold with token 1\n' });
   const { stdout } = await dlock(url, "release", "k", "--token", token, "--grace", "0", "--yes", "--json");
   expect(JSON.parse(stdout)).toMatchObject({ ended: [{ owner: "web:1", fencingToken: token }], certain: false });

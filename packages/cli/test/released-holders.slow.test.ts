@@ -4,14 +4,14 @@ import { until } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { opened, sqlite } from "./dlock.js";
 
-const places = [
+const targets = [
   ["sqlite", async () => sqlite()],
   ["redis", async () => (await opened(openRedis())).url],
   ["zookeeper", async () => `${(await opened(openZooKeeper())).url}/released`],
 ] as const;
 const earlier = releases.flatMap((release) => released(release) ?? []);
 
-test.runIf(earlier.length > 0).each(places.filter(([name]) => name === "sqlite" || isSelected(name)))(
+test.runIf(earlier.length > 0).each(targets.filter(([name]) => name === "sqlite" || isSelected(name)))(
   "on %s, a holder of an earlier release loses its lock by force, and the result says if it was told",
   async (name, open) => {
     const server = await open();

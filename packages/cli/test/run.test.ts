@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
-import { dlock, folder, livingIn, sqlite, start } from "./dlock.js";
+import { dlock, folder, printLivePids, sqlite, start } from "./dlock.js";
 import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
@@ -43,7 +43,7 @@ describe("dlock run", () => {
   test("a child that is left in the background ends with the command", async () => {
     const pids = `${folder()}/pids`;
     expect((await dlock(sqlite(), "run", "k", ...sh(`sleep 300 >&- 2>&- & echo $! > ${pids}`))).status).toBe(0);
-    expect(execFileSync("sh", ["-c", livingIn(pids)], { encoding: "utf8" })).toBe("");
+    expect(execFileSync("sh", ["-c", printLivePids(pids)], { encoding: "utf8" })).toBe("");
   });
 
   test("a descriptor that a preloaded module has closed again is not passed on, whatever has its number now", async () => {
@@ -117,10 +117,10 @@ test("dlock list shows the locks that fit, and a key cannot forge a line or stee
 });
 
 test("dlock doctor tries a lock, and says in one line what is wrong with a configuration", async () => {
-  const [sound, wrong] = await Promise.all([dlock(sqlite(), "doctor", "--json"), dlock("nosuch://host", "doctor")]);
-  expect(sound.status).toBe(0);
+  const [healthy, wrong] = await Promise.all([dlock(sqlite(), "doctor", "--json"), dlock("nosuch://host", "doctor")]);
+  expect(healthy.status).toBe(0);
   expect(
-    sound.stdout
+    healthy.stdout
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line)),

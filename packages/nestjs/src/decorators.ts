@@ -4,7 +4,7 @@ import type { OnceOptions } from "@dlock/core/recipes";
 import { Inject } from "@nestjs/common";
 import { addJob } from "./jobs.js";
 import { MethodRunner } from "./method-runner.js";
-import { takeRunNow } from "./run-now.js";
+import { consumeRunNow } from "./run-now.js";
 
 /** A lock key, or a function that derives the key from the method's leading arguments. */
 export type MethodKey<Args extends unknown[]> = string | ((...args: Args) => string);
@@ -77,7 +77,7 @@ export function Once<Args extends unknown[] = []>(
   if (typeof key !== "function") checkKey(key);
   return (target, name, descriptor) => {
     const decorate = decorator("@Once", key, (runner, key, method, body) =>
-      takeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, method, body),
+      consumeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, method, body),
     );
     decorate(target, name, descriptor);
     addJob(target, name, options);

@@ -10,9 +10,9 @@ interface ProviderClass {
  * Returns the instances of the providers whose class matches. This finds classes of optional packages, which cannot be
  * imported because they may not be installed.
  */
-export function findProviders(modules: ModulesContainer, fits: (type: ProviderClass) => boolean): unknown[] {
+export function findProviders(modules: ModulesContainer, matches: (type: ProviderClass) => boolean): unknown[] {
   return [...modules.values()]
     .flatMap(({ providers }) => [...providers.values()])
-    .filter(({ metatype }) => typeof metatype === "function" && fits(metatype))
+    .filter(({ metatype }) => typeof metatype === "function" && matches(metatype))
     .map(({ instance }) => instance);
 }

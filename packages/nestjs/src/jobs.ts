@@ -27,7 +27,7 @@ export function checkJobs(modules: ModulesContainer): void {
     const chain = chainOf(metatype?.prototype);
     for (const prototype of chain) {
       for (const [name, options] of jobs.get(prototype) ?? []) {
-        const isOverridden = chain.find((each) => Object.hasOwn(each, name)) !== prototype;
+        const isOverridden = chain.find((candidate) => Object.hasOwn(candidate, name)) !== prototype;
         if (isOverridden) continue;
         checkJob(`${metatype?.name}.${String(name)}`, options, Reflect.get(prototype, name) as object, modules);
       }

@@ -12,7 +12,7 @@ import { optionsForTick } from "./schedule.js";
 export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
-  readonly #grace: number;
+  readonly #graceMs: number;
   readonly #jobs = new Set<Promise<unknown>>();
   /** The monotonic time at which the grace period ends. `undefined` until shutdown begins. */
   #deadline: number | undefined;
@@ -20,7 +20,7 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
   constructor(locks: Locks, modules: ModulesContainer, grace: number) {
     this.#locks = locks;
     this.#modules = modules;
-    this.#grace = grace;
+    this.#graceMs = grace;
   }
 
   withLock(key: string, options: AcquireOptions, body: () => unknown): Promise<unknown> {
@@ -31,9 +31,9 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
   async once(key: string, options: OnceOptions, method: object, body: () => unknown): Promise<unknown> {
     // The scheduler may still fire after this module has begun to shut down. Leave the tick to another instance.
     if (this.#deadline !== undefined) return undefined;
-    const terms = optionsForTick(options, method, this.#modules);
+    const tickOptions = optionsForTick(options, method, this.#modules);
     let hasBegun = false;
-    const job = once(this.#locks, key, terms, (lock) => {
+    const job = once(this.#locks, key, tickOptions, (lock) => {
       hasBegun = true;
       return runWithLock(lock, body);
     });
@@ -64,16 +64,16 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
   async onModuleDestroy(): Promise<void> {
     const drained = new AbortController();
     void Promise.allSettled(this.#jobs).then(() => drained.abort());
-    await delay(this.#graceLeft(), { background: false, signal: drained.signal });
+    await delay(this.#remainingGraceMs(), { background: false, signal: drained.signal });
   }
 
   /** Nest's last shutdown hook. The locks stay open until now, because in-flight HTTP requests may need them. */
   async onApplicationShutdown(): Promise<void> {
-    await this.#locks.close({ grace: this.#graceLeft() });
+    await this.#locks.close({ grace: this.#remainingGraceMs() });
   }
 
-  #graceLeft(): number {
-    this.#deadline ??= monotonicNow() + this.#grace;
+  #remainingGraceMs(): number {
+    this.#deadline ??= monotonicNow() + this.#graceMs;
     return Math.max(0, this.#deadline - monotonicNow());
   }
 }

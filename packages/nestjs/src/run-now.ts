@@ -6,7 +6,7 @@ import { isJob } from "./jobs.js";
  * The `runNow` call that is in progress. It travels in the async context because it has to pass through any decorators
  * above `@Once`.
  */
-const requests = new AsyncLocalStorage<{ readonly name: string | symbol; isTaken: boolean }>();
+const requests = new AsyncLocalStorage<{ readonly name: string | symbol; isConsumed: boolean }>();
 
 type MethodName<Provider> = {
   [Name in keyof Provider]: Provider[Name] extends (...args: never[]) => unknown ? Name : never;
@@ -39,17 +39,17 @@ export async function runNow<Provider extends object, Name extends MethodName<Pr
   if (typeof name === "number" || !isJob(provider, name)) {
     throw new LockConfigError("runNow", name, 'a provider and the name of its @Once method: runNow(reports, "send")');
   }
-  const method = provider[name] as (...given: unknown[]) => ResultOf<Provider[Name]>;
-  return requests.run({ name, isTaken: false }, () => Reflect.apply(method, provider, args));
+  const method = provider[name] as (...methodArgs: unknown[]) => ResultOf<Provider[Name]>;
+  return requests.run({ name, isConsumed: false }, () => Reflect.apply(method, provider, args));
 }
 
 /**
  * Returns true if `runNow` called this method. It returns true only once per call, so jobs that the method calls keep
  * their schedule.
  */
-export function takeRunNow(name: string | symbol): boolean {
+export function consumeRunNow(name: string | symbol): boolean {
   const request = requests.getStore();
-  if (request?.name !== name || request.isTaken) return false;
-  request.isTaken = true;
+  if (request?.name !== name || request.isConsumed) return false;
+  request.isConsumed = true;
   return true;
 }

@@ -236,14 +236,14 @@ describe("a shutdown", () => {
       this.steps.push("database closed");
     }
   }
-  const pause = () => new Promise((resolve) => setTimeout(resolve, 50));
+  const wait = () => new Promise((resolve) => setTimeout(resolve, 50));
 
   test("waits for a running job, and skips the ticks that come meanwhile and afterwards", async () => {
     const app = await start({ providers: [Slow] });
     const slow = app.get(Slow);
     const job = slow.run("first");
     const closed = app.close();
-    await pause();
+    await wait();
     const meanwhile = slow.run("meanwhile");
     expect(await app.get(Locks).withLock("request", () => "served")).toBe("served");
     slow.end.open();
@@ -263,14 +263,14 @@ describe("a shutdown", () => {
   });
 
   test("is no error for a tick that the backend has not answered", async () => {
-    const [backend, answer] = [memoryProvider(), gate()];
+    const [backend, response] = [memoryProvider(), gate()];
     const claim = backend.claim.bind(backend);
-    backend.claim = (request) => Object.assign(claim(request), { tryAcquire: () => answer.opened });
+    backend.claim = (request) => Object.assign(claim(request), { tryAcquire: () => response.opened });
     const app = await start({ providers: [Slow] }, { backend, grace: 0 });
     const job = app.get(Slow).run("silent");
     const closed = app.close();
     await expect(job).resolves.toBeUndefined();
-    answer.open();
+    response.open();
     await closed;
   });
 });

@@ -4,11 +4,11 @@ import { formatDuration } from "../terminal/duration.js";
 import { failure } from "./notices.js";
 
 /** At this latency, a short critical section spends most of its time on network round trips. */
-const slowTrip = 250;
+const slowRoundTripMs = 250;
 /** Clock skew below this is not reported. */
-const clockTolerance = 2_000;
+const maxClockSkewMs = 2_000;
 /** How long the second client waits for the test lock: long enough to join the backend's queue. */
-const trialWait = 300;
+const testWaitMs = 300;
 
 /** Runs the provider's own diagnostics, and then tests a lock with a random key on its server. Never rejects. */
 export async function examine(provider: LockProvider): Promise<readonly Finding[]> {
@@ -25,7 +25,7 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
   // An unreachable or read-only server cannot grant a lock, so the test would only wait until it times out.
   if (server.some(({ check, level }) => ["replica", "reachable"].includes(check) && level === "fail")) return server;
   const clients = [await open(), await open()] as const;
-  const trial = await tryLock(provider, ...clients).catch((error: unknown) => [failure("rights", error)]);
+  const trial = await testLock(provider, ...clients).catch((error: unknown) => [failure("rights", error)]);
   await Promise.all(clients.map((locks) => locks.close()));
   // Missing permissions fail both the diagnostics and the test lock. Report that cause only once.
   const isRefused = trial.some(({ level }) => level === "fail");
@@ -33,23 +33,23 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
 }
 
 /** Exercises a lock as an application would: acquires it, contends for it, renews it and releases it. */
-async function tryLock(provider: LockProvider, locks: Locks, other: Locks): Promise<readonly Finding[]> {
+async function testLock(provider: LockProvider, locks: Locks, contender: Locks): Promise<readonly Finding[]> {
   const key = `dlock-doctor:${randomUUID()}`;
   if (locks.guarantees.modes.includes("shared")) await locks.withLock(key, { mode: "shared" }, (lock) => lock.extend());
   let releaseError: unknown;
   locks.on("releaseFailed", ({ error }) => {
     releaseError = error;
   });
-  const asked = Date.now();
+  const requestTime = Date.now();
   const lock = await locks.acquire(key);
-  const granted = Date.now();
-  const second = await other.acquire(key, { waitTimeout: trialWait }).catch((error: unknown) => {
+  const grantTime = Date.now();
+  const second = await contender.acquire(key, { waitTimeout: testWaitMs }).catch((error: unknown) => {
     if (!isLockError(error) || error.code !== "LOCK_TIMEOUT") throw error;
   });
   if (second) return [{ check: "exclusion", level: "fail", message: "two clients got the same lock at the same time" }];
   const since = provider.inspect && (await locks.inspect(key)).holders[0]?.since;
-  const findings = [await roundTrip(lock), clock(since, asked, granted)];
-  if (provider.list) findings.push(...(await listing(locks, key)));
+  const findings = [await checkRoundTrip(lock), checkClock(since, requestTime, grantTime)];
+  if (provider.list) findings.push(...(await checkListing(locks, key)));
   if (!(await lock.release())) throw releaseError ?? lock.signal.reason;
   return [
     { check: "rights", level: "ok", message: "a test lock was acquired, contended, renewed and released" },
@@ -57,16 +57,16 @@ async function tryLock(provider: LockProvider, locks: Locks, other: Locks): Prom
   ];
 }
 
-async function roundTrip(lock: Lock): Promise<Finding> {
+async function checkRoundTrip(lock: Lock): Promise<Finding> {
   const times: number[] = [];
   while (times.length < 5) {
     const start = performance.now();
     await lock.extend();
     times.push(performance.now() - start);
   }
-  const [, , median = 0] = times.sort((one, other) => one - other);
+  const [, , median = 0] = times.sort((a, b) => a - b);
   const message = `a renewal takes ${median.toFixed(1)} ms`;
-  if (median < slowTrip) return { check: "round trip", level: "ok", message };
+  if (median < slowRoundTripMs) return { check: "round trip", level: "ok", message };
   return { check: "round trip", level: "warn", message: `${message}: use a closer server, and a long ttl` };
 }
 
@@ -74,7 +74,7 @@ async function roundTrip(lock: Lock): Promise<Finding> {
  * Estimates clock skew. The hold began at `since` on the server's clock, and between `requestTime` and `grantTime` on
  * the local clock.
  */
-function clock(since: number | undefined, asked: number, granted: number): Finding {
+function checkClock(since: number | undefined, requestTime: number, grantTime: number): Finding {
   const check = "clock";
   if (since === undefined) {
     return {
@@ -83,9 +83,9 @@ function clock(since: number | undefined, asked: number, granted: number): Findi
       message: "the backend reports no time, or a time that is days ahead: check its clock",
     };
   }
-  const off = Math.max(since - granted, asked - since);
-  if (off < clockTolerance) return { check, level: "ok", message: "it matches this machine's clock" };
-  const how = `${formatDuration(off)} ${since > granted ? "ahead of" : "behind"} this machine's clock`;
+  const skewMs = Math.max(since - grantTime, requestTime - since);
+  if (skewMs < maxClockSkewMs) return { check, level: "ok", message: "it matches this machine's clock" };
+  const how = `${formatDuration(skewMs)} ${since > grantTime ? "ahead of" : "behind"} this machine's clock`;
   return {
     check,
     level: "warn",
@@ -96,7 +96,7 @@ function clock(since: number | undefined, asked: number, granted: number): Findi
 /**
  * Checks `list`, which needs extra permissions on Redis. A failure is only a warning, because locks work without it.
  */
-async function listing(locks: Locks, key: string): Promise<readonly Finding[]> {
+async function checkListing(locks: Locks, key: string): Promise<readonly Finding[]> {
   try {
     for await (const _ of locks.list(key)) break;
     return [];

@@ -1,7 +1,7 @@
 import type { Finding, ProviderNotice } from "@dlock/core";
 
 /** Maps the code of a notice to its check and level. A notice with any other code is a configuration warning. */
-const meanings: Readonly<Record<string, readonly [string, Finding["level"]]>> = {
+const noticeChecks: Readonly<Record<string, readonly [string, Finding["level"]]>> = {
   ACL_OPEN: ["rights", "warn"],
   ACL_UNREADABLE: ["rights", "warn"],
   CONFIG_FOUND: ["configuration", "ok"],
@@ -24,7 +24,7 @@ export function findingsOf(notices: readonly ProviderNotice[], known: readonly F
   const failed = new Set(known.filter(({ level }) => level === "fail").map(({ check }) => check));
   const messages = new Set(known.map(({ message }) => message));
   return notices.flatMap(({ code, message }) => {
-    const [check, level] = meanings[code] ?? ["configuration", "warn"];
+    const [check, level] = noticeChecks[code] ?? ["configuration", "warn"];
     if (failed.has(check) || messages.has(message)) return [];
     messages.add(message);
     return [{ check, level, message }];

@@ -9,12 +9,12 @@ import { release, type ReleaseOptions } from "./release.js";
 import { run, type RunOptions } from "./run.js";
 import { inspect, list } from "./show.js";
 
-const aboutBackend = `
+const backendHelp = `
 The backend comes from --url or --config, then DLOCK_URL or DLOCK_CONFIG, then the
 nearest dlock.config.json. Other users of the machine can see --url, so keep
 passwords in DLOCK_URL or in the file.`;
 
-const aboutCommand = `
+const commandHelp = `
 The command gets DLOCK_KEY and DLOCK_FENCING_TOKEN. If the lock is lost, the command
 and its children are killed. Its background processes are killed when it exits.
 
@@ -41,7 +41,7 @@ export function createParser(
     .addOption(new Option("--config <file>", "a configuration file").conflicts("url"))
     .option("--json", "print JSON, one object per line")
     .configureHelp({ showGlobalOptions: true })
-    .addHelpText("after", `${aboutBackend}\n${examples("run deploy -- ./deploy.sh", "list", "help run")}`);
+    .addHelpText("after", `${backendHelp}\n${examples("run deploy -- ./deploy.sh", "list", "help run")}`);
   const subcommand = (usage: string, description: string, ...shown: readonly string[]): Command =>
     program
       .command(usage)
@@ -64,10 +64,13 @@ export function createParser(
         const start = `dlock ${command.name()} KEY`;
         command.error(`dlock: write the key, then --, then the command: ${start} -- command, or ${start} -c 'string'`);
       })
-      .addHelpText("after", aboutCommand);
-  const all = <Options>(options: Options): Options & BackendOptions => ({ ...program.opts(), ...options });
+      .addHelpText("after", commandHelp);
+  const withGlobalOptions = <Options>(options: Options): Options & BackendOptions => ({
+    ...program.opts(),
+    ...options,
+  });
 
-  const running = subcommand(
+  const runSubcommand = subcommand(
     "run <key> [command...]",
     "run a command while holding a lock",
     "run deploy -- ./deploy.sh production",
@@ -79,11 +82,11 @@ export function createParser(
     .option("-w, --wait <time>", "the maximum time to wait, such as 5s (default: forever)", durationWithin(0))
     .option("-s, --shared", "share the lock with other readers")
     .option("--limit <number>", "the maximum number of concurrent holders", wholeNumber(1, 2 ** 31 - 1));
-  withCommand(running, 1).action((key: string, argv: string[], options: RunOptions & ShellOption) =>
-    perform(program.opts(), () => run(key, commandLine(argv, options), all(options))),
+  withCommand(runSubcommand, 1).action((key: string, argv: string[], options: RunOptions & ShellOption) =>
+    perform(program.opts(), () => run(key, commandLine(argv, options), withGlobalOptions(options))),
   );
 
-  const ticking = subcommand(
+  const onceCommand = subcommand(
     "once <key> [command...]",
     "run a scheduled command on only one of the machines that start it",
     "once report --every 5m -- ./report.sh",
@@ -91,14 +94,14 @@ export function createParser(
   )
     .option("--every <time>", "the interval between runs, matching the crontab", durationWithin(20, Infinity))
     .option("--now", "run it outside its schedule, unless another run is in progress");
-  withCommand(ticking, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) => {
+  withCommand(onceCommand, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) => {
     const { now, every } = options;
     const command = commandLine(argv, options);
-    if (now) return perform(program.opts(), () => onceNow(key, command, all(options)));
+    if (now) return perform(program.opts(), () => onceNow(key, command, withGlobalOptions(options)));
     if (every === undefined) {
-      return ticking.error("dlock: specify the interval between runs, such as --every 5m, or --now");
+      return onceCommand.error("dlock: specify the interval between runs, such as --every 5m, or --now");
     }
-    return perform(program.opts(), () => once(key, command, every, all(options)));
+    return perform(program.opts(), () => once(key, command, every, withGlobalOptions(options)));
   });
 
   subcommand(
@@ -111,7 +114,7 @@ export function createParser(
     perform(program.opts(), () => inspect(key, program.opts())),
   );
 
-  const releasing = subcommand(
+  const releaseCommand = subcommand(
     "release <key>",
     "tell the holder of a lock to stop, and free the lock",
     "release deploy --token 1796081283042596",
@@ -125,11 +128,13 @@ export function createParser(
         .default(30_000, "30s"),
     )
     .option("-y, --yes", "do not prompt for confirmation");
-  releasing.action((key: string, options: ReleaseOptions & { readonly any?: true }) => {
+  releaseCommand.action((key: string, options: ReleaseOptions & { readonly any?: true }) => {
     if (options.token === undefined && !options.any) {
-      releasing.error("dlock: specify which hold to end: --token with the number that dlock inspect shows, or --any");
+      releaseCommand.error(
+        "dlock: specify which hold to end: --token with the number that dlock inspect shows, or --any",
+      );
     }
-    return perform(program.opts(), () => release(key, all(options)));
+    return perform(program.opts(), () => release(key, withGlobalOptions(options)));
   });
 
   subcommand("doctor", "test a lock, and diagnose problems with the backend", "doctor --url redis://localhost").action(

@@ -24,18 +24,18 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    if (holders.length === 0) return endNothing(status, options);
+    if (holders.length === 0) return reportNoMatch(status, options);
     if (!(yes && json)) {
-      const lines = [...statusLines({ ...status, holders, waiters: [] }), plan(holders, grace)];
+      const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
     }
     if (!yes && !(await confirm())) return exitStatus.no;
 
-    const results = await end(locks, key, holders, options);
+    const results = await endHolds(locks, key, holders, options);
     const ended = results.flatMap((result) => result.ended);
-    if (ended.length === 0) return endNothing({ ...status, holders: [] }, options);
+    if (ended.length === 0) return reportNoMatch({ ...status, holders: [] }, options);
     if (json) await print(toJson({ key, ended, certain: results.every(({ certain }) => certain) }));
-    else await print(results.flatMap((result) => outcome(key, result)).join("\n"));
+    else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
     return exitStatus.ok;
   });
 }
@@ -44,21 +44,24 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
  * Reports that no hold matches, and lists the holders whose real token may be the requested one although the backend
  * shows a larger token. Resolves with the exit status.
  */
-async function endNothing({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
-  const doubts = holders
+async function reportNoMatch({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
+  const candidates = holders
     .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
     .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
-  if (json) await print(toJson({ key, ended: [], certain: doubts.length === 0 }));
-  else if (doubts.length === 0) {
+  if (json) await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
+  else if (candidates.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
-    report(`nothing was released, but token ${token} may be ${doubts.join(", or ")}: use that token, or --any`, json);
+    report(
+      `nothing was released, but token ${token} may be ${candidates.join(", or ")}: use that token, or --any`,
+      json,
+    );
   }
   return exitStatus.no;
 }
 
 /** Ends each hold by its token, because another client may have acquired the lock while the prompt was open. */
-async function end(
+async function endHolds(
   locks: Locks,
   key: string,
   holders: readonly HolderStatus[],
@@ -73,19 +76,19 @@ async function end(
   }
 }
 
-function plan(holders: readonly HolderStatus[], grace: number): string {
-  const asked = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
-  const longest = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
-  if (longest <= grace || !Number.isFinite(longest)) return asked;
-  const safe = longest <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(longest / 1_000)}s is safe` : "";
+function describePlan(holders: readonly HolderStatus[], grace: number): string {
+  const notice = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
+  const maxExpiresInMs = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
+  if (maxExpiresInMs <= grace || !Number.isFinite(maxExpiresInMs)) return notice;
+  const safe = maxExpiresInMs <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(maxExpiresInMs / 1_000)}s is safe` : "";
   return [
-    `${asked} Its next renewal may come later than that${safe}.`,
+    `${notice} Its next renewal may come later than that${safe}.`,
     "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
     "If the holder's process is dead, --grace 0 frees the lock immediately.",
   ].join("\n");
 }
 
-function outcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
+function describeOutcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
   const how = (owner: string): string =>
     certain
       ? `the hold of ${owner} has ended: its holder was notified, or its lease expired`
@@ -97,9 +100,9 @@ async function confirm(): Promise<boolean> {
   if (!process.stdin.isTTY)
     throw new Error("nothing was released: there is no terminal to prompt for confirmation, so add --yes");
   process.stderr.write("Release it? [y/N] ");
-  for await (const answer of createInterface({ input: process.stdin })) {
+  for await (const reply of createInterface({ input: process.stdin })) {
     process.stdin.destroy();
-    return /^y(es)?$/i.test(answer.trim());
+    return /^y(es)?$/i.test(reply.trim());
   }
   return false;
 }

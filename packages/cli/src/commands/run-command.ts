@@ -10,13 +10,21 @@ import { type BackendOptions, withLocks } from "./backend-options.js";
  * Acquires the lock and runs the task under it. Resolves with an exit status if the task did not run. `signal` aborts
  * when dlock has to exit.
  */
-export type Take = (locks: Locks, task: (lock: Lock) => Promise<void>, signal: AbortSignal) => Promise<number | void>;
+export type RunLocked = (
+  locks: Locks,
+  task: (lock: Lock) => Promise<void>,
+  signal: AbortSignal,
+) => Promise<number | void>;
 
 /**
  * Runs a command under the lock that `runLocked` acquires. Resolves with the status or signal that dlock should exit
  * with.
  */
-export async function runCommand(argv: readonly string[], options: BackendOptions, take: Take): Promise<Exit> {
+export async function runCommand(
+  argv: readonly string[],
+  options: BackendOptions,
+  runLocked: RunLocked,
+): Promise<Exit> {
   if (process.platform === "win32") {
     throw new Error("running a command under a lock is supported on Linux and macOS, but not on Windows");
   }
@@ -48,7 +56,7 @@ export async function runCommand(argv: readonly string[], options: BackendOption
       }
     };
     try {
-      return (await take(locks, task, stopped.signal)) ?? status ?? exitStatus.failed;
+      return (await runLocked(locks, task, stopped.signal)) ?? status ?? exitStatus.failed;
     } catch (error) {
       // The lock was lost while the command ran, and `status` already reflects that.
       if (status !== undefined && isLockError(error)) return status;

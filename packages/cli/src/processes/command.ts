@@ -6,7 +6,7 @@ import { inheritedDescriptors } from "./descriptors.js";
 import { GroupWitness } from "./group-witness.js";
 import { ignoringHangup, isUnderNohup } from "./nohup.js";
 import { type ProcessEntry, processTable } from "./process-table.js";
-import { type CommandMarks, send } from "./process-tree.js";
+import { type CommandMarks, sendSignal } from "./process-tree.js";
 
 /** The command's exit status as a shell would report it, or the error that prevented it from starting. */
 export type CommandEnd = number | NodeJS.ErrnoException;
@@ -68,16 +68,16 @@ export class Command {
    * signal sent to dlock's process group goes to the command's group.
    */
   async forward(signal: NodeJS.Signals): Promise<void> {
-    const isOfKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
+    const isKeyboardSignal = signal === "SIGINT" || signal === "SIGQUIT";
     const sharesGroup = this.#sharedSession !== undefined;
-    const isForGroup = (await this.#witness?.hasReceived(signal)) ?? (sharesGroup && isOfKeyboard);
+    const isForGroup = (await this.#witness?.hasReceived(signal)) ?? (sharesGroup && isKeyboardSignal);
     if (this.#pid === undefined || !this.#isRunning) return;
     // The command is in dlock's group, so it already got the signal. Many programs skip their cleanup on a second one.
     if (isForGroup && sharesGroup) return;
     // Under nohup, drop a real hangup, which goes to the whole group. A SIGHUP sent to dlock alone is a request to
     // reload, and is still forwarded in case the command handles it.
     if (isForGroup && signal === "SIGHUP" && this.ignoresHangup) return;
-    send(isForGroup ? -this.#pid : this.#pid, signal);
+    sendSignal(isForGroup ? -this.#pid : this.#pid, signal);
   }
 }
 

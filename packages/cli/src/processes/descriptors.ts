@@ -19,14 +19,14 @@ export function inheritedDescriptors(): readonly number[] {
  */
 function foreignDescriptors(): readonly number[] {
   const own = [...targetsOf(process.pid)].filter(([fd]) => fd > 2);
-  const ofParent = new Set(targetsOf(process.ppid).values());
+  const parentTargets = new Set(targetsOf(process.ppid).values());
   // Node opens its epoll descriptor first and gets the lowest free number, so all lower descriptors are inherited.
-  const firstOfNode = Math.min(...own.filter(([, target]) => target === "anon_inode:[eventpoll]").map(([fd]) => fd));
+  const firstNodeFd = Math.min(...own.filter(([, target]) => target === "anon_inode:[eventpoll]").map(([fd]) => fd));
   const belongsToNode = (fd: number, target: string): boolean => {
-    if (fd < firstOfNode) return false;
+    if (fd < firstNodeFd) return false;
     if (target.startsWith("anon_inode:")) return true;
-    if (!target.startsWith("pipe:") || ofParent.has(target)) return false;
-    const modes = own.filter(([, other]) => other === target).map(([end]) => accessModeOf(end));
+    if (!target.startsWith("pipe:") || parentTargets.has(target)) return false;
+    const modes = own.filter(([, otherTarget]) => otherTarget === target).map(([end]) => accessModeOf(end));
     return modes.includes(constants.O_RDONLY) && modes.includes(constants.O_WRONLY);
   };
   return own.filter(([fd, target]) => !belongsToNode(fd, target)).map(([fd]) => fd);

@@ -12,13 +12,13 @@ export function machineNow(): number {
  * Sends SIGTERM immediately, and SIGKILL once `killAt()` is reached. The caller may make that time earlier in the
  * meantime. Resolves when all processes of the tree have exited.
  */
-export async function endTree(tree: ProcessTree, killAt: () => number): Promise<void> {
+export async function terminateTree(tree: ProcessTree, killAt: () => number): Promise<void> {
   // SIGCONT is needed because a stopped process cannot handle SIGTERM.
   if (machineNow() < killAt() && !tree.signal("SIGTERM", "SIGCONT")) return;
-  for (let left = killAt() - machineNow(); left > 0; left = killAt() - machineNow()) {
-    await delay(Math.min(left, 25));
+  for (let remainingMs = killAt() - machineNow(); remainingMs > 0; remainingMs = killAt() - machineNow()) {
+    await delay(Math.min(remainingMs, 25));
     if (machineNow() < killAt() && !tree.signal()) return;
   }
   // dlock cannot kill another user's process, so it keeps polling with exponential backoff until that process exits.
-  for (let pause = 2; tree.signal("SIGKILL"); pause = Math.min(2 * pause, 500)) await delay(pause);
+  for (let delayMs = 2; tree.signal("SIGKILL"); delayMs = Math.min(2 * delayMs, 500)) await delay(delayMs);
 }

@@ -34,9 +34,9 @@ export class ProcessTree {
     const { pid, sharedSession } = this.#marks;
     // Listing processes can be slow on a busy machine, so first stop the command's group, which contains most of them.
     const isUrgent = signals.includes("SIGKILL") && pid !== undefined && sharedSession === undefined;
-    if (isUrgent) send(-pid, "SIGSTOP");
+    if (isUrgent) sendSignal(-pid, "SIGSTOP");
     const members = this.#members();
-    for (const signal of signals) for (const member of members) send(member.pid, signal);
+    for (const signal of signals) for (const member of members) sendSignal(member.pid, signal);
     return members.length > 0;
   }
 
@@ -59,7 +59,7 @@ export class ProcessTree {
 }
 
 /** Sends a signal. Does nothing if the process has exited or this user lacks permission to signal it. */
-export function send(pid: number, signal: NodeJS.Signals): void {
+export function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {

@@ -1,6 +1,6 @@
 import type { Lock, LockLostError } from "@dlock/core";
 import type { Command, CommandEnd } from "./command.js";
-import { endTree, machineNow } from "./end-tree.js";
+import { terminateTree, machineNow } from "./end-tree.js";
 import { ProcessTree } from "./process-tree.js";
 import type { WatchPlan } from "./watch-plan.js";
 import type { Watcher } from "./watcher.js";
@@ -9,7 +9,7 @@ import type { Watcher } from "./watcher.js";
  * Caps the ttl from which the safety margins are computed, so that a very long ttl does not terminate the command
  * earlier.
  */
-const longestSpan = 30_000;
+const maxTtlForMarginsMs = 30_000;
 
 /** The command was terminated because the lock was lost or about to be lost. */
 export interface Loss {
@@ -23,40 +23,40 @@ export interface Loss {
  * third remains and SIGKILL when one sixth remains, so it is dead before another client can acquire the lock.
  */
 export async function runHeld(lock: Lock, command: Command, watcher: Watcher): Promise<CommandEnd | Loss> {
-  const step = (): number => Math.min(lock.ttl, longestSpan) / 6;
+  const marginMs = (): number => Math.min(lock.ttl, maxTtlForMarginsMs) / 6;
   const planNow = (): WatchPlan => {
     const end = machineNow() + lock.certainFor();
-    return { marks: command.marks, terminateAt: end - 2 * step(), killAt: end - step() };
+    return { marks: command.marks, terminateAt: end - 2 * marginMs(), killAt: end - marginMs() };
   };
   let plan = planNow();
   if (plan.terminateAt <= machineNow())
     return { reason: `the hold on "${lock.key}" was about to expire when it was granted` };
-  const tell = (next: WatchPlan): void => {
+  const updatePlan = (next: WatchPlan): void => {
     plan = next;
-    watcher.tell(next);
+    watcher.sendPlan(next);
   };
 
   // Send a plan before the command starts, so that the watcher can clean up even if dlock dies right after the spawn.
-  tell(plan);
+  updatePlan(plan);
   const exited = command.start({ DLOCK_KEY: lock.key, DLOCK_FENCING_TOKEN: String(lock.fencingToken) });
-  tell(planNow());
-  const renewing = setInterval(() => tell(planNow()), Math.min(step() / 4, 250));
+  updatePlan(planNow());
+  const planTimer = setInterval(() => updatePlan(planNow()), Math.min(marginMs() / 4, 250));
   const lost = new Promise<void>((resolve) =>
     lock.signal.addEventListener("abort", () => {
-      clearInterval(renewing);
+      clearInterval(planTimer);
       // Another client may already hold the lock, so kill the command immediately. A revoked lock is the exception:
       // other clients wait for this holder, so the command may shut down gracefully.
-      if (!(lock.signal.reason as LockLostError).revoked) tell({ ...plan, terminateAt: 0, killAt: 0 });
+      if (!(lock.signal.reason as LockLostError).revoked) updatePlan({ ...plan, terminateAt: 0, killAt: 0 });
       resolve();
     }),
   );
 
   await Promise.race([exited, lost, watcher.ended]);
-  clearInterval(renewing);
+  clearInterval(planTimer);
   // Terminate any processes that the command left running in the background.
-  tell({ ...plan, terminateAt: 0, killAt: Math.min(plan.killAt, machineNow() + step()) });
+  updatePlan({ ...plan, terminateAt: 0, killAt: Math.min(plan.killAt, machineNow() + marginMs()) });
   const watched = await watcher.ended;
-  if (watched === "died") await endTree(new ProcessTree(command.marks), () => 0);
+  if (watched === "died") await terminateTree(new ProcessTree(command.marks), () => 0);
   const end = await exited;
 
   if (lock.signal.aborted) return { reason: (lock.signal.reason as Error).message };

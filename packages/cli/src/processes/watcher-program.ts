@@ -3,7 +3,7 @@
 // terminates all of the command's processes and exits.
 import { createInterface } from "node:readline";
 import { closeStandardStreams } from "../terminal/standard-streams.js";
-import { endTree, machineNow } from "./end-tree.js";
+import { terminateTree, machineNow } from "./end-tree.js";
 import { ProcessTree } from "./process-tree.js";
 import { overdueStatus, type WatchPlan } from "./watch-plan.js";
 
@@ -33,7 +33,7 @@ function checkTime(): void {
 async function end(status: number): Promise<void> {
   if (isEnding) return;
   isEnding = true;
-  if (plan !== undefined) await endTree(new ProcessTree(plan.marks), () => killAt);
+  if (plan !== undefined) await terminateTree(new ProcessTree(plan.marks), () => killAt);
   closeStandardStreams();
   process.exit(status);
 }

@@ -47,7 +47,7 @@ export class Watcher {
     return watcher;
   }
 
-  tell(plan: WatchPlan): void {
+  sendPlan(plan: WatchPlan): void {
     if (this.#process.stdin.writable) this.#process.stdin.write(`${JSON.stringify(plan)}\n`);
   }
 

@@ -29,6 +29,6 @@ export function durationWithin(minMs: number, maxMs: number = maxTimerMs): (text
 
 /** Formats a duration in the largest unit that gives a value of at least 2, such as `90s` or `5m`. */
 export function formatDuration(ms: number): string {
-  const [unit = "ms", size = 1] = Object.entries(units).find(([, one]) => ms >= 2 * one) ?? [];
+  const [unit = "ms", size = 1] = Object.entries(units).find(([, unitMs]) => ms >= 2 * unitMs) ?? [];
   return `${Math.floor(Math.max(ms, 0) / size)}${unit}`;
 }

@@ -6,8 +6,8 @@ const colors = { red: 31, green: 32, yellow: 33 };
 
 /** Colors the text, unless stdout is not a color terminal or `NO_COLOR` is set. */
 export function colored(color: keyof typeof colors, text: string): string {
-  const isWanted = process.stdout.isTTY && !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb";
-  return isWanted ? `\u001b[${colors[color]}m${text}\u001b[39m` : text;
+  const useColor = process.stdout.isTTY && !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb";
+  return useColor ? `\u001b[${colors[color]}m${text}\u001b[39m` : text;
 }
 
 /** Writes a line to stdout. Respects backpressure, so output does not pile up in memory when the reader is slow. */
@@ -17,7 +17,7 @@ export async function print(line: string): Promise<void> {
 
 /** Serializes a value as one line of JSON. Fencing tokens become decimal strings. */
 export function toJson(value: unknown): string {
-  return printable(JSON.stringify(value, (_, one: unknown) => (typeof one === "bigint" ? String(one) : one)));
+  return printable(JSON.stringify(value, (_, item: unknown) => (typeof item === "bigint" ? String(item) : item)));
 }
 
 /** Writes an error to stderr, as one line. */

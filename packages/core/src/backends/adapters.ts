@@ -1,15 +1,15 @@
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { urlOfAddress } from "../config/bare-address.js";
+import { suggestUrl } from "../config/bare-address.js";
 import { membersOf, schemeOf } from "../config/check-config.js";
 import type { BackendRef, Config } from "../config/config.js";
-import { hasNoImports, importFrom } from "../connection/import-from.js";
+import { isImportUnsupported, importFrom } from "../connection/import-from.js";
 import { requireFrom } from "../connection/require-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { messageOf } from "../errors/masked.js";
-import { asWritten } from "../errors/variables.js";
+import { placeholderOf } from "../errors/variables.js";
 import { createProvider as createMemory } from "../memory/memory-factory.js";
 
 interface Adapter {
@@ -65,14 +65,14 @@ const adapters: { readonly [scheme: string]: Adapter } = {
  * Ranks a backend by speed: a larger number means slower. A quorum or migration ranks as its slowest member, and
  * third-party backends rank last.
  */
-export function costOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
+export function speedRankOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
   if (typeof ref === "object" && !("url" in ref)) {
-    return Math.max(...membersOf(ref).map((one) => costOf(one, backends)));
+    return Math.max(...membersOf(ref).map((member) => speedRankOf(member, backends)));
   }
   if (ref === undefined || (typeof ref === "object" && "adapter" in ref)) return Number.POSITIVE_INFINITY;
   const text = typeof ref === "string" ? ref : (ref.url as string);
   const scheme = schemeOf(text);
-  if (scheme === "") return costOf(backends[text], backends);
+  if (scheme === "") return speedRankOf(backends[text], backends);
   if (scheme === "memory") return -1;
   const index = Object.keys(adapters).indexOf(scheme);
   return index < 0 ? Number.POSITIVE_INFINITY : index;
@@ -87,12 +87,12 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
   if (scheme === "memory") return createMemory;
   const adapter = Object.hasOwn(adapters, scheme) ? adapters[scheme] : undefined;
   if (adapter === undefined) {
-    const meant = urlOfAddress(url);
-    if (meant !== undefined) throw new LockConfigError("url", url, meant);
+    const suggestedUrl = suggestUrl(url);
+    if (suggestedUrl !== undefined) throw new LockConfigError("url", url, suggestedUrl);
     const accepted = `a scheme out of memory:, ${Object.keys(adapters).join(":, ")}:, or an entry that names its package: { url, adapter }`;
-    throw new LockConfigError("url", asWritten(url) ?? `${scheme}:`, accepted);
+    throw new LockConfigError("url", placeholderOf(url) ?? `${scheme}:`, accepted);
   }
-  const loaded = (await importPackage(adapter.package)) ?? (await importFirst(startingFiles(), adapter.package));
+  const loaded = (await importPackage(adapter.package)) ?? (await importFirst(resolutionRoots(), adapter.package));
   if (loaded === undefined) {
     const inBundle = `createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
     const accepted = `its adapter to be installed: npm install ${adapter.install}; in a bundle, ${inBundle}`;
@@ -108,10 +108,10 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
  * Loads a third-party adapter and resolves with its factory. `name` is a package name or a file path, and is resolved
  * from `folder` first. Rejects with `LockConfigError`.
  */
-export async function loadForeignAdapter(name: string, folder: string): Promise<ProviderFactory> {
+export async function loadThirdPartyAdapter(name: string, folder: string): Promise<ProviderFactory> {
   let loaded: Module | undefined;
   try {
-    loaded = await importFirst([resolve(folder, "package.json"), ...startingFiles()], name);
+    loaded = await importFirst([resolve(folder, "package.json"), ...resolutionRoots()], name);
   } catch (error) {
     throw new LockConfigError("adapter", name, `a module that can be loaded: ${messageOf(error)}`, undefined, error);
   }
@@ -138,7 +138,7 @@ async function importPackage(name: string, specifier: string = name): Promise<Mo
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ specifier)) as Module;
   } catch (error) {
-    if (isMissing(error, name) || hasNoImports(error)) return undefined;
+    if (isMissing(error, name) || isImportUnsupported(error)) return undefined;
     throw error;
   }
 }
@@ -148,7 +148,7 @@ async function importPackage(name: string, specifier: string = name): Promise<Mo
  * layout such as pnpm's hides them from core. The CommonJS build tries its own file first, because the `import()` that
  * would normally resolve from here may be unavailable.
  */
-function startingFiles(): readonly string[] {
+function resolutionRoots(): readonly string[] {
   const folder = workingDirectory();
   return [ownFile(), process.argv[1], folder && join(folder, "package.json")].filter((from) => from !== undefined);
 }
@@ -182,6 +182,6 @@ async function importFirst(files: readonly string[], name: string): Promise<Modu
 
 function isMissing(error: unknown, name: string): boolean {
   const { code, message } = error as { code?: unknown; message?: unknown };
-  const missing = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
-  return missing && typeof message === "string" && message.includes(`'${name}'`);
+  const isNotFound = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
+  return isNotFound && typeof message === "string" && message.includes(`'${name}'`);
 }

@@ -39,7 +39,7 @@ export function openProviders(
   context: ProviderContext,
 ): Promise<OpenProviders> {
   return withBackends(where, context, true, async (backends) => {
-    await backends.routed();
+    await backends.openRouted();
     return { providers: backends.opened, close: () => backends.close() };
   });
 }
@@ -58,7 +58,7 @@ export async function withBackends<Result>(
   const loaded = await loadConfig(where, context);
   const backends = new ConfiguredBackends(loaded, context, isStrict);
   try {
-    return await withPath(loaded.place, () => open(backends));
+    return await withPath(loaded.errorPrefix, () => open(backends));
   } catch (error) {
     await backends.close().catch(() => {}); // A failure to close must not hide the original error.
     throw error;
@@ -75,7 +75,7 @@ export async function openBackend(
 ): Promise<{ readonly provider: LockProvider; readonly close: () => Promise<void> }> {
   if (isProvider(where)) return { provider: where, close: async () => {} };
   return withBackends(where, context, true, async (backends) => ({
-    provider: await backends.routed(),
+    provider: await backends.openRouted(),
     close: () => backends.close(),
   }));
 }

@@ -11,9 +11,9 @@ import type { LockProvider, ProviderContext, ProviderEntry, ProviderFactory } fr
 import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
-import { loadAdapter, loadForeignAdapter } from "./adapters.js";
-import { reportOptionsTwice } from "./option-twice.js";
-import { reportStrayText } from "./stray-text.js";
+import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
+import { warnOfConflictingOptions } from "./option-twice.js";
+import { warnOfStrayText } from "./stray-text.js";
 
 /** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
 export class ConfiguredBackends {
@@ -25,7 +25,7 @@ export class ConfiguredBackends {
   readonly #folder: string;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
-  readonly #named = new Map<string, Promise<LockProvider>>();
+  readonly #namedProviders = new Map<string, Promise<LockProvider>>();
 
   constructor({ content, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
     this.#isSingle = !("backends" in content);
@@ -39,32 +39,32 @@ export class ConfiguredBackends {
    * Opens the default backend and the routes' backends. Other backends are not loaded, so their adapters need not be
    * installed.
    */
-  async routed(): Promise<LockProvider> {
+  async openRouted(): Promise<LockProvider> {
     const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = this.config;
-    const provider = await this.named(fallback);
+    const provider = await this.openNamed(fallback);
     const table: [pattern: string, provider: LockProvider][] = [];
-    for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await this.named(name)]);
+    for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await this.openNamed(name)]);
     return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
   }
 
   /** Opens a named backend, or returns its cached provider. */
-  named(name: string): Promise<LockProvider> {
-    let provider = this.#named.get(name);
+  openNamed(name: string): Promise<LockProvider> {
+    let provider = this.#namedProviders.get(name);
     if (provider === undefined) {
-      provider = this.#member(
+      provider = this.#openMember(
         this.config.backends[name] as BackendRef,
         this.#isSingle ? "" : childPath("backends", name),
       );
-      this.#named.set(name, provider);
+      this.#namedProviders.set(name, provider);
     }
     return provider;
   }
 
   /** Opens an entry. `path` locates it in the configuration for error messages, and is empty for a standalone entry. */
-  #entry(entry: BackendConfig, path: string): Promise<LockProvider> {
+  #openEntry(entry: BackendConfig, path: string): Promise<LockProvider> {
     return withPath(path, async () => {
       const { require = {}, ...rest } = entry;
-      const provider = await this.#provider(rest as BackendConfig);
+      const provider = await this.#openByKind(rest as BackendConfig);
       if (this.#isStrict) checkRequirements(provider.guarantees, require);
       return provider;
     });
@@ -76,42 +76,44 @@ export class ConfiguredBackends {
     for (const result of closed) if (result.status === "rejected") throw result.reason;
   }
 
-  #provider(entry: BackendConfig): Promise<LockProvider> {
-    if ("quorum" in entry) return this.#quorum(entry as QuorumEntry);
-    if ("migrate" in entry) return this.#migrate(entry as MigrateEntry);
-    return this.#backend(entry as BackendEntry);
+  #openByKind(entry: BackendConfig): Promise<LockProvider> {
+    if ("quorum" in entry) return this.#openQuorum(entry as QuorumEntry);
+    if ("migrate" in entry) return this.#openMigration(entry as MigrateEntry);
+    return this.#openBackend(entry as BackendEntry);
   }
 
-  async #backend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
-    const create = await (adapter === undefined ? loadAdapter(entry.url) : loadForeignAdapter(adapter, this.#folder));
-    const provider = checkProvider("createProvider", await open(create, entry as ProviderEntry, this.#context));
+  async #openBackend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
+    const create = await (adapter === undefined
+      ? loadAdapter(entry.url)
+      : loadThirdPartyAdapter(adapter, this.#folder));
+    const provider = checkProvider("createProvider", await createMasked(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
-    reportOptionsTwice(entry as ProviderEntry, this.#context);
-    reportStrayText(entry as ProviderEntry, this.#context);
+    warnOfConflictingOptions(entry as ProviderEntry, this.#context);
+    warnOfStrayText(entry as ProviderEntry, this.#context);
     return provider;
   }
 
-  async #quorum({ quorum: members, ...options }: QuorumEntry): Promise<LockProvider> {
+  async #openQuorum({ quorum: members, ...options }: QuorumEntry): Promise<LockProvider> {
     checkFields("quorum", options, ["memberTimeout"]);
     const providers: LockProvider[] = [];
     for (const [index, member] of members.entries()) {
-      providers.push(await this.#member(member, childPath("quorum", index)));
+      providers.push(await this.#openMember(member, childPath("quorum", index)));
     }
     return quorum(providers, { ...options, names: members.map(nameOf) });
   }
 
-  async #migrate({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
+  async #openMigration({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
     checkFields("migrate", options, ["require"]);
     return migrate({
       names: { from: nameOf(from), to: nameOf(to) },
-      from: await this.#member(from, "migrate.from"),
-      to: await this.#member(to, "migrate.to"),
+      from: await this.#openMember(from, "migrate.from"),
+      to: await this.#openMember(to, "migrate.to"),
     });
   }
 
-  #member(member: BackendRef, path: string): Promise<LockProvider> {
-    if (typeof member === "object") return this.#entry(member, path);
-    return urlScheme.test(member) ? this.#entry({ url: member }, path) : this.named(member);
+  #openMember(member: BackendRef, path: string): Promise<LockProvider> {
+    if (typeof member === "object") return this.#openEntry(member, path);
+    return urlScheme.test(member) ? this.#openEntry({ url: member }, path) : this.openNamed(member);
   }
 }
 
@@ -119,7 +121,11 @@ export class ConfiguredBackends {
  * Calls an adapter's factory and masks credentials in its errors: a third-party adapter may put its whole configuration
  * in an error.
  */
-async function open(create: ProviderFactory, entry: ProviderEntry, context: ProviderContext): Promise<LockProvider> {
+async function createMasked(
+  create: ProviderFactory,
+  entry: ProviderEntry,
+  context: ProviderContext,
+): Promise<LockProvider> {
   try {
     return await create(entry, context);
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { Guarantees } from "../contract/guarantees.js";
 import { type Requirements, type Shortfall, shortfalls } from "../contract/requirements.js";
-import { costOf } from "./adapters.js";
+import { speedRankOf } from "./adapters.js";
 import { type BackendSource, isProvider, withBackends } from "./backend.js";
 import { knownBackends } from "./known-backends.js";
 
@@ -33,15 +33,15 @@ export interface Recommendation {
  */
 export async function recommend(requirements: Requirements, where?: BackendSource): Promise<Recommendation> {
   const candidates = where === undefined ? knownBackends : await guaranteesOf(where);
-  const judged = candidates.map((candidate) => ({
+  const evaluated = candidates.map((candidate) => ({
     ...candidate,
     shortfalls: shortfalls(candidate.guarantees, requirements),
   }));
   return {
-    fitting: judged
-      .filter((each) => each.shortfalls.length === 0)
+    fitting: evaluated
+      .filter((candidate) => candidate.shortfalls.length === 0)
       .map(({ name, guarantees }) => ({ name, guarantees })),
-    others: judged.filter((each) => each.shortfalls.length > 0),
+    others: evaluated.filter((candidate) => candidate.shortfalls.length > 0),
   };
 }
 
@@ -55,10 +55,10 @@ async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]>
     const { backends } = configured.config;
     const found: Candidate[] = [];
     for (const name of Object.keys(backends)) {
-      found.push({ name, guarantees: (await configured.named(name)).guarantees });
+      found.push({ name, guarantees: (await configured.openNamed(name)).guarantees });
     }
     await configured.close();
     // For two third-party backends this is `Infinity - Infinity`, or NaN, which `toSorted` treats as equal.
-    return found.toSorted((one, other) => costOf(one.name, backends) - costOf(other.name, backends));
+    return found.toSorted((a, b) => speedRankOf(a.name, backends) - speedRankOf(b.name, backends));
   });
 }

@@ -8,30 +8,30 @@ const comment = /\s(?:[#;]|\/\/|--\s|\/\*)/;
  * Whitespace in the query, after the extension of a database file, or at the end. Elsewhere in a path, spaces are
  * legitimate.
  */
-const secondWord = /\?.*\s|\.(?:db|sqlite)3?\s[^/]*$|\s$/s;
+const strayWhitespace = /\?.*\s|\.(?:db|sqlite)3?\s[^/]*$|\s$/s;
 const invisible = /[\p{Cc}\p{Cf}\u00a0]/u;
 /**
  * Trailing punctuation. A name may intentionally end in `:`, `/`, `-` or `_`, and a trailing `&` in a query is
  * harmless.
  */
 const punctuation = /(?![:/&?])[\p{Po}\p{Ps}\p{Pi}\p{Pf}|<>`~^$]$|^[^?]*&$/u;
-const openers: Readonly<Record<string, string>> = { ")": "(", "]": "[", "}": "{" };
+const openingBrackets: Readonly<Record<string, string>> = { ")": "(", "]": "[", "}": "{" };
 
 /**
  * Warns about text that probably ended up in an entry by accident. Adapters treat such text as part of a namespace or
  * file name, so this process would not exclude a process that has the clean value. The warning never quotes the text,
  * because it may contain a password.
  */
-export function reportStrayText({ url, ...options }: ProviderEntry, context: ProviderContext): void {
-  const report = (subject: string, found: string, remedy: string): void => {
+export function warnOfStrayText({ url, ...options }: ProviderEntry, context: ProviderContext): void {
+  const report = (subject: string, problem: string, remedy: string): void => {
     const risk = "That can select another namespace or file, so that two processes hold the same lock.";
-    context.emit({ code: "STRAY_TEXT", message: `${subject} ${found}. ${risk} ${remedy}` });
+    context.emit({ code: "STRAY_TEXT", message: `${subject} ${problem}. ${risk} ${remedy}` });
   };
-  const found = strayTextIn(url);
-  if (found !== undefined) {
+  const problem = strayTextIn(url);
+  if (problem !== undefined) {
     report(
       `The ${schemeOf(url)} URL`,
-      found,
+      problem,
       "Remove it, also from DLOCK_URL, or percent-encode it if it is intended.",
     );
   }
@@ -48,9 +48,9 @@ function strayTextIn(url: string): string | undefined {
   const text = withoutSecrets(url);
   if (text.includes("#")) return "contains a #";
   if (invisible.test(text)) return "contains an invisible character";
-  if (secondWord.test(text)) return "contains a space";
+  if (strayWhitespace.test(text)) return "contains a space";
   const endsInHostName = /^[^/]*\/\/[^/?]*\.$/.test(text);
-  const opener = openers[text.slice(-1)];
+  const opener = openingBrackets[text.slice(-1)];
   const isUnbalanced = opener !== undefined && !text.includes(opener);
   return (punctuation.test(text) && !endsInHostName) || isUnbalanced ? "ends with punctuation" : undefined;
 }

@@ -9,18 +9,18 @@ const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
  * support.
  */
 export function combinedGuarantees(all: readonly Guarantees[]): Guarantees {
-  const least = <Entry extends Exclude<keyof Guarantees, "modes">>(entry: Entry): Guarantees[Entry] => {
+  const weakest = <Entry extends Exclude<keyof Guarantees, "modes">>(entry: Entry): Guarantees[Entry] => {
     const order: readonly unknown[] = guaranteeValues[entry];
-    const last = Math.max(...all.map((one) => order.indexOf(one[entry])));
+    const last = Math.max(...all.map((guarantees) => order.indexOf(guarantees[entry])));
     return guaranteeValues[entry][last] as Guarantees[Entry]; // Every value is listed, so the index is valid.
   };
   return {
-    exclusion: least("exclusion"),
-    failover: least("failover"),
-    fencing: least("fencing"),
-    alive: least("alive"),
-    order: least("order"),
-    waiting: least("waiting"),
+    exclusion: weakest("exclusion"),
+    failover: weakest("failover"),
+    fencing: weakest("fencing"),
+    alive: weakest("alive"),
+    order: weakest("order"),
+    waiting: weakest("waiting"),
     modes: guaranteeValues.modes.filter((mode) => all.every(({ modes }) => modes.includes(mode))),
   };
 }
@@ -34,26 +34,26 @@ export function smallestCapacity(
   key: string,
   needed: number = all.length,
 ): HoldCapacity | undefined {
-  const found = all.map((provider) => provider.capacityFor?.(key) ?? unlimited);
-  const capacity = found.toSorted((one, other) => (one.most > other.most ? -1 : 1))[needed - 1];
+  const capacities = all.map((provider) => provider.capacityFor?.(key) ?? unlimited);
+  const capacity = capacities.toSorted((a, b) => (a.most > b.most ? -1 : 1))[needed - 1];
   return capacity === unlimited ? undefined : capacity;
 }
 
 /** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
-const choices = new WeakMap<LockProvider, readonly LockProvider[]>();
+const delegates = new WeakMap<LockProvider, readonly LockProvider[]>();
 
 /**
  * Records the providers that a wrapper delegates to, and returns the wrapper. `canRaise` then probes those providers
  * directly, because the wrapper may reject the probe's key.
  */
-export function choosing(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
-  choices.set(provider, members);
+export function registerDelegates(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
+  delegates.set(provider, members);
   return provider;
 }
 
 /** Returns the providers recorded by `registerDelegates`. */
-export function choicesOf(provider: LockProvider): readonly LockProvider[] {
-  return choices.get(provider) ?? [];
+export function delegatesOf(provider: LockProvider): readonly LockProvider[] {
+  return delegates.get(provider) ?? [];
 }
 
 /**
@@ -61,7 +61,7 @@ export function choicesOf(provider: LockProvider): readonly LockProvider[] {
  * to the backend.
  */
 export function canRaise(provider: LockProvider): boolean {
-  const members = choices.get(provider);
+  const members = delegates.get(provider);
   if (members !== undefined) return members.every(canRaise);
   const [mode = "exclusive"] = provider.guarantees.modes.filter((offered) => offered !== "semaphore");
   try {

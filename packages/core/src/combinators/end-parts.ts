@@ -12,20 +12,23 @@ export interface MemberStatus {
  * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included
  * only if every member supports it, and it rejects if more than `maxFailures` members fail.
  */
-export function endingMethods(
+export function forcedReleaseMethods(
   members: readonly LockProvider[],
   inspect: (key: string) => Promise<readonly MemberStatus[]>,
-  mayFail = 0,
+  maxFailures = 0,
 ): Pick<LockProvider, "revoke" | "evict"> {
   const method = (name: "revoke" | "evict") => async (key: string, fencingToken: FencingToken) => {
     const statuses = await inspect(key);
-    const parts = partsOf(statuses, fencingToken);
+    const parts = memberTokensOf(statuses, fencingToken);
     const calls = await Promise.allSettled(parts.map(async ([provider, token]) => provider[name]?.(key, token)));
     const failures = calls.filter((call) => call.status === "rejected");
-    if (failures.length + members.length - statuses.length > mayFail) throw failures[0]?.reason;
+    if (failures.length + members.length - statuses.length > maxFailures) throw failures[0]?.reason;
   };
-  const offers = (name: "revoke" | "evict"): boolean => members.every((one) => one.inspect && one[name]);
-  return { ...(offers("revoke") && { revoke: method("revoke") }), ...(offers("evict") && { evict: method("evict") }) };
+  const supports = (name: "revoke" | "evict"): boolean => members.every((member) => member.inspect && member[name]);
+  return {
+    ...(supports("revoke") && { revoke: method("revoke") }),
+    ...(supports("evict") && { evict: method("evict") }),
+  };
 }
 
 /**
@@ -33,12 +36,15 @@ export function endingMethods(
  * tokens, so it identifies the owner. On each member, the matching hold is that owner's hold with the largest token not
  * above `token`, because one owner's holds have the same order on all members.
  */
-function partsOf(statuses: readonly MemberStatus[], token: FencingToken): readonly [LockProvider, FencingToken][] {
+function memberTokensOf(
+  statuses: readonly MemberStatus[],
+  token: FencingToken,
+): readonly [LockProvider, FencingToken][] {
   const holders = ({ status }: MemberStatus): readonly HolderStatus[] => status?.holders ?? [];
   const owner = statuses.flatMap(holders).find(({ fencingToken }) => fencingToken === token)?.owner;
   return statuses.flatMap((member) => {
-    const tokens = holders(member).flatMap((one) => (one.owner === owner ? one.fencingToken : []));
-    const part = tokens.reduce((most, one) => (one <= token && one > most ? one : most), -1n);
+    const tokens = holders(member).flatMap((holder) => (holder.owner === owner ? holder.fencingToken : []));
+    const part = tokens.reduce((max, candidate) => (candidate <= token && candidate > max ? candidate : max), -1n);
     return part < 0n ? [] : [[member.provider, part]];
   });
 }

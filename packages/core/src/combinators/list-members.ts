@@ -10,7 +10,7 @@ export async function* listMembers(
   members: readonly LockProvider[],
   pattern: string,
   inspect: (key: string) => Promise<LockStatus>,
-  mayFail = 0,
+  maxFailures = 0,
 ): AsyncGenerator<LockStatus, void> {
   const listed: LockProvider[] = [];
   let failed = 0;
@@ -19,7 +19,7 @@ export async function* listMembers(
     for (;;) {
       const next = await keys.next().catch((error: unknown) => {
         failed += 1;
-        if (failed > mayFail) throw error;
+        if (failed > maxFailures) throw error;
       });
       if (next === undefined) break;
       if (next.done) {
@@ -43,7 +43,7 @@ async function* keysIn(member: LockProvider, pattern: string): AsyncGenerator<st
  */
 async function isKnownTo(members: readonly LockProvider[], key: string): Promise<boolean> {
   const statuses = members.map(async (member) => isInUse(await member.inspect?.(key)));
-  return (await Promise.allSettled(statuses)).some((answer) => answer.status === "fulfilled" && answer.value);
+  return (await Promise.allSettled(statuses)).some((result) => result.status === "fulfilled" && result.value);
 }
 
 function isInUse(status: LockStatus | undefined): boolean {

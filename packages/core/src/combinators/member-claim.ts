@@ -16,16 +16,16 @@ import { pollDelay } from "../time/poll-delay.js";
 import { onAbort } from "../time/on-abort.js";
 import { withDeadline } from "../time/with-deadline.js";
 
-const longestPoll = 200;
+const maxPollDelayMs = 200;
 /** How long `release` retries before it settles and leaves further retries to the background. */
-const releaseTimeout = 10_000;
+const releaseTimeoutMs = 10_000;
 
 /** The options of a `MemberClaim`. */
-export interface MemberClaimTerms {
+export interface MemberClaimOptions {
   /** The timeout for requests to the member that have no deadline of their own. */
-  readonly callTimeout: number;
+  readonly callTimeoutMs: number;
   /** Called when the hold on the member is lost or can no longer be confirmed. */
-  readonly onDoubt: (reason: unknown) => void;
+  readonly onUncertain: (reason: unknown) => void;
 }
 
 /** Creates a claim on a member, with a new claim ID. Throws the provider's error if it does not support the request. */
@@ -42,7 +42,7 @@ export class MemberClaim {
   token: FencingToken | undefined;
   #hasAttempted = false;
   readonly #request: ClaimRequest;
-  readonly #terms: MemberClaimTerms;
+  readonly #options: MemberClaimOptions;
   readonly #tracked: TrackedClaim;
   #keepAlive: KeepAlive | undefined;
   /**
@@ -56,19 +56,19 @@ export class MemberClaim {
   /**
    * True if this claim certainly has neither a hold nor a queue entry on the member, so there is nothing to release.
    */
-  #clean = true;
-  #ending: Promise<unknown> | undefined;
+  #isClean = true;
+  #releasing: Promise<unknown> | undefined;
   readonly #stopListening: () => void = () => {};
 
   /** `claim` must have been created by `newClaim` for the same request. */
-  constructor(claim: Claim, request: ClaimRequest, terms: MemberClaimTerms) {
+  constructor(claim: Claim, request: ClaimRequest, options: MemberClaimOptions) {
     this.#request = request;
-    this.#terms = terms;
+    this.#options = options;
     this.claim = claim;
-    this.#tracked = new TrackedClaim(this.claim, { ...request, backendTimeout: terms.callTimeout });
+    this.#tracked = new TrackedClaim(this.claim, { ...request, backendTimeout: options.callTimeoutMs });
     const { lost } = this.claim;
     // If the session had already ended, no callback is needed: callers check `isSessionOver`.
-    if (lost && !lost.aborted) this.#stopListening = onAbort(lost, () => terms.onDoubt(lost.reason));
+    if (lost && !lost.aborted) this.#stopListening = onAbort(lost, () => options.onUncertain(lost.reason));
   }
 
   /** True once an attempt has been sent to the member. */
@@ -77,8 +77,8 @@ export class MemberClaim {
   }
 
   /** True if the claim has made an attempt or its session has ended. Starting over then requires a new claim. */
-  get used(): boolean {
-    return this.#hasAttempted || this.sessionOver;
+  get isUsed(): boolean {
+    return this.#hasAttempted || this.isSessionOver;
   }
 
   /** The error that has kept the member from confirming the release, or `undefined` if none is known. */
@@ -87,7 +87,7 @@ export class MemberClaim {
   }
 
   /** True if the claim's session has ended, so that it can no longer hold the lock. */
-  get sessionOver(): boolean {
+  get isSessionOver(): boolean {
     return this.claim.lost?.aborted === true;
   }
 
@@ -95,24 +95,24 @@ export class MemberClaim {
    * True if the member holds the lock, as far as this object knows. After `stopRenewing`, the caller tracks lease
    * expiry instead.
    */
-  get certain(): boolean {
-    return this.token !== undefined && !this.sessionOver && this.#keepAlive?.loss() === undefined;
+  get isCertain(): boolean {
+    return this.token !== undefined && !this.isSessionOver && this.#keepAlive?.loss() === undefined;
   }
 
   /** The monotonic time until which the hold is certain, or `-Infinity` if this object is not renewing a hold. */
   get deadline(): number {
-    return this.certain ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
+    return this.isCertain ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   }
 
   /**
    * Attempts to acquire the lock on the member. If the claim already holds it, this confirms the hold and restarts the
    * lease. With `keepAlive`, this object renews the lease from then on.
    */
-  take(
+  tryAcquire(
     deadline: number,
     { keepAlive = true }: { readonly keepAlive?: boolean } = {},
   ): Promise<FencingToken | undefined> {
-    return this.#await(this.#tracked.tryAcquire(deadline), keepAlive);
+    return this.#awaitGrant(this.#tracked.tryAcquire(deadline), keepAlive);
   }
 
   /**
@@ -121,25 +121,25 @@ export class MemberClaim {
    */
   async adopt(sent: SentAttempt, keepAlive: boolean): Promise<FencingToken | undefined> {
     const { token, asked } = sent;
-    if (token === undefined) return this.#await(this.#tracked.follow(sent), keepAlive);
+    if (token === undefined) return this.#awaitGrant(this.#tracked.follow(sent), keepAlive);
     this.#hasAttempted = true;
-    this.#clean = false;
-    return this.#answered({ token, asked, doubtfulUntil: Number.NEGATIVE_INFINITY }, keepAlive);
+    this.#isClean = false;
+    return this.#recordResponse({ token, asked, doubtfulUntil: Number.NEGATIVE_INFINITY }, keepAlive);
   }
 
-  async #await(answer: Promise<Grant | undefined>, keepAlive: boolean): Promise<FencingToken | undefined> {
+  async #awaitGrant(response: Promise<Grant | undefined>, keepAlive: boolean): Promise<FencingToken | undefined> {
     this.#hasAttempted = true;
-    const wasClean = this.#clean;
-    this.#clean = false;
-    const grant = await answer;
+    const wasClean = this.#isClean;
+    this.#isClean = false;
+    const grant = await response;
     // A denied attempt leaves nothing on the member, unless it joined the queue.
-    this.#clean = wasClean && grant === undefined && !this.#request.join;
-    return this.#answered(grant, keepAlive);
+    this.#isClean = wasClean && grant === undefined && !this.#request.join;
+    return this.#recordResponse(grant, keepAlive);
   }
 
-  #answered(grant: Grant | undefined, keepAlive: boolean): FencingToken | undefined {
+  #recordResponse(grant: Grant | undefined, keepAlive: boolean): FencingToken | undefined {
     this.stopRenewing();
-    if (this.#ending) return undefined;
+    if (this.#releasing) return undefined;
     this.token = grant?.token;
     if (grant === undefined) return undefined;
     this.#polls = 0;
@@ -148,8 +148,8 @@ export class MemberClaim {
     const { asked, doubtfulUntil } = grant;
     this.#validity = new LeaseValidity(asked, ttl, doubtfulUntil);
     if (keepAlive) {
-      const { callTimeout: backendTimeout, onDoubt } = this.#terms;
-      this.#keepAlive = new KeepAlive(this.claim, grant, { key, ttl, backendTimeout }, { lost: onDoubt });
+      const { callTimeoutMs: backendTimeout, onUncertain } = this.#options;
+      this.#keepAlive = new KeepAlive(this.claim, grant, { key, ttl, backendTimeout }, { lost: onUncertain });
     }
     return grant.token;
   }
@@ -167,7 +167,7 @@ export class MemberClaim {
       await claim.waitTurn(signal);
       return;
     }
-    const delayMs = pollDelay(backoff(this.#polls, longestPoll));
+    const delayMs = pollDelay(backoff(this.#polls, maxPollDelayMs));
     this.#polls += 1;
     await delay(delayMs, { background: false, signal });
   }
@@ -178,12 +178,12 @@ export class MemberClaim {
    * that an earlier renewal is still in flight and could shorten the lease.
    */
   async renew(ttl: number): Promise<boolean> {
-    const callTimeout = Math.max(ttl, this.#terms.callTimeout);
+    const callTimeout = Math.max(ttl, this.#options.callTimeoutMs);
     const validity = this.#validity;
     if (validity === undefined) return false;
     const renewal = new Renewal(validity, ttl);
     // The caller applies its own, shorter timeout, so this long timer must not keep the process alive.
-    if (!(await this.#limited(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
+    if (!(await this.#withTimeout(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
     renewal.confirm();
     if (validity.end >= leaseEnd(renewal.askedAt, ttl)) return true;
     const { key } = this.#request;
@@ -197,7 +197,7 @@ export class MemberClaim {
    */
   async raise(floor: FencingToken): Promise<boolean> {
     if (floor <= this.#floor || !this.claim.raise) return true;
-    const raised = await this.#limited(async () => (await this.claim.raise?.(floor)) ?? true);
+    const raised = await this.#withTimeout(async () => (await this.claim.raise?.(floor)) ?? true);
     if (raised) this.#floor = floor;
     return raised;
   }
@@ -206,23 +206,24 @@ export class MemberClaim {
    * Releases the claim. Resolves with `undefined` once the member confirms it. Otherwise resolves with the error, and
    * keeps retrying in the background. Never rejects.
    */
-  giveUp(): Promise<unknown> {
+  release(): Promise<unknown> {
     this.stopRenewing();
     this.#stopListening();
     this.token = undefined;
-    if (this.#clean) return Promise.resolve();
-    const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeout);
-    this.#ending ??= this.#tracked.release(until, { background: true }, () => {});
-    return this.#ending;
+    if (this.#isClean) return Promise.resolve();
+    const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeoutMs);
+    this.#releasing ??= this.#tracked.release(until, { background: true }, () => {});
+    return this.#releasing;
   }
 
-  #limited<Value>(
+  #withTimeout<Value>(
     call: () => Promise<Value>,
-    { callTimeout, background } = { callTimeout: this.#terms.callTimeout, background: false },
+    { callTimeout, background } = { callTimeout: this.#options.callTimeoutMs, background: false },
   ): Promise<Value> {
     const { key } = this.#request;
-    const late = () => new LockBackendError(`no answer about "${key}" for ${callTimeout} ms`, { key, retryable: true });
-    return withDeadline(call, monotonicNow() + callTimeout, late, { background });
+    const timeoutError = () =>
+      new LockBackendError(`no answer about "${key}" for ${callTimeout} ms`, { key, retryable: true });
+    return withDeadline(call, monotonicNow() + callTimeout, timeoutError, { background });
   }
 }
 
@@ -231,7 +232,7 @@ export class MemberClaim {
  * ttl.
  */
 export function commonTtl(members: readonly { readonly claim: Claim }[], { ttl }: ClaimRequest): number | undefined {
-  let least: number | undefined;
-  for (const { claim } of members) if (claim.ttl !== undefined) least = Math.min(least ?? ttl, claim.ttl);
-  return least;
+  let minTtl: number | undefined;
+  for (const { claim } of members) if (claim.ttl !== undefined) minTtl = Math.min(minTtl ?? ttl, claim.ttl);
+  return minTtl;
 }

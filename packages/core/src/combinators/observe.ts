@@ -5,7 +5,7 @@ import type { Claim } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
-import { checkProvider, choosing } from "./combined-guarantees.js";
+import { checkProvider, registerDelegates } from "./combined-guarantees.js";
 
 /** A completed call to a provider or to one of its claims. */
 export interface ProviderCall {
@@ -29,9 +29,9 @@ export type ProviderListener = (call: ProviderCall) => void;
 /**
  * Maps each proxy to its real claim. A provider's `handOver` has to receive the provider's own claim, not the proxy.
  */
-const observed = new WeakMap<Claim, Claim>();
+const realClaims = new WeakMap<Claim, Claim>();
 
-const ofProvider: readonly PropertyKey[] = [
+const observedProviderMethods: readonly PropertyKey[] = [
   "inspect",
   "forceRelease",
   "revoke",
@@ -54,18 +54,18 @@ const ofProvider: readonly PropertyKey[] = [
 export function observe(provider: LockProvider, listener: ProviderListener): LockProvider {
   checkProvider("provider", provider);
   if (typeof listener !== "function") throw new LockConfigError("listener", listener, "a function");
-  const watched = new Proxy(provider, {
+  const proxy = new Proxy(provider, {
     get(target, name) {
       if (name === "close") return undefined;
       if (name === "claim") return (request: ClaimRequest) => observeClaim(target.claim(request), request, listener);
       const member: unknown = Reflect.get(target, name, target);
       if (typeof member !== "function") return member;
-      if (!ofProvider.includes(name)) return member.bind(target) as unknown;
-      return report(target, member, listener, (key) => ({ call: String(name), key: key as string | undefined }));
+      if (!observedProviderMethods.includes(name)) return member.bind(target) as unknown;
+      return withReporting(target, member, listener, (key) => ({ call: String(name), key: key as string | undefined }));
     },
     has: (target, name) => name !== "close" && Reflect.has(target, name),
   });
-  return choosing(watched, [provider]);
+  return registerDelegates(proxy, [provider]);
 }
 
 function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: ProviderListener): Claim {
@@ -75,25 +75,25 @@ function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: Prov
       if (typeof member !== "function") return member;
       // `certainUntil` is not reported: core calls it constantly, and it sends no request.
       if (name === "certainUntil") return member.bind(target) as unknown;
-      const call = report(target, member, listener, () => ({ call: String(name), key, owner }));
+      const call = withReporting(target, member, listener, () => ({ call: String(name), key, owner }));
       if (name !== "handOver") return call;
-      return (next: Claim, deadline: number) => call(observed.get(next) ?? next, deadline);
+      return (next: Claim, deadline: number) => call(realClaims.get(next) ?? next, deadline);
     },
   });
-  observed.set(proxy, claim);
+  realClaims.set(proxy, claim);
   return proxy;
 }
 
-function report(
+function withReporting(
   target: object,
   method: Function,
   listener: ProviderListener,
-  about: (first: unknown) => Pick<ProviderCall, "call" | "key" | "owner">,
+  describeCall: (first: unknown) => Pick<ProviderCall, "call" | "key" | "owner">,
 ): (...args: unknown[]) => Promise<unknown> {
   return async (...args) => {
-    const since = monotonicNow();
+    const startedAt = monotonicNow();
     const end = (outcome: Pick<ProviderCall, "result" | "error">): void =>
-      tell(listener, withJson({ ...about(args[0]), took: monotonicNow() - since, ...outcome }));
+      tell(listener, withJson({ ...describeCall(args[0]), took: monotonicNow() - startedAt, ...outcome }));
     try {
       const result: unknown = await Reflect.apply(method, target, args);
       end({ result });

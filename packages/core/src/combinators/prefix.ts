@@ -2,7 +2,7 @@ import { fitsPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
-import { checkProvider, choosing } from "./combined-guarantees.js";
+import { checkProvider, registerDelegates } from "./combined-guarantees.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -19,26 +19,29 @@ import { checkProvider, choosing } from "./combined-guarantees.js";
 export function prefix(provider: LockProvider, start: string): LockProvider {
   checkProvider("provider", provider);
   checkKey(start, "prefix");
-  const whole = (key: string): string => prefixedKey(start, key);
-  const own = (status: LockStatus): LockStatus => ({ ...status, key: status.key.slice(start.length) });
+  const addPrefix = (key: string): string => prefixedKey(start, key);
+  const stripPrefix = (status: LockStatus): LockStatus => ({ ...status, key: status.key.slice(start.length) });
   const { inspect, forceRelease, revoke, evict, list, connect } = provider;
   const prefixed: LockProvider = {
     guarantees: provider.guarantees,
-    capacityFor: (key) => provider.capacityFor?.(whole(key)),
-    claim: (request) => provider.claim({ ...request, key: whole(request.key) }),
-    ...(inspect && { inspect: async (key, options) => own(await inspect.call(provider, whole(key), options)) }),
-    ...(forceRelease && { forceRelease: async (key: string) => forceRelease.call(provider, whole(key)) }),
-    ...(revoke && { revoke: async (key, token) => revoke.call(provider, whole(key), token) }),
-    ...(evict && { evict: async (key, token) => evict.call(provider, whole(key), token) }),
+    capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
+    claim: (request) => provider.claim({ ...request, key: addPrefix(request.key) }),
+    ...(inspect && {
+      inspect: async (key, options) => stripPrefix(await inspect.call(provider, addPrefix(key), options)),
+    }),
+    ...(forceRelease && { forceRelease: async (key: string) => forceRelease.call(provider, addPrefix(key)) }),
+    ...(revoke && { revoke: async (key, token) => revoke.call(provider, addPrefix(key), token) }),
+    ...(evict && { evict: async (key, token) => evict.call(provider, addPrefix(key), token) }),
     ...(list && {
       async *list(pattern: string) {
         // The provider treats a `*` in the prefix as a wildcard, so its results have to be filtered again.
         for await (const status of list.call(provider, start + pattern)) {
-          if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length))) yield own(status);
+          if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length)))
+            yield stripPrefix(status);
         }
       },
     }),
     ...(connect && { connect: () => connect.call(provider) }),
   };
-  return choosing(prefixed, [provider]);
+  return registerDelegates(prefixed, [provider]);
 }

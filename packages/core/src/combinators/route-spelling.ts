@@ -2,7 +2,7 @@ import { warnProcess } from "../api/process-warning.js";
 import { fitsPattern } from "../contract/key-pattern.js";
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
 import { helpUrl } from "../errors/help-url.js";
-import { choicesOf } from "./combined-guarantees.js";
+import { delegatesOf } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
 
 const nonAscii = /[^\0-\x7f]/;
@@ -61,7 +61,7 @@ export class RouteSpelling {
  */
 export function listenToRoutes(provider: LockProvider, context: ProviderContext): () => void {
   const contexts = spellings.get(provider)?.contexts.add(context);
-  const stops = choicesOf(provider).map((member) => listenToRoutes(member, context));
+  const stops = delegatesOf(provider).map((member) => listenToRoutes(member, context));
   return () => {
     contexts?.delete(context);
     for (const stop of stops) stop();

@@ -4,11 +4,11 @@ import type { LockProvider } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { checkProvider, choosing, combinedGuarantees } from "./combined-guarantees.js";
+import { checkProvider, registerDelegates, combinedGuarantees } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
 import { RouteSpelling } from "./route-spelling.js";
 
-export const mostRoutes = 100_000;
+export const maxRoutes = 100_000;
 
 /** The argument of `route`. */
 export interface RouteTable {
@@ -33,7 +33,7 @@ export interface RouteTable {
  * ```
  */
 export function route({ routes, default: fallback }: RouteTable): LockProvider {
-  checkCount("routes", Object.keys(routes).length, mostRoutes);
+  checkCount("routes", Object.keys(routes).length, maxRoutes);
   const table = new Map(
     Object.entries(routes).map(([pattern, provider]) => [checkPattern(pattern), checkProvider(pattern, provider)]),
   );
@@ -48,7 +48,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
   };
-  const ask = <Name extends "inspect" | "forceRelease" | "revoke" | "evict">(
+  const methodFor = <Name extends "inspect" | "forceRelease" | "revoke" | "evict">(
     name: Name,
     key: string,
   ): NonNullable<LockProvider[Name]> => {
@@ -57,16 +57,16 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     if (!method) throw new LockConfigError(name, key, "a key whose backend supports this method", key);
     return method.bind(provider) as NonNullable<LockProvider[Name]>; // Binding does not change the signature.
   };
-  const offers = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);
+  const supports = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);
   const provider: LockProvider = {
     guarantees: combinedGuarantees(all.map(({ guarantees }) => guarantees)),
     capacityFor: (key) => find(key).capacityFor?.(key),
     claim: (request) => find(request.key).claim(request),
-    ...(offers("inspect") && { inspect: async (key, options) => ask("inspect", key)(key, options) }),
-    ...(offers("forceRelease") && { forceRelease: async (key: string) => ask("forceRelease", key)(key) }),
-    ...(offers("revoke") && { revoke: async (key, token) => ask("revoke", key)(key, token) }),
-    ...(offers("evict") && { evict: async (key, token) => ask("evict", key)(key, token) }),
-    ...(offers("list") && {
+    ...(supports("inspect") && { inspect: async (key, options) => methodFor("inspect", key)(key, options) }),
+    ...(supports("forceRelease") && { forceRelease: async (key: string) => methodFor("forceRelease", key)(key) }),
+    ...(supports("revoke") && { revoke: async (key, token) => methodFor("revoke", key)(key, token) }),
+    ...(supports("evict") && { evict: async (key, token) => methodFor("evict", key)(key, token) }),
+    ...(supports("list") && {
       async *list(pattern: string) {
         for (const provider of all) {
           // A backend may also contain keys that are routed elsewhere. Those are not this provider's locks.
@@ -80,7 +80,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     },
   };
   spelling.attachTo(provider);
-  return choosing(provider, all);
+  return registerDelegates(provider, all);
 }
 
 /** Throws `LockConfigError` if the string is not a valid pattern. */

@@ -1,10 +1,10 @@
-import { mostMembers } from "../combinators/quorum/quorum.js";
-import { mostRoutes } from "../combinators/route.js";
+import { maxMembers } from "../combinators/quorum/quorum.js";
+import { maxRoutes } from "../combinators/route.js";
 import { checkCount, checkFields, checkPlain } from "../contract/check.js";
 import { refuseLocksOptions } from "../contract/misplaced-option.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { urlOfAddress } from "./bare-address.js";
+import { suggestUrl } from "./bare-address.js";
 import { childPath } from "./config-path.js";
 import type { BackendConfig, BackendRef, Config } from "./config.js";
 
@@ -16,8 +16,8 @@ export function schemeOf(url: string): string {
   return urlScheme.exec(url)?.[1]?.toLowerCase() ?? "";
 }
 
-const nameOfBackend = /^[\w-]+$/;
-const mostLevels = 10;
+const backendName = /^[\w-]+$/;
+const maxDepth = 10;
 /** The fields that determine an entry's kind. Every entry has exactly one of them. */
 export const entryKinds = ["url", "quorum", "migrate"] as const;
 
@@ -34,16 +34,16 @@ export function checkConfig(config: unknown): Config {
   }
   const names = Object.keys(backends);
   for (const [name, member] of Object.entries(backends)) checkBackend(name, member, names);
-  checkLevels(backends as Config["backends"]);
+  checkNesting(backends as Config["backends"]);
   if (config["default"] !== undefined || names.length > 1) checkName("default", config["default"], names);
   if (!isObject(routes)) throw new LockConfigError("routes", routes, "names of backends by key pattern");
-  checkCount("routes", Object.keys(routes).length, mostRoutes);
+  checkCount("routes", Object.keys(routes).length, maxRoutes);
   for (const [pattern, name] of Object.entries(routes)) checkName(childPath("routes", pattern), name, names);
   return config as unknown as Config; // Every field was validated above.
 }
 
 function checkBackend(name: string, member: unknown, names: readonly string[]): void {
-  if (!nameOfBackend.test(name)) {
+  if (!backendName.test(name)) {
     throw new LockConfigError("backends", name, "names of letters, digits, _ and -");
   }
   const path = childPath("backends", name);
@@ -62,20 +62,20 @@ function checkMember(path: string, member: unknown, names: readonly string[]): v
  * of the invalid field.
  */
 export function checkEntry(path: string, entry: unknown, names: readonly string[]): BackendConfig {
-  const kind = isObject(entry) ? entryKinds.filter((each) => each in entry) : [];
+  const kind = isObject(entry) ? entryKinds.filter((candidate) => candidate in entry) : [];
   if (!isObject(entry) || kind.length !== 1) {
     throw new LockConfigError(path || "entry", entry, "a URL, or an object with one of url, quorum and migrate");
   }
   checkPlain(path || "entry", entry);
-  checkCount(path, path.match(/(?:^|\.)(?:quorum|migrate)\b/g)?.length ?? 0, mostLevels);
+  checkCount(path, path.match(/(?:^|\.)(?:quorum|migrate)\b/g)?.length ?? 0, maxDepth);
   const { url, quorum, migrate, adapter, require: _, ...options } = entry;
-  refuseLocksOptions((field) => childPath(path, field), placedFields(url, Object.keys(options)));
+  refuseLocksOptions((field) => childPath(path, field), withoutRedisPrefix(url, Object.keys(options)));
   if (adapter !== undefined) checkText(childPath(path, "adapter"), adapter, undefined, Number.POSITIVE_INFINITY);
   if (kind[0] === "url") checkUrl(childPath(path, "url"), url);
   if (kind[0] === "quorum") {
     const at = childPath(path, "quorum");
     if (!Array.isArray(quorum) || quorum.length < 3) throw new LockConfigError(at, quorum, "three backends or more");
-    checkCount(at, quorum.length, mostMembers);
+    checkCount(at, quorum.length, maxMembers);
     quorum.forEach((member, index) => checkMember(childPath(at, index), member, names));
   }
   if (kind[0] === "migrate") {
@@ -89,11 +89,11 @@ export function checkEntry(path: string, entry: unknown, names: readonly string[
 
 function checkUrl(path: string, url: unknown): void {
   if (typeof url !== "string" || !urlScheme.test(url)) {
-    const meant = typeof url === "string" ? urlOfAddress(url) : undefined;
+    const suggestedUrl = typeof url === "string" ? suggestUrl(url) : undefined;
     throw new LockConfigError(
       path,
       url,
-      meant ?? "a URL with a scheme, such as redis://localhost:6379 or sqlite:./locks.db",
+      suggestedUrl ?? "a URL with a scheme, such as redis://localhost:6379 or sqlite:./locks.db",
     );
   }
   // Other processes may strip or encode control characters, and would then keep their locks in a different namespace or
@@ -102,14 +102,14 @@ function checkUrl(path: string, url: unknown): void {
     throw new LockConfigError(path, url, "a URL without line breaks and other control characters");
   }
   const [, query] = /\?([^#]*)/.exec(url) ?? [];
-  refuseLocksOptions(() => path, placedFields(url, [...new URLSearchParams(query).keys()]));
+  refuseLocksOptions(() => path, withoutRedisPrefix(url, [...new URLSearchParams(query).keys()]));
 }
 
 /**
  * Removes `prefix` from the option names of a Redis URL. The Redis adapter accepts it as a former option name, so it
  * must not be rejected as a misplaced `createLocks` option.
  */
-function placedFields(url: unknown, fields: readonly string[]): readonly string[] {
+function withoutRedisPrefix(url: unknown, fields: readonly string[]): readonly string[] {
   return /^(?:redis|valkey)s?(?:\+\w+)?:/i.test(String(url)) ? fields.filter((field) => field !== "prefix") : fields;
 }
 
@@ -122,30 +122,30 @@ function checkName(path: string, name: unknown, names: readonly string[]): void 
  * Throws `LockConfigError` if backends refer to each other in a cycle, or are nested too deeply. Nesting is limited
  * because each level multiplies the number of requests.
  */
-function checkLevels(backends: Config["backends"]): void {
+function checkNesting(backends: Config["backends"]): void {
   const known = new Map<string, number>();
-  const levelOf = (ref: BackendRef | undefined, above: readonly string[]): number => {
-    if (typeof ref === "string") return urlScheme.test(ref) ? 0 : levelOfNamed(ref, above);
-    return ref === undefined ? 0 : Math.max(0, ...membersOf(ref).map((member) => 1 + levelOf(member, above)));
+  const depthOf = (ref: BackendRef | undefined, ancestors: readonly string[]): number => {
+    if (typeof ref === "string") return urlScheme.test(ref) ? 0 : depthOfNamed(ref, ancestors);
+    return ref === undefined ? 0 : Math.max(0, ...membersOf(ref).map((member) => 1 + depthOf(member, ancestors)));
   };
-  const levelOfNamed = (name: string, above: readonly string[]): number => {
-    const path = [...above, name];
-    const place = childPath("backends", path[0] as string); // `path` contains at least `name`.
-    if (above.includes(name)) {
+  const depthOfNamed = (name: string, ancestors: readonly string[]): number => {
+    const path = [...ancestors, name];
+    const field = childPath("backends", path[0] as string); // `path` contains at least `name`.
+    if (ancestors.includes(name)) {
       const cycle = path.join(" → ");
-      const message = `${place} contains a circular reference (${cycle}). Remove one of these references.`;
-      throw new LockConfigError(place, cycle, "no circular reference", undefined, undefined, message);
+      const message = `${field} contains a circular reference (${cycle}). Remove one of these references.`;
+      throw new LockConfigError(field, cycle, "no circular reference", undefined, undefined, message);
     }
-    const level = known.get(name) ?? levelOf(backends[name], path);
-    if (level > mostLevels || path.length > mostLevels) {
+    const level = known.get(name) ?? depthOf(backends[name], path);
+    if (level > maxDepth || path.length > maxDepth) {
       const depth = Math.max(level, path.length);
-      const message = `${place} is nested ${depth} levels deep. Use at most ${mostLevels} levels.`;
-      throw new LockConfigError(place, depth, `at most ${mostLevels} levels`, undefined, undefined, message);
+      const message = `${field} is nested ${depth} levels deep. Use at most ${maxDepth} levels.`;
+      throw new LockConfigError(field, depth, `at most ${maxDepth} levels`, undefined, undefined, message);
     }
     known.set(name, level);
     return level;
   };
-  for (const name of Object.keys(backends)) levelOfNamed(name, []);
+  for (const name of Object.keys(backends)) depthOfNamed(name, []);
 }
 
 /** Returns the members of a quorum or migration, or an empty array for a single backend. */

@@ -1,14 +1,14 @@
 import { lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { wholePath } from "../connection/working-directory.js";
+import { absolutePath } from "../connection/working-directory.js";
 import { LockConfigError } from "../errors/errors.js";
-import { changeableByOthers } from "./changeable-by-others.js";
+import { firstWritableByOthers } from "./changeable-by-others.js";
 
 const names = ["dlock.config.json", "dlock.config.jsonc", "dlock.config.js", "dlock.config.mjs", "dlock.config.ts"];
 
 const otherFormats = ["dlock.config.yml", "dlock.config.yaml", "dlock.config.toml"];
 /** The `accepted` text of the error for a configuration file in an unsupported format. */
-export const sameAsJson = "the same as JSON, for example in dlock.config.json";
+export const useJsonInstead = "the same as JSON, for example in dlock.config.json";
 
 /** The result of the search for a configuration file. */
 export interface FoundConfig {
@@ -30,16 +30,16 @@ export interface FoundConfig {
  * it there. Throws `LockConfigError` if one directory contains two configuration files.
  */
 export function findConfig(): FoundConfig {
-  const start = wholePath("");
-  const folders = foldersFrom(start);
-  const border = folders.find((folder) => isThere(join(folder, "package.json"))) ?? start;
-  const last = folders.indexOf(border);
+  const start = absolutePath("");
+  const folders = ancestorsOf(start);
+  const projectRoot = folders.find((folder) => exists(join(folder, "package.json"))) ?? start;
+  const last = folders.indexOf(projectRoot);
   for (const [index, folder] of folders.entries()) {
-    const found = names.filter((name) => isThere(join(folder, name)));
+    const found = names.filter((name) => exists(join(folder, name)));
     if (found[0] === undefined) continue;
     const file = join(folder, found[0]);
-    const above = index > last ? border : undefined;
-    const unsafe = above && changeableByOthers([file, ...folders.slice(0, index + 1)]);
+    const above = index > last ? projectRoot : undefined;
+    const unsafe = above && firstWritableByOthers([file, ...folders.slice(0, index + 1)]);
     if (found.length > 1 && unsafe === undefined) {
       const files = found.join(" and ");
       const message = `Found more than one configuration file in ${folder}: ${files}. Keep only one of them.`;
@@ -47,13 +47,13 @@ export function findConfig(): FoundConfig {
     }
     return { file, above, unsafe };
   }
-  const other = otherFormats.find((name) => isThere(join(start, name)));
-  if (other !== undefined) throw new LockConfigError("configuration file", other, sameAsJson);
+  const other = otherFormats.find((name) => exists(join(start, name)));
+  if (other !== undefined) throw new LockConfigError("configuration file", other, useJsonInstead);
   return {};
 }
 
 /** A broken symbolic link counts as existing: failing to read it is better than silently using a file further up. */
-function isThere(file: string): boolean {
+function exists(file: string): boolean {
   try {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
@@ -63,7 +63,7 @@ function isThere(file: string): boolean {
 }
 
 /** Returns the directory and all its ancestors, nearest first. */
-function foldersFrom(folder: string): readonly string[] {
+function ancestorsOf(folder: string): readonly string[] {
   const parent = dirname(folder);
-  return parent === folder ? [folder] : [folder, ...foldersFrom(parent)];
+  return parent === folder ? [folder] : [folder, ...ancestorsOf(parent)];
 }

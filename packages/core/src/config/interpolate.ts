@@ -1,12 +1,12 @@
 import { secretFile } from "../connection/secret.js";
 import { LockConfigError } from "../errors/errors.js";
-import { showAsWritten } from "../errors/variables.js";
+import { recordPlaceholder } from "../errors/variables.js";
 import { childPath } from "./config-path.js";
-import { variable } from "./environment.js";
+import { readEnv } from "./environment.js";
 
 const reference = /\$(\$\{)|\$\{([^}]*)(\}?)/g;
 
-const wholeFile = /^\$\{file:([^{}]+)\}$/;
+const fileReference = /^\$\{file:([^{}]+)\}$/;
 /**
  * Matches a URL whose password is a `${file:…}` reference. That reference is kept, and resolved on each connection
  * attempt.
@@ -20,8 +20,8 @@ const passwordFile = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:\$\{file:[^{}?#]+\}@/i;
  */
 export function interpolate(value: unknown, path: string): unknown {
   if (typeof value === "string") {
-    const [, file] = wholeFile.exec(value) ?? [];
-    return file === undefined ? fill(value, path) : secretFile(path, file);
+    const [, file] = fileReference.exec(value) ?? [];
+    return file === undefined ? substitute(value, path) : secretFile(path, file);
   }
   if (Array.isArray(value)) return value.map((item, index) => interpolate(item, childPath(path, index)));
   if (!isPlain(value)) return value;
@@ -30,7 +30,7 @@ export function interpolate(value: unknown, path: string): unknown {
   );
 }
 
-function fill(text: string, path: string): string {
+function substitute(text: string, path: string): string {
   const withPasswordFile = passwordFile.test(text.replace(/\$\{(?!file:)[^{}]*\}/g, "x"));
   return text.replace(reference, (found, literal: string | undefined, inside: string, end: string) => {
     if (literal !== undefined) return literal;
@@ -45,8 +45,8 @@ function fill(text: string, path: string): string {
       const shown = `\${${known}${known === inside ? "" : "…"}${end}`;
       throw new LockConfigError(path, shown, "${NAME}, ${NAME:-default} with a plain default, or $${ for a plain ${");
     }
-    const value = variable(name) ?? fallback;
-    if (value !== undefined && found === text) showAsWritten(value, text);
+    const value = readEnv(name) ?? fallback;
+    if (value !== undefined && found === text) recordPlaceholder(value, text);
     if (value !== undefined) return value;
     throw new LockConfigError(path, found, `the environment variable ${name} to be set, or a default: \${${name}:-…}`);
   });

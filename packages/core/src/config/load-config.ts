@@ -1,21 +1,21 @@
 import { dirname } from "node:path";
-import { wholePath } from "../connection/working-directory.js";
+import { absolutePath } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
 import { LockConfigError } from "../errors/errors.js";
-import { urlOfAddress } from "./bare-address.js";
+import { suggestUrl } from "./bare-address.js";
 import { checkConfig, checkEntry, entryKinds, isObject, urlScheme } from "./check-config.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";
-import { variable } from "./environment.js";
-import { findConfig, sameAsJson } from "./find-config.js";
+import { readEnv } from "./environment.js";
+import { findConfig, useJsonInstead } from "./find-config.js";
 import { interpolate } from "./interpolate.js";
-import { configFile, readConfig, shownPath } from "./read-config.js";
+import { configFile, readConfig, displayPath } from "./read-config.js";
 import { refuseClient } from "./refuse-client.js";
 
 const accepted =
   "a URL such as sqlite:./locks.db, the path of a .json, .js, .mjs or .ts file, { url, ...options }, { backends } or a LockProvider; without it DLOCK_URL, DLOCK_CONFIG or a dlock.config.json";
-const nothingSet =
+const acceptedIfUnset =
   "a URL such as redis://localhost:6379 or sqlite:./locks.db; you can also pass it to createLocks(…) or put it in a dlock.config.json";
 
 /** A validated configuration or entry, and where it came from. */
@@ -24,7 +24,7 @@ export interface LoadedConfig {
   /** The directory from which third-party adapters are resolved. */
   readonly folder: string;
   /** Precedes field names in error messages: the file name and a colon, or an empty string. */
-  readonly place: string;
+  readonly errorPrefix: string;
 }
 
 /**
@@ -32,25 +32,25 @@ export interface LoadedConfig {
  * then the nearest configuration file, whose path it reports in a notice. Rejects with `LockConfigError`.
  */
 export async function loadConfig(where: unknown, context: ProviderContext): Promise<LoadedConfig> {
-  const chosen = where ?? placeIn("DLOCK_URL") ?? placeIn("DLOCK_CONFIG") ?? search(context);
-  const here = { folder: ".", place: "" };
+  const chosen = where ?? sourceFromEnv("DLOCK_URL") ?? sourceFromEnv("DLOCK_CONFIG") ?? search(context);
+  const inline = { folder: ".", errorPrefix: "" };
   if (typeof chosen === "string") {
-    if (urlScheme.test(chosen)) return { content: checkEntry("", { url: chosen }, []), ...here };
-    if (configFile.test(chosen)) return loadFile(wholePath(chosen), context);
-    if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, sameAsJson);
-    const meant = urlOfAddress(chosen);
+    if (urlScheme.test(chosen)) return { content: checkEntry("", { url: chosen }, []), ...inline };
+    if (configFile.test(chosen)) return loadFile(absolutePath(chosen), context);
+    if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, useJsonInstead);
+    const suggestedUrl = suggestUrl(chosen);
     // The string may be a malformed URL, so hide anything that could be a password.
-    throw new LockConfigError("where", chosen.replace(/.*@/s, "…@"), meant ?? accepted);
+    throw new LockConfigError("where", chosen.replace(/.*@/s, "…@"), suggestedUrl ?? accepted);
   }
   refuseClient(chosen);
   if (isObject(chosen)) {
-    if (typeof chosen["href"] === "string") return { content: checkEntry("", { url: chosen["href"] }, []), ...here };
+    if (typeof chosen["href"] === "string") return { content: checkEntry("", { url: chosen["href"] }, []), ...inline };
     if (isEntry(chosen)) {
       // Check the original object, because `withStringUrl` may replace it with a plain copy.
       checkPlain("entry", chosen);
-      return { content: checkEntry("", withUrlText(chosen), []), ...here };
+      return { content: checkEntry("", withStringUrl(chosen), []), ...inline };
     }
-    if ("backends" in chosen) return { content: checkConfig(interpolate(chosen, "")), ...here };
+    if ("backends" in chosen) return { content: checkConfig(interpolate(chosen, "")), ...inline };
   }
   throw new LockConfigError("where", chosen, accepted);
 }
@@ -59,8 +59,8 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
  * Reads a URL or path from the environment. Strips the surrounding whitespace and quotes that some env-file loaders
  * leave in.
  */
-function placeIn(name: string): string | undefined {
-  const text = variable(name)?.trim();
+function sourceFromEnv(name: string): string | undefined {
+  const text = readEnv(name)?.trim();
   return text?.replace(/^(["'])(.*)\1$/s, "$2") || undefined;
 }
 
@@ -70,26 +70,26 @@ function placeIn(name: string): string | undefined {
  */
 function search(context: ProviderContext): string {
   const { file, above, unsafe } = findConfig();
-  if (file === undefined) throw new LockConfigError("where", undefined, nothingSet);
+  if (file === undefined) throw new LockConfigError("where", undefined, acceptedIfUnset);
   const remedy = `Set DLOCK_CONFIG=${file} to use it`;
   if (unsafe !== undefined) {
     const why = `${file} was skipped, because it is above the project root ${above} and other users can modify ${unsafe}`;
     context.emit({ code: "CONFIG_BEYOND", message: `${why}. ${remedy} anyway.` });
-    throw new LockConfigError("where", undefined, `${nothingSet}. ${why}. ${remedy} anyway.`);
+    throw new LockConfigError("where", undefined, `${acceptedIfUnset}. ${why}. ${remedy} anyway.`);
   }
-  const hint = above === undefined ? "" : `, which is above the project root ${above}. ${remedy} from any directory.`;
-  context.emit({ code: "CONFIG_FOUND", message: `the configuration is ${file}${hint}` });
+  const advice = above === undefined ? "" : `, which is above the project root ${above}. ${remedy} from any directory.`;
+  context.emit({ code: "CONFIG_FOUND", message: `the configuration is ${file}${advice}` });
   return file;
 }
 
 function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig> {
-  const place = `${shownPath(file)}: `;
-  return withPath(place, async () => {
+  const errorPrefix = `${displayPath(file)}: `;
+  return withPath(errorPrefix, async () => {
     const content = await readConfig(file, context);
     return {
       content: isObject(content) && isEntry(content) ? singleEntry(content) : checkConfig(content),
       folder: dirname(file),
-      place,
+      errorPrefix,
     };
   });
 }
@@ -104,7 +104,7 @@ function singleEntry(content: object): BackendConfig {
 }
 
 /** Converts the entry's `url` to a string if it is a `URL` object. */
-function withUrlText(entry: Readonly<Record<string, unknown>>): object {
+function withStringUrl(entry: Readonly<Record<string, unknown>>): object {
   const { url } = entry;
   return isObject(url) && typeof url["href"] === "string" ? { ...entry, url: url["href"] } : entry;
 }

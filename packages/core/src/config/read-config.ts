@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { hasNoImports, importFrom } from "../connection/import-from.js";
+import { isImportUnsupported, importFrom } from "../connection/import-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isLockError, LockConfigError } from "../errors/errors.js";
@@ -9,17 +9,17 @@ import { fieldOf } from "../errors/field-of.js";
 import { messageOf } from "../errors/masked.js";
 import { decode } from "../connection/decode.js";
 import { interpolate } from "./interpolate.js";
-import { JsonMistake, parseJson } from "./parse-json.js";
+import { JsonSyntaxError, parseJson } from "./parse-json.js";
 
 const jsonFile = /\.jsonc?$/i;
 /** Matches the file extensions that a configuration file may have. */
 export const configFile: RegExp = /\.(jsonc?|[cm]?[jt]s)$/i;
 
 /** Formats a path for error messages: relative if the file is inside the working directory, otherwise unchanged. */
-export function shownPath(file: string): string {
+export function displayPath(file: string): string {
   const folder = workingDirectory();
-  const near = folder === undefined ? ".." : relative(folder, file);
-  return near.startsWith("..") ? file : near;
+  const relativePath = folder === undefined ? ".." : relative(folder, file);
+  return relativePath.startsWith("..") ? file : relativePath;
 }
 
 /**
@@ -35,7 +35,7 @@ export async function readConfig(file: string, context: ProviderContext): Promis
   }
   const loaded = await importFile(pathToFileURL(resolve(file)).href).catch((error: unknown) => refuse(file, error));
   if (!("default" in loaded)) {
-    throw new LockConfigError(shownPath(file), Object.keys(loaded), "the configuration as its default export");
+    throw new LockConfigError(displayPath(file), Object.keys(loaded), "the configuration as its default export");
   }
   try {
     // The export may be a promise that rejects, or have getters that throw.
@@ -58,13 +58,13 @@ function defaultOf({ default: found }: { readonly default: unknown }): unknown {
 function parse(file: string, text: string, context: ProviderContext): unknown {
   try {
     return parseJson(text, ({ name, lines: [first, second] }) => {
-      const message = `${shownPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}`;
+      const message = `${displayPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}`;
       context.emit({ code: "CONFIG_REPEATED", message: `${message}. The second value wins. Remove one of them.` });
     });
   } catch (error) {
-    if (!(error instanceof JsonMistake)) throw error;
+    if (!(error instanceof JsonSyntaxError)) throw error;
     const accepted = `JSON: line ${error.line} needs ${error.accepted}`;
-    throw new LockConfigError("configuration file", shownPath(file), accepted);
+    throw new LockConfigError("configuration file", displayPath(file), accepted);
   }
 }
 
@@ -72,7 +72,7 @@ async function importFile(url: string): Promise<object> {
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as object;
   } catch (error) {
-    if (hasNoImports(error)) return importFrom(url, url);
+    if (isImportUnsupported(error)) return importFrom(url, url);
     throw error;
   }
 }
@@ -82,5 +82,5 @@ function refuse(file: string, error: unknown): never {
     fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION"
       ? `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`
       : `a file that can be read: ${messageOf(error)}`;
-  throw new LockConfigError("configuration file", shownPath(file), accepted, undefined, error);
+  throw new LockConfigError("configuration file", displayPath(file), accepted, undefined, error);
 }

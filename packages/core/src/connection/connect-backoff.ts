@@ -16,13 +16,13 @@ export interface Connectable {
 /** A connection attempt that one client makes on behalf of all waiting clients. */
 interface SharedAttempt {
   readonly client: Connectable | undefined;
-  readonly trying: Promise<void>;
+  readonly connecting: Promise<void>;
 }
 
 /** How long the other clients wait for a shared attempt before they try to connect themselves. */
-const attemptTimeout = 1_000;
+const attemptTimeoutMs = 1_000;
 
-const known = new Map<string, ConnectBackoff>();
+const byAddress = new Map<string, ConnectBackoff>();
 
 /**
  * Limits how often this process tries to connect to one address, with exponential backoff and single-flight attempts.
@@ -30,15 +30,15 @@ const known = new Map<string, ConnectBackoff>();
  * server therefore sees one attempt at a time, however many calls are waiting.
  */
 export class ConnectBackoff {
-  readonly #wanting = new Set<Connectable>();
+  readonly #waiting = new Set<Connectable>();
   #failures = 0;
   #failedAt = 0;
   #attempt: Promise<SharedAttempt> | undefined;
 
   /** Returns the instance that all clients of `address` share. Without an address, returns a new, unshared instance. */
   static to(address: string | undefined): ConnectBackoff {
-    const shared = known.get(address ?? "") ?? new ConnectBackoff();
-    if (address) known.set(address, shared);
+    const shared = byAddress.get(address ?? "") ?? new ConnectBackoff();
+    if (address) byAddress.set(address, shared);
     return shared;
   }
 
@@ -48,25 +48,25 @@ export class ConnectBackoff {
    */
   async connect(client: Connectable): Promise<void> {
     if (this.#failures > 0 && client.triedAt > 0) {
-      this.#wanting.add(client);
-      this.#attempt ??= this.#begin();
+      this.#waiting.add(client);
+      this.#attempt ??= this.#startSharedAttempt();
       const attempt = await this.#attempt;
-      this.#wanting.delete(client);
-      if (attempt.client === client) return attempt.trying;
+      this.#waiting.delete(client);
+      if (attempt.client === client) return attempt.connecting;
       await outcomeOf(attempt);
     }
-    if (!client.closed) await this.#try(client);
+    if (!client.closed) await this.#tryConnect(client);
   }
 
   /**
    * Waits for the backoff delay, then starts an attempt with one of the waiting clients. Resolves once it has started.
    */
-  async #begin(): Promise<SharedAttempt> {
+  async #startSharedAttempt(): Promise<SharedAttempt> {
     await delay(this.#failedAt + backoff(this.#failures) - monotonicNow(), { background: true });
     // Rotate through the clients: one may keep failing for its own reason, such as its certificate, while others could
     // connect.
-    const [client] = [...this.#wanting].filter(({ closed }) => !closed).toSorted((a, b) => a.triedAt - b.triedAt);
-    const attempt = { client, trying: client ? this.#try(client) : Promise.resolve() };
+    const [client] = [...this.#waiting].filter(({ closed }) => !closed).toSorted((a, b) => a.triedAt - b.triedAt);
+    const attempt = { client, connecting: client ? this.#tryConnect(client) : Promise.resolve() };
     void outcomeOf(attempt)
       .catch(() => {})
       .then(() => {
@@ -75,9 +75,9 @@ export class ConnectBackoff {
     return attempt;
   }
 
-  async #try(client: Connectable): Promise<void> {
+  async #tryConnect(client: Connectable): Promise<void> {
     const failures = this.#failures;
-    const since = monotonicNow();
+    const startedAt = monotonicNow();
     try {
       await client.connect();
       this.#failures = 0;
@@ -85,7 +85,7 @@ export class ConnectBackoff {
       // Concurrent attempts count as one failure, because they all start from the same count. A non-retryable error
       // resets the count, because it proves that the server is reachable. So does a slow failure: it needs no further
       // delay, and a server that is merely slow would serve no client if all of them had to wait for one attempt.
-      const isQuick = monotonicNow() - since < attemptTimeout;
+      const isQuick = monotonicNow() - startedAt < attemptTimeoutMs;
       this.#failures = isRetryable(error) && isQuick ? failures + 1 : 0;
       this.#failedAt = monotonicNow();
       throw error;
@@ -97,11 +97,11 @@ export class ConnectBackoff {
  * Rejects if the attempt shows that no client can connect. Resolves if it succeeds, takes too long, or fails for a
  * reason specific to its client; the other clients should then try for themselves.
  */
-async function outcomeOf({ client, trying }: SharedAttempt): Promise<void> {
+async function outcomeOf({ client, connecting }: SharedAttempt): Promise<void> {
   try {
-    await Promise.race([trying, delay(attemptTimeout, { background: true })]);
+    await Promise.race([connecting, delay(attemptTimeoutMs, { background: true })]);
   } catch (error) {
-    const isOwn = client?.closed || !isRetryable(error) || (error as Error).cause instanceof LockConfigError;
-    if (!isOwn) throw error;
+    const isClientSpecific = client?.closed || !isRetryable(error) || (error as Error).cause instanceof LockConfigError;
+    if (!isClientSpecific) throw error;
   }
 }

@@ -12,6 +12,6 @@ export function importFrom(file: string, name: string): Promise<object> {
 /**
  * True for the error that `import()` throws in a VM context that does not support it, such as Jest's CommonJS tests.
  */
-export function hasNoImports(error: unknown): boolean {
+export function isImportUnsupported(error: unknown): boolean {
   return (error as { code?: unknown }).code === "ERR_VM_DYNAMIC_IMPORT_CALLBACK_MISSING_FLAG";
 }

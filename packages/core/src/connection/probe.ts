@@ -29,20 +29,20 @@ export function probe(
 }
 
 /**
- * Opens a plaintext connection, sends `question`, and resolves with the first bytes of the response, or with
- * `undefined` if none arrive within `timeout` ms. An empty `question` sends nothing, for servers that speak first. With
+ * Opens a plaintext connection, sends `request`, and resolves with the first bytes of the response, or with
+ * `undefined` if none arrive within `timeout` ms. An empty `request` sends nothing, for servers that speak first. With
  * `background`, the connection does not keep the process alive. Never rejects.
  */
 export async function askInClear(
   { host, port }: Address,
-  question: string,
+  request: string,
   { timeout, background = false }: { readonly timeout: number; readonly background?: boolean },
 ): Promise<Buffer | undefined> {
   const socket = connect({ host, port });
   if (background) socket.unref();
-  if (question !== "") socket.write(question);
-  const answer = await probe(socket, "data", timeout);
-  return Buffer.isBuffer(answer) ? answer : undefined;
+  if (request !== "") socket.write(request);
+  const response = await probe(socket, "data", timeout);
+  return Buffer.isBuffer(response) ? response : undefined;
 }
 
 /**
@@ -67,6 +67,6 @@ export async function speaksTls(
  * Returns up to 40 printable ASCII characters from the start of a response. Returns `undefined` for a binary response,
  * such as one that starts with a length prefix.
  */
-export function leadingText(answer: Buffer | undefined): string | undefined {
-  return /^[ -~]{4,40}/.exec(answer?.toString("latin1") ?? "")?.[0];
+export function leadingText(response: Buffer | undefined): string | undefined {
+  return /^[ -~]{4,40}/.exec(response?.toString("latin1") ?? "")?.[0];
 }

@@ -5,7 +5,7 @@ import { messageOf } from "../errors/masked.js";
 import { monotonicNow } from "../time/clock.js";
 import { withDeadline } from "../time/with-deadline.js";
 import { decode } from "./decode.js";
-import { wholePath } from "./working-directory.js";
+import { absolutePath } from "./working-directory.js";
 
 /**
  * A secret string, or a function that returns one. The function is called before each connection attempt, so it can
@@ -37,10 +37,10 @@ export const passwordFields: readonly string[] = ["password", "passwordFile"];
  * The timeout for a secret's function. It is below the default `backendTimeout`, so that the error blames the function
  * and not the backend.
  */
-const readTimeout = 5_000;
+const readTimeoutMs = 5_000;
 
 /** Leaves ample room for cloud access tokens, which have a few thousand bytes. */
-const longestSecret = 100_000;
+const maxSecretBytes = 100_000;
 
 const userinfo = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:[^/?#]+@/i;
 const fileInUrl = /^([a-z][a-z\d+.-]*:\/\/[^/?#@:]*):\$\{file:([^{}?#]+)\}@/i;
@@ -59,8 +59,8 @@ export function takePassword<Url>(
 ): { readonly url: Url; readonly password: ReadSecret | undefined } {
   const text = typeof url === "string" ? url.trim() : "";
   const [whole = "", start = "", file] = fileInUrl.exec(text) ?? [];
-  const places = [userinfo.test(text) || file, password, passwordFile].filter((place) => place);
-  if (places.length > 1) {
+  const sources = [userinfo.test(text) || file, password, passwordFile].filter((candidate) => candidate);
+  if (sources.length > 1) {
     const accepted = "only one of the URL, the option password and the option passwordFile";
     const message = `The password is set more than once. Use ${accepted}.`;
     throw new LockConfigError("password", "…", accepted, undefined, undefined, message);
@@ -68,9 +68,9 @@ export function takePassword<Url>(
   if (file !== undefined) {
     return { url: `${start}@${text.slice(whole.length)}` as Url, password: secretFile("url", file) };
   }
-  const place = typeof url === "string" ? (text as Url) : url;
-  if (passwordFile !== undefined) return { url: place, password: secretFile("passwordFile", passwordFile) };
-  return { url: place, password: password === undefined ? undefined : secretOf("password", password) };
+  const trimmedUrl = typeof url === "string" ? (text as Url) : url;
+  if (passwordFile !== undefined) return { url: trimmedUrl, password: secretFile("passwordFile", passwordFile) };
+  return { url: trimmedUrl, password: password === undefined ? undefined : secretOf("password", password) };
 }
 
 /**
@@ -88,19 +88,23 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
     }
     return async () => secret;
   }
-  const late = () => unread(field, `its function did not return within ${readTimeout} ms`);
+  const timeoutError = () => unavailableError(field, `its function did not return within ${readTimeoutMs} ms`);
   return () =>
     readRenewable(secret, async () => {
-      let said: unknown;
+      let result: unknown;
       try {
-        said = await withDeadline(async () => secret() as unknown, monotonicNow() + readTimeout, late, {
+        result = await withDeadline(async () => secret() as unknown, monotonicNow() + readTimeoutMs, timeoutError, {
           background: true,
         });
       } catch (error) {
-        throw isLockError(error) ? error : unread(field, `its function failed: ${messageOf(error)}`, error);
+        throw isLockError(error) ? error : unavailableError(field, `its function failed: ${messageOf(error)}`, error);
       }
-      if (typeof said === "string" && said !== "") return said;
-      throw new LockConfigError(field, typeof said, "a function that returns a non-empty string, or a promise of one");
+      if (typeof result === "string" && result !== "") return result;
+      throw new LockConfigError(
+        field,
+        typeof result,
+        "a function that returns a non-empty string, or a promise of one",
+      );
     });
 }
 
@@ -109,31 +113,31 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
  * secret itself by mistake.
  */
 export function secretFile(field: string, path: string): ReadSecret {
-  const file = wholePath(checkText(field, path, undefined, Number.POSITIVE_INFINITY));
+  const file = absolutePath(checkText(field, path, undefined, Number.POSITIVE_INFINITY));
   const read: ReadSecret = () =>
     readRenewable(read, async () => {
-      const content = await readBeginning(file, longestSecret + 1).catch((error: NodeJS.ErrnoException) =>
+      const content = await readHead(file, maxSecretBytes + 1).catch((error: NodeJS.ErrnoException) =>
         refuse(error.code),
       );
-      if (content.length > longestSecret) refuse(`it has more than ${longestSecret} bytes`);
+      if (content.length > maxSecretBytes) refuse(`it has more than ${maxSecretBytes} bytes`);
       return decode(content).replace(/\r?\n$/, "") || refuse("it is empty");
     });
   return read;
 
-  function refuse(why: string | undefined): never {
-    throw new LockConfigError(field, "…", `the path of a file with the secret in it (${why})`);
+  function refuse(reason: string | undefined): never {
+    throw new LockConfigError(field, "…", `the path of a file with the secret in it (${reason})`);
   }
 }
 
 /** Reads at most `bytes` bytes from the start of a file. */
-async function readBeginning(file: string, bytes: number): Promise<Buffer> {
+async function readHead(file: string, bytes: number): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const part of createReadStream(file, { end: bytes - 1 })) parts.push(part as Buffer);
   return Buffer.concat(parts);
 }
 
 /** The sources that have been read successfully at least once. */
-const worked = new WeakSet<object>();
+const succeededOnce = new WeakSet<object>();
 
 /**
  * Calls `read` for a value that is rotated while the process runs, such as a certificate. If the value has never been
@@ -143,16 +147,16 @@ const worked = new WeakSet<object>();
 export async function readRenewable<Value>(source: object, read: () => Promise<Value>): Promise<Value> {
   try {
     const value = await read();
-    worked.add(source);
+    succeededOnce.add(source);
     return value;
   } catch (error) {
-    if (!(error instanceof LockConfigError) || !worked.has(source)) throw error;
-    throw unread(error.field, `the value was valid before, but no longer is: ${error.message}`, error);
+    if (!(error instanceof LockConfigError) || !succeededOnce.has(source)) throw error;
+    throw unavailableError(error.field, `the value was valid before, but no longer is: ${error.message}`, error);
   }
 }
 
-function unread(field: string, why: string, cause?: unknown): LockBackendError {
-  return new LockBackendError(`${field} is temporarily unavailable: ${why}`, {
+function unavailableError(field: string, reason: string, cause?: unknown): LockBackendError {
+  return new LockBackendError(`${field} is temporarily unavailable: ${reason}`, {
     cause,
     retryable: true,
     noEffect: true,

@@ -16,15 +16,15 @@ export interface TlsFailure {
 }
 
 /** The code of errors that originate in the user's `checkServerIdentity`. */
-export const refusedIdentity = "DLOCK_REFUSED_IDENTITY";
+export const identityRejectedCode = "DLOCK_REFUSED_IDENTITY";
 
-type Meaning = readonly [code: RegExp, kind: TlsFailure["kind"], seen: string, wanted: string];
+type Explanation = readonly [code: RegExp, kind: TlsFailure["kind"], seen: string, wanted: string];
 
 /**
  * Maps error codes to explanations; the first match wins. The codes come from OpenSSL's certificate verification, from
  * Node, and from TLS alerts sent by the server.
  */
-const meanings: readonly Meaning[] = [
+const explanations: readonly Explanation[] = [
   [
     /^(?:CERT_(?:HAS_EXPIRED|NOT_YET_VALID|REVOKED)|CRL_(?:HAS_EXPIRED|NOT_YET_VALID))$/,
     "date",
@@ -44,7 +44,7 @@ const meanings: readonly Meaning[] = [
     "one for the host or address in the URL, or the name of that host in tls: { servername }",
   ],
   [
-    new RegExp(`^${refusedIdentity}$`),
+    new RegExp(`^${identityRejectedCode}$`),
     "identity",
     "a certificate that tls.checkServerIdentity refuses",
     "one for which it returns undefined",
@@ -81,7 +81,7 @@ export function tlsFailure(error: unknown): TlsFailure | undefined {
   // If data was written before the handshake finished, the code is EPROTO and OpenSSL's reason is only in the message.
   const [, reason = ""] = /SSL routines:[^:]*:([^:]+)/.exec(error.message) ?? [];
   const code = error.code === "EPROTO" ? `ERR_SSL_${reason.toUpperCase().replaceAll(" ", "_")}` : String(error.code);
-  const [, kind, seen, wanted] = meanings.find(([pattern]) => pattern.test(code)) ?? [];
+  const [, kind, seen, wanted] = explanations.find(([pattern]) => pattern.test(code)) ?? [];
   if (kind === undefined || seen === undefined || wanted === undefined) return undefined;
   // Prefer `reason`, because OpenSSL's messages are cluttered with source file names and line numbers.
   const said = "reason" in error && typeof error.reason === "string" ? error.reason : error.message;

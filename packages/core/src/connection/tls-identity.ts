@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { isError } from "../errors/is-error.js";
 import { messageOf } from "../errors/masked.js";
-import { refusedIdentity, tlsFailure } from "./tls-failure.js";
+import { identityRejectedCode, tlsFailure } from "./tls-failure.js";
 
 /**
  * Returns the `node:tls` options for connecting to `host`. Sets `servername` for SNI, because several hosts may share
@@ -21,27 +21,27 @@ export function withSafeIdentityCheck<Options extends ConnectionOptions>(tls: Op
   const { checkServerIdentity: check, ...rest } = tls;
   // Node rejects the option if it is present but `undefined`.
   if (check === undefined) return rest as Options;
-  return { ...tls, checkServerIdentity: (...about) => refusalOf(() => check(...about)) };
+  return { ...tls, checkServerIdentity: (...args) => runIdentityCheck(() => check(...args)) };
 }
 
-function refusalOf(check: () => unknown): Error | undefined {
+function runIdentityCheck(check: () => unknown): Error | undefined {
   try {
-    const said = check();
-    if (!said) return undefined;
-    if (typeof said !== "object" || !("then" in said)) return refused(said);
+    const result = check();
+    if (!result) return undefined;
+    if (typeof result !== "object" || !("then" in result)) return identityError(result);
     // Node cannot wait for a promise, so the check fails however it settles. A rejection must not crash the process.
-    Promise.resolve(said).catch(() => {});
-    return refused("checkServerIdentity returned a promise. It must return undefined or an Error synchronously.");
+    Promise.resolve(result).catch(() => {});
+    return identityError("checkServerIdentity returned a promise. It must return undefined or an Error synchronously.");
   } catch (error) {
-    return refused(error);
+    return identityError(error);
   }
 }
 
-function refused(said: unknown): Error {
+function identityError(result: unknown): Error {
   try {
-    if (isError(said) && tlsFailure(said) !== undefined) return said;
+    if (isError(result) && tlsFailure(result) !== undefined) return result;
   } catch {
     // The user's error has a `code` getter that throws.
   }
-  return Object.assign(new Error(messageOf(said), { cause: said }), { code: refusedIdentity });
+  return Object.assign(new Error(messageOf(result), { cause: result }), { code: identityRejectedCode });
 }

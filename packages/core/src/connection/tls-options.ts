@@ -36,18 +36,18 @@ export const tlsFields = [
  * The options that may be functions. They are called before each connection attempt, so that certificates can be
  * rotated without a restart.
  */
-const readable = ["ca", "cert", "key", "passphrase", "crl"] as const;
+const rotatableFields = ["ca", "cert", "key", "passphrase", "crl"] as const;
 
 /**
  * Calls the options that are functions, and resolves with the options' current values. Rejects like `readRenewable`,
  * because the key and the certificate may briefly not match during a rotation.
  */
 export async function currentTls<Options extends ConnectionOptions>(tls: Options): Promise<Options> {
-  const names = readable.filter((name) => isReadAnew(tls[name]));
+  const names = rotatableFields.filter((name) => hasFunction(tls[name]));
   if (names.length === 0) return tls;
-  const read = async (name: (typeof readable)[number]) => {
+  const read = async (name: (typeof rotatableFields)[number]) => {
     const all: readonly unknown[] = [tls[name]].flat();
-    const texts = await Promise.all(all.map((one) => secretOf(`tls.${name}`, () => presentText(one))()));
+    const texts = await Promise.all(all.map((item) => secretOf(`tls.${name}`, () => resolveValue(item))()));
     return [name, texts.length > 1 ? texts : texts[0]] as const;
   };
   return readRenewable(tls, async () =>
@@ -56,17 +56,17 @@ export async function currentTls<Options extends ConnectionOptions>(tls: Options
 }
 
 /** True for a function, or an array that contains one. */
-function isReadAnew(value: unknown): boolean {
-  return [value].flat().some((one) => typeof one === "function");
+function hasFunction(value: unknown): boolean {
+  return [value].flat().some((item) => typeof item === "function");
 }
 
 /**
  * Resolves with the value, or with its result if it is a function. Buffers are converted to strings, because users
  * often call `readFile` without an encoding.
  */
-async function presentText(value: unknown): Promise<unknown> {
-  const said = typeof value === "function" ? await (value as () => unknown)() : value;
-  return said instanceof Uint8Array ? Buffer.from(said).toString() : said;
+async function resolveValue(value: unknown): Promise<unknown> {
+  const result = typeof value === "function" ? await (value as () => unknown)() : value;
+  return result instanceof Uint8Array ? Buffer.from(result).toString() : result;
 }
 
 /**
@@ -83,10 +83,10 @@ export function checkTls(tls: unknown): Tls {
   }
   checkFields("tls", tls, tlsFields);
   // Drop `undefined` and `null` values: they would override Node's defaults, and could turn off server verification.
-  const given: Tls = Object.fromEntries(
+  const options: Tls = Object.fromEntries(
     Object.entries(tls).filter(([, value]) => value !== undefined && value !== null),
   );
-  const { rejectUnauthorized = true, servername = "", checkServerIdentity = () => undefined } = given;
+  const { rejectUnauthorized = true, servername = "", checkServerIdentity = () => undefined } = options;
   if (typeof rejectUnauthorized !== "boolean") {
     throw new LockConfigError("tls.rejectUnauthorized", typeof rejectUnauthorized, "true or false");
   }
@@ -94,25 +94,30 @@ export function checkTls(tls: unknown): Tls {
   if (typeof checkServerIdentity !== "function") {
     throw new LockConfigError("tls.checkServerIdentity", typeof checkServerIdentity, "a function");
   }
-  if (typeof given.pfx === "function") {
+  if (typeof options.pfx === "function") {
     throw new LockConfigError("tls.pfx", "function", "bytes; cert and key may be functions");
   }
-  return readable.some((name) => isReadAnew(given[name])) ? given : withSecureContext("tls", given);
+  return rotatableFields.some((name) => hasFunction(options[name])) ? options : withSecureContext("tls", options);
 }
 
 /**
- * Combines the URL's `?tls=` parameter, `said`, with the entry's `tls` option. `already` is true if the URL's scheme
+ * Combines the URL's `?tls=` parameter with the entry's `tls` option. `isSchemeSecure` is true if the URL's scheme
  * requires TLS. Returns `undefined` for a plaintext connection. Throws `LockConfigError`.
  */
-export function requestedTls(url: unknown, said: string | undefined, tls: unknown, already = false): Tls | undefined {
-  const asked = already || tls !== undefined;
-  if (said !== undefined && said !== "true" && said !== "false") {
+export function requestedTls(
+  url: unknown,
+  tlsParameter: string | undefined,
+  tls: unknown,
+  isSchemeSecure = false,
+): Tls | undefined {
+  const isRequired = isSchemeSecure || tls !== undefined;
+  if (tlsParameter !== undefined && tlsParameter !== "true" && tlsParameter !== "false") {
     throw new LockConfigError("url", url, "tls=true or tls=false in its query");
   }
-  if (said === "false" && asked) {
+  if (tlsParameter === "false" && isRequired) {
     throw new LockConfigError("url", url, "no tls=false, because the scheme or the tls option requires TLS");
   }
-  return asked || said === "true" ? checkTls(tls === undefined ? {} : tls) : undefined;
+  return isRequired || tlsParameter === "true" ? checkTls(tls === undefined ? {} : tls) : undefined;
 }
 
 /**
@@ -126,16 +131,16 @@ export function withSecureContext<Options extends ConnectionOptions>(
 ): Options {
   for (const kind of ["ca", "cert", "key"] as const) {
     if (options[kind] === undefined) continue;
-    const given: readonly unknown[] = [options[kind]].flat();
-    for (const each of given.length === 0 ? [""] : given) checkPem(kind, each, `${field}.${kind}`);
+    const items: readonly unknown[] = [options[kind]].flat();
+    for (const item of items.length === 0 ? [""] : items) checkPem(kind, item, `${field}.${kind}`);
   }
   try {
     return { ...options, secureContext: options.secureContext ?? createSecureContext(options) };
   } catch (error) {
     const { reason, message }: { readonly reason?: string; readonly message: string } = error as Error;
     // Cut off the value that Node quotes after "Received", because it may be a secret.
-    const [said] = message.split(" Received ");
-    const problem = files === "" ? (reason ?? said) : `${reason ?? said} (${files})`;
+    const [summary] = message.split(" Received ");
+    const problem = files === "" ? (reason ?? summary) : `${reason ?? summary} (${files})`;
     const accepted = `certificates, keys and options that node:tls accepts; it reported: ${problem}`;
     // Keep only OpenSSL errors as the cause. They never quote a secret, but Node's own errors may.
     const cause = reason === undefined ? undefined : error;

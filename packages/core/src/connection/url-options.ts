@@ -5,8 +5,8 @@ const wellFormed = "options after a single ?, separated by &; write a literal ?,
  * These match an option with the wrong separator, which would silently become part of a name or of another option's
  * value. Ignoring a TLS option in this way would leave the connection unencrypted.
  */
-const inAddress = /[&;#][\w-]+=|[/,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
-const inValue = /\?|[;#,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
+const optionInAddress = /[&;#][\w-]+=|[/,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
+const optionInValue = /\?|[;#,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
 
 /**
  * Returns advice to append to the error for a malformed URL, if an unescaped character in the password seems to be the
@@ -40,14 +40,15 @@ export function splitUrl(url: string): { readonly address: string; readonly quer
   const [address = ""] = url.split("?", 1);
   const text = url.slice(address.length + 1);
   // Exclude the credentials from the check, because a password may contain any character.
-  const place = address.replace(/^([^:]*:)\/\/(?:[^/]*@)?/, "$1");
-  if (inAddress.test(place) || inValue.test(text)) throw new LockConfigError("url", url, wellFormed);
+  const withoutCredentials = address.replace(/^([^:]*:)\/\/(?:[^/]*@)?/, "$1");
+  if (optionInAddress.test(withoutCredentials) || optionInValue.test(text))
+    throw new LockConfigError("url", url, wellFormed);
   return { address, query: queryOf(text) };
 }
 
 /** Parses a URL's query string. Throws `LockConfigError` for a malformed or duplicate option. */
 export function queryOf(text: string): Record<string, string> {
-  if (inValue.test(text)) throw new LockConfigError("url", "one option within another", wellFormed);
+  if (optionInValue.test(text)) throw new LockConfigError("url", "one option within another", wellFormed);
   const query = new URLSearchParams(text);
   for (const name of query.keys()) {
     if (query.getAll(name).length > 1) throw new LockConfigError("url", name, "each option once in its query");
@@ -73,8 +74,8 @@ function checkEncoding(text: string): void {
 }
 
 /**
- * Merges the options from a URL's query with the explicit options in `beside`, which win unless they are `undefined`.
+ * Merges the options from a URL's query with the explicit `options`, which win unless they are `undefined`.
  */
-export function mergeOptions(query: object, beside: object): Record<string, unknown> {
-  return { ...query, ...Object.fromEntries(Object.entries(beside).filter(([, value]) => value !== undefined)) };
+export function mergeOptions(query: object, options: object): Record<string, unknown> {
+  return { ...query, ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) };
 }

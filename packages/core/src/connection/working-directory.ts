@@ -14,7 +14,7 @@ export function workingDirectory(): string | undefined {
  * Resolves a path against the working directory. Throws `LockConfigError` if the path is relative and that directory
  * has been deleted.
  */
-export function wholePath(path: string): string {
+export function absolutePath(path: string): string {
   const folder = isAbsolute(path) ? "" : workingDirectory();
   if (folder !== undefined) return resolve(folder, path);
   const message =

@@ -2,7 +2,7 @@ import { fieldOf } from "./field-of.js";
 import { isError } from "./is-error.js";
 
 /** Deeper than any driver nests its error causes. */
-const deepest = 5;
+const maxCauseDepth = 5;
 
 /** Converts an error and its chain of causes to a JSON-safe object with the name, the message and the fields. */
 export function errorFields(error: Error, depth = 0): object {
@@ -12,8 +12,8 @@ export function errorFields(error: Error, depth = 0): object {
   return {
     name,
     message,
-    ...Object.fromEntries(fields.map(([field, value]) => [field, plain(value)])),
-    ...(isError(cause) && depth < deepest && { cause: errorFields(cause, depth + 1) }),
+    ...Object.fromEntries(fields.map(([field, value]) => [field, toJsonSafe(value)])),
+    ...(isError(cause) && depth < maxCauseDepth && { cause: errorFields(cause, depth + 1) }),
   };
 }
 
@@ -21,7 +21,7 @@ export function errorFields(error: Error, depth = 0): object {
  * Returns a JSON-safe copy, or `undefined` if the value cannot be serialized. An error may carry a task's result, which
  * must not make a logger throw.
  */
-function plain(value: unknown): unknown {
+function toJsonSafe(value: unknown): unknown {
   try {
     const json = JSON.stringify(value, (_, item: unknown) => (typeof item === "bigint" ? String(item) : item));
     return json === undefined ? undefined : JSON.parse(json);

@@ -6,8 +6,8 @@ import { isError } from "./is-error.js";
 import { isSecret, maskedText, maskedValue } from "./masked-text.js";
 import { masked, messageOf } from "./masked.js";
 import { printable } from "./printable.js";
-import { beginning, firstLine, kindOf, show } from "./shown-value.js";
-import { asWritten } from "./variables.js";
+import { truncate, firstLine, kindOf, show } from "./shown-value.js";
+import { placeholderOf } from "./variables.js";
 
 /**
  * The base class of all dlock errors. `instanceof` also matches errors from another installed or bundled instance of
@@ -23,7 +23,8 @@ export abstract class LockError extends Error {
         // Match by name only for dlock's own classes, which set `name` on their prototype. An application's subclass
         // exists only once, so the normal check above is enough for it.
         return (
-          this === LockError || (Object.hasOwn(this.prototype, "name") && namesOf(error).includes(this.prototype.name))
+          this === LockError ||
+          (Object.hasOwn(this.prototype, "name") && prototypeNames(error).includes(this.prototype.name))
         );
       },
     });
@@ -39,8 +40,8 @@ export abstract class LockError extends Error {
   constructor(code: LockErrorCode, message: string, key: string | undefined, cause?: unknown);
   /** @deprecated Pass the code as the first argument. With this overload, the subclass has to set `code` itself. */
   constructor(message: string, key: string | undefined, cause?: unknown);
-  constructor(...given: readonly unknown[]) {
-    const [code, message, key, cause] = isLockErrorCode(given[0]) ? given : [undefined, ...given];
+  constructor(...args: readonly unknown[]) {
+    const [code, message, key, cause] = isLockErrorCode(args[0]) ? args : [undefined, ...args];
     super(printable(message as string), cause === undefined ? undefined : { cause: masked(cause) });
     this.code = code as LockErrorCode;
     this.key = key as string | undefined;
@@ -196,42 +197,42 @@ export class LockConfigError extends LockError {
     const [, path = field] = /: (.*)$/s.exec(field) ?? [];
     const shown =
       typeof value === "string"
-        ? (asWritten(value) ?? firstLine(maskedValue(value, path, key)))
+        ? (placeholderOf(value) ?? firstLine(maskedValue(value, path, key)))
         : isSecret(path)
           ? "…"
           : kindOf(value);
-    const place = maskedText(field);
+    const shownField = maskedText(field);
     // `accepted` may quote the value, including its credentials.
-    const quotes = typeof value === "string" && value !== shown && value.length > 5;
-    const wanted = maskedText(quotes ? accepted.replaceAll(value, () => String(shown)) : accepted);
+    const quotesValue = typeof value === "string" && value !== shown && value.length > 5;
+    const expected = maskedText(quotesValue ? accepted.replaceAll(value, () => String(shown)) : accepted);
     // A caller of `createLocks()` without `where` relies on the environment variable, so name that instead.
-    const missing = field === "where" ? "DLOCK_URL" : place;
-    const mistake = value === undefined ? `${missing} is not set` : `${place}: ${show(shown)} is not accepted`;
-    const text = message === undefined ? `${mistake}; expected ${wanted}` : maskedText(message);
-    super("LOCK_CONFIG", text, key === undefined ? key : beginning(key), cause);
-    this.field = place;
-    this.value = typeof shown === "string" ? beginning(shown) : shown;
-    this.accepted = wanted;
+    const missing = field === "where" ? "DLOCK_URL" : shownField;
+    const mistake = value === undefined ? `${missing} is not set` : `${shownField}: ${show(shown)} is not accepted`;
+    const text = message === undefined ? `${mistake}; expected ${expected}` : maskedText(message);
+    super("LOCK_CONFIG", text, key === undefined ? key : truncate(key), cause);
+    this.field = shownField;
+    this.value = typeof shown === "string" ? truncate(shown) : shown;
+    this.accepted = expected;
     if (message !== undefined) customMessages.set(this, text);
   }
 
   /**
-   * Returns a copy of this error with `place` prepended to the field: either a file name followed by `: `, or the path
+   * Returns a copy of this error with `location` prepended to the field: either a file name followed by `: `, or the path
    * of the enclosing object.
    */
-  within(place: string): LockConfigError {
-    const isFileName = place.endsWith(" ");
-    const field = isFileName ? `${place}${this.field}` : `${place}.${this.field}`;
+  within(location: string): LockConfigError {
+    const isFileName = location.endsWith(" ");
+    const field = isFileName ? `${location}${this.field}` : `${location}.${this.field}`;
     const custom = customMessages.get(this);
-    const message = custom && (isFileName ? `${place}${custom}` : `${place}: ${custom}`);
+    const message = custom && (isFileName ? `${location}${custom}` : `${location}: ${custom}`);
     return new LockConfigError(field, this.value, this.accepted, this.key, this.cause, message);
   }
 }
 
 /** Returns the `name` of each prototype in the object's prototype chain. */
-function namesOf(object: object): readonly unknown[] {
+function prototypeNames(object: object): readonly unknown[] {
   const prototype = Object.getPrototypeOf(object) as { readonly name?: unknown } | null;
-  return prototype === null ? [] : [prototype.name, ...namesOf(prototype)];
+  return prototype === null ? [] : [prototype.name, ...prototypeNames(prototype)];
 }
 
 /**

@@ -1,6 +1,6 @@
 const hidden = "…";
 /** Longer strings are truncated before they are scanned, because a hostile server can send a message of any length. */
-const longest = 10_000;
+const maxScannedLength = 10_000;
 
 /** Matches the names of fields and URL parameters whose values are secret. */
 const secret =
@@ -29,32 +29,32 @@ const encodedAt = /%(?:25)*40/;
 const unknownHost = /(?<=\b(?:ENOTFOUND|EAI_AGAIN) )\S*(?:@|%(?:25)*40)/g;
 /** Redis quotes the arguments of an unknown command, and one of them may be the password. */
 const argumentsOfCommand = /(?<=, with args beginning with: )[^\n]*/g;
-const start = "(?<![\\w.-])";
+const wordStart = "(?<![\\w.-])";
 const word = "[\\w.-]*(?:pass(?:word|wd|phrase)?|secret|pwd|pw|credentials?|authorization|api[_-]?key)";
-const sign = `${start}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;
+const secretName = `${wordStart}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;
 const harmless = "(?!…|(?:yes|no|true|false|null|undefined|string|number)\\b)";
 /** A secret's value, optionally preceded by an HTTP authentication scheme such as `Bearer`. */
 const value = `${harmless}(?:(?:basic|bearer|digest|negotiate) +)?[^\\s"'\`,;)}\\]]+`;
-const spoken = new RegExp(`(${start}(?:${word}:|--${word}|bearer(?= +\\S*\\d)) +)${value}`, "gi");
-const assigned = new RegExp(`(${sign} *(?:=|%3D) *)${value.replace(";", ";&")}`, "gi");
+const secretAfterLabel = new RegExp(`(${wordStart}(?:${word}:|--${word}|bearer(?= +\\S*\\d)) +)${value}`, "gi");
+const secretAssignment = new RegExp(`(${secretName} *(?:=|%3D) *)${value.replace(";", ";&")}`, "gi");
 /** A quoted secret. It ends at the next matching quote that is escaped with the same number of backslashes. */
-const quoted = new RegExp(`(${sign} *[:=] *(\\\\*)(["'\`]))(?!…|\\2\\3).+?(?=(?<!\\\\)\\2\\3|$)`, "gis");
+const quotedSecret = new RegExp(`(${secretName} *[:=] *(\\\\*)(["'\`]))(?!…|\\2\\3).+?(?=(?<!\\\\)\\2\\3|$)`, "gis");
 
 /**
  * Masks anything that resembles a credential in free text, such as an error message. The quoted key `lock` is left
  * intact.
  */
 export function maskedText(text: string, lock?: string): string {
-  const [about, at] = [`"${lock}"`, lock === undefined ? -1 : text.indexOf(`"${lock}"`)];
-  if (at >= 0) return maskedText(text.slice(0, at)) + about + maskedText(text.slice(at + about.length));
-  return beginning(text).split(example).map(maskedProse).join("");
+  const [quotedKey, at] = [`"${lock}"`, lock === undefined ? -1 : text.indexOf(`"${lock}"`)];
+  if (at >= 0) return maskedText(text.slice(0, at)) + quotedKey + maskedText(text.slice(at + quotedKey.length));
+  return truncate(text).split(example).map(maskedProse).join("");
 }
 
 /**
  * Truncates a long string at a word boundary, because the patterns would not recognize a secret that is cut in half.
  */
-function beginning(text: string): string {
-  return text.length <= longest ? text : text.slice(0, text.lastIndexOf(" ", longest) + 1) + hidden;
+function truncate(text: string): string {
+  return text.length <= maxScannedLength ? text : text.slice(0, text.lastIndexOf(" ", maxScannedLength) + 1) + hidden;
 }
 
 function maskedProse(text: string): string {
@@ -70,15 +70,15 @@ function maskedProse(text: string): string {
       if (scheme !== undefined) return `${scheme}//${maskedUrl(rest)}`;
       return user === undefined ? url : `${web ?? ""}://${hidden}@`;
     })
-    .replace(quoted, `$1${hidden}`)
-    .replace(assigned, `$1${hidden}`)
-    .replace(spoken, `$1${hidden}`);
+    .replace(quotedSecret, `$1${hidden}`)
+    .replace(secretAssignment, `$1${hidden}`)
+    .replace(secretAfterLabel, `$1${hidden}`);
 }
 
 function withoutJson(text: string): string {
   const end = text.lastIndexOf(notJson);
-  const said = text.slice(0, Math.max(0, end));
-  return /"(?:\.\.\.)?$/.test(said) ? said.replace(quotation, `"${hidden}"`) + text.slice(end) : text;
+  const head = text.slice(0, Math.max(0, end));
+  return /"(?:\.\.\.)?$/.test(head) ? head.replace(quotation, `"${hidden}"`) + text.slice(end) : text;
 }
 
 /**
@@ -86,14 +86,14 @@ function withoutJson(text: string): string {
  * top-level `key` is a lock's key.
  */
 export function isSecret(path: string): boolean {
-  const inside = insideOf(path);
+  const inside = withoutCustomNames(path);
   return inside.split(/[.[\]]+/).some((name) => secret.test(name) || (name === "key" && inside !== name));
 }
 
 /**
  * Strips backend names and route patterns from a path. Users choose those, so they may resemble the name of a secret.
  */
-function insideOf(path: string): string {
+function withoutCustomNames(path: string): string {
   return path.replace(/^(?:backends\.[\w-]+|routes\b.+)/s, "");
 }
 
@@ -103,7 +103,7 @@ function insideOf(path: string): string {
  */
 export function maskedValue(value: string, path: string, lock = ""): string {
   if (isSecret(path)) return hidden;
-  if (lockFields.test(insideOf(path)) || (lock !== "" && lock.endsWith(value))) return value;
+  if (lockFields.test(withoutCustomNames(path)) || (lock !== "" && lock.endsWith(value))) return value;
   if (/^\s*[[{]/.test(value)) return hidden;
   const [, scheme = "", slashes = "", rest = ""] = /^([a-z][a-z\d+.-]+:)?(\/*)(.*)$/is.exec(value) ?? [];
   const isPath = (scheme === "" && slashes.length === 1) || /^(?:\.{1,2}[\\/]|[a-z]:[\\/])/i.test(value);
@@ -127,15 +127,15 @@ export function maskedName(name: string): string {
  * credentials is missing.
  */
 function maskedUrl(rest: string): string {
-  const [, place = "", query = ""] = /^([^?#]*)(.*)$/s.exec(rest) ?? [];
-  const at = place.lastIndexOf("@");
-  const [, hosts = "", path = ""] = /^([^/]*)(.*)$/s.exec(place.slice(at + 1)) ?? [];
+  const [, address = "", query = ""] = /^([^?#]*)(.*)$/s.exec(rest) ?? [];
+  const at = address.lastIndexOf("@");
+  const [, hosts = "", path = ""] = /^([^/]*)(.*)$/s.exec(address.slice(at + 1)) ?? [];
   const user = at < 0 ? "" : `${hidden}@`;
   // The colon and the @ around a password may have been percent-encoded along with it.
   if (encodedAt.test(hosts + path)) return user + hidden;
-  const lost = lostPassword(hosts);
+  const passwordIndex = indexOfOrphanedPassword(hosts);
   // The password contains a `?`, so what seemed to be the query is the rest of the password.
-  if (lost >= 0) return user + hosts.slice(0, lost) + hidden;
+  if (passwordIndex >= 0) return user + hosts.slice(0, passwordIndex) + hidden;
   return user + hosts + path + query.replace(/([?&#;])([^=&#;]*)(=?)[^&#;]*/g, maskedParameter);
 }
 
@@ -143,7 +143,7 @@ function maskedUrl(rest: string): string {
  * Returns the index of a password that is not followed by `@host`, or -1. Anything after a colon that is not a port of
  * up to five digits is assumed to be a password.
  */
-function lostPassword(hosts: string): number {
+function indexOfOrphanedPassword(hosts: string): number {
   const plain = hosts.replace(/\[(?:[\da-f:.]+|:port)\]/gi, (found) => "_".repeat(found.length));
   return plain.search(/(?<=:|%(?:25)*3[aA])(?!\d{1,5}(?:,|[:;.)\]}"'`]*$)|$)/);
 }

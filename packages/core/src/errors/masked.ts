@@ -4,7 +4,7 @@ import { isSecret, maskedText, maskedValue } from "./masked-text.js";
 
 const hidden = "…";
 /** Deeper than loggers print by default, and deeper than errors are nested in practice. */
-const deepest = 10;
+const maxDepth = 10;
 /** The placeholder for a field whose getter throws. */
 const unreadable = Symbol("unreadable");
 /** The methods with which an error can customize how it is printed, and so reveal data that is not in its fields. */
@@ -21,9 +21,11 @@ const hostFields = /(?:^|\.)host(?:name)?$/i;
  */
 export function masked<Value>(value: Value): Value {
   if (!hasSecrets(value, "", new Set(), 0)) return value;
-  const shown = copy(value, "", new Map(), 0);
+  const result = copy(value, "", new Map(), 0);
   // If the whole object had to be hidden, return an error and not a string, because callers expect a `message`.
-  return (shown === hidden && typeof value === "object" ? new Error("an error that cannot be shown") : shown) as Value;
+  return (
+    result === hidden && typeof value === "object" ? new Error("an error that cannot be shown") : result
+  ) as Value;
 }
 
 /** Returns an error's message, or the string form of any other thrown value. Never throws. */
@@ -41,14 +43,14 @@ export function messageOf(error: unknown): string {
 
 function hasSecrets(value: unknown, name: string, seen: Set<unknown>, depth: number): boolean {
   if (typeof value === "string") return shown(value, name) !== value;
-  if (!isObject(value)) return value === unreadable || (typeof value === "number" && isSecretOf(name));
+  if (!isObject(value)) return value === unreadable || (typeof value === "number" && isSecretName(name));
   if (seen.has(value)) return false;
   seen.add(value);
-  if (isSecretOf(name)) return true;
+  if (isSecretName(name)) return true;
   try {
-    if (ArrayBuffer.isView(value) || isOurs(value)) return false;
+    if (ArrayBuffer.isView(value) || isDlockError(value)) return false;
     if (isUrl(value)) return hasSecrets(value.toString(), name, seen, depth);
-    if (depth >= deepest || (isError(value) && printMethods.some((method) => method in value))) return true;
+    if (depth >= maxDepth || (isError(value) && printMethods.some((method) => method in value))) return true;
     return entries(value).some(
       ([field, item]) => maskedField(field) !== field || hasSecrets(item, nameIn(value, field), seen, depth + 1),
     );
@@ -60,12 +62,12 @@ function hasSecrets(value: unknown, name: string, seen: Set<unknown>, depth: num
 function copy(value: unknown, name: string, copies: Map<unknown, unknown>, depth: number): unknown {
   if (typeof value === "string") return shown(value, name);
   if (!isObject(value)) return hasSecrets(value, name, new Set(), depth) ? hidden : value;
-  if (isSecretOf(name)) return hidden;
+  if (isSecretName(name)) return hidden;
   if (copies.has(value)) return copies.get(value);
   try {
-    if (ArrayBuffer.isView(value) || isOurs(value)) return value;
+    if (ArrayBuffer.isView(value) || isDlockError(value)) return value;
     if (isUrl(value)) return shown(value.toString(), name);
-    const target = depth < deepest ? emptyLike(value) : undefined;
+    const target = depth < maxDepth ? emptyLike(value) : undefined;
     // Objects such as sockets and clients have private fields and cannot be copied, so keep or hide them whole.
     if (target === undefined) return hasSecrets(value, name, new Set(), depth) ? hidden : value;
     copies.set(value, target);
@@ -115,10 +117,10 @@ function entries(value: object): readonly (readonly [field: Field, item: unknown
 
 function getters(error: Error): readonly Field[] {
   const found: Field[] = [];
-  for (let each: unknown = Object.getPrototypeOf(error); isObject(each) && each !== Error.prototype;) {
-    const of = Object.getOwnPropertyDescriptors(each);
-    found.push(...Reflect.ownKeys(of).filter((field) => Reflect.get(of, field).get !== undefined));
-    each = Object.getPrototypeOf(each);
+  for (let prototype: unknown = Object.getPrototypeOf(error); isObject(prototype) && prototype !== Error.prototype;) {
+    const descriptors = Object.getOwnPropertyDescriptors(prototype);
+    found.push(...Reflect.ownKeys(descriptors).filter((field) => Reflect.get(descriptors, field).get !== undefined));
+    prototype = Object.getPrototypeOf(prototype);
   }
   return found.filter((field) => field !== "__proto__");
 }
@@ -161,17 +163,17 @@ function isUrl(value: object): value is URL | URLSearchParams {
 }
 
 /** True for an error from any instance of this package. Those are masked when they are created. */
-function isOurs(value: object): boolean {
+function isDlockError(value: object): boolean {
   return isError(value) && "code" in value && isLockErrorCode(value.code);
 }
 
-function isSecretOf(name: string): boolean {
+function isSecretName(name: string): boolean {
   return name !== "" && isSecret(name);
 }
 
 function shown(text: string, name: string): string {
-  if (name === "stack") return shownStack(text);
-  if (isSecretOf(name)) return hidden;
+  if (name === "stack") return maskedStack(text);
+  if (isSecretName(name)) return hidden;
   if (hostFields.test(name)) return text.replace(/^.*(?:@|%(?:25)*40)/s, `${hidden}@`);
   return urlFields.test(name) ? maskedValue(text, name) : maskedText(text);
 }
@@ -180,12 +182,12 @@ function shown(text: string, name: string): string {
  * Masks a stack trace, keeping its location, message and frames. The source line that Node includes for a syntax error
  * is removed, because it may contain secrets.
  */
-function shownStack(stack: string): string {
-  const calls = stack.search(/\n[^\S\n]+at /);
-  const [head, frames] = calls < 0 ? [stack, ""] : [stack.slice(0, calls), stack.slice(calls)];
-  const [place] = /^\S[^\n]*:\d+(?=\n)/.exec(head) ?? [];
-  const mark = place === undefined ? -1 : head.search(/\n[^\S\n]*\^/);
+function maskedStack(stack: string): string {
+  const framesIndex = stack.search(/\n[^\S\n]+at /);
+  const [head, frames] = framesIndex < 0 ? [stack, ""] : [stack.slice(0, framesIndex), stack.slice(framesIndex)];
+  const [location] = /^\S[^\n]*:\d+(?=\n)/.exec(head) ?? [];
+  const mark = location === undefined ? -1 : head.search(/\n[^\S\n]*\^/);
   if (mark < 0) return maskedText(head) + maskedText(frames);
   const [message = ""] = /(?<=\n)\S.*/s.exec(head.slice(mark + 1)) ?? [];
-  return maskedText(`${place}\n${message}`) + maskedText(frames);
+  return maskedText(`${location}\n${message}`) + maskedText(frames);
 }

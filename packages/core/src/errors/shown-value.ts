@@ -1,5 +1,5 @@
 /** Longer than any valid key or realistic URL. */
-const longest = 2_000;
+const maxLength = 2_000;
 
 const kinds = { list: "an array", object: "an object", function: "a function" } as const;
 
@@ -20,8 +20,8 @@ export function firstLine(text: string): string {
 }
 
 /** Truncates an overlong string, because an invalid value can be of any size. */
-export function beginning(text: string): string {
-  return text.length <= longest ? text : `${text.slice(0, longest)}…`;
+export function truncate(text: string): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength)}…`;
 }
 
 /** Formats a value for an error message. */

@@ -2,18 +2,18 @@
  * Maps the value of an environment variable to its placeholder, for placeholders that make up a whole configuration
  * value.
  */
-const written = new Map<string, string>();
+const placeholders = new Map<string, string>();
 
 /**
  * Makes errors show the placeholder `text`, such as `${DB_URL}`, instead of the variable's value. A misconfigured
  * variable may contain a password.
  */
-export function showAsWritten(value: string, text: string): void {
+export function recordPlaceholder(value: string, text: string): void {
   // URLs are masked part by part, and what remains of them is more helpful than the variable's name.
-  if (!value.includes("://")) written.set(value, text);
+  if (!value.includes("://")) placeholders.set(value, text);
 }
 
 /** Returns the placeholder that produced this value, or `undefined` if there is none. */
-export function asWritten(value: string): string | undefined {
-  return written.get(value);
+export function placeholderOf(value: string): string | undefined {
+  return placeholders.get(value);
 }

@@ -3,7 +3,7 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { DeadlineTimer } from "../time/deadline-timer.js";
 
 /** The `expires` value of a queue entry whose claim has not been woken yet. */
-export const notCalled: number = Number.POSITIVE_INFINITY;
+export const notWoken: number = Number.POSITIVE_INFINITY;
 
 interface MemoryHold {
   request: ClaimRequest;
@@ -14,11 +14,11 @@ interface MemoryHold {
   revoked: boolean;
 }
 
-interface Place {
+interface QueueEntry {
   readonly request: ClaimRequest;
   wake: () => void;
   /** The Unix time in milliseconds by which the woken claim must acquire the lock, or `notWoken`. */
-  calledUntil: number;
+  expires: number;
 }
 
 /** The holders and waiters of one key. */
@@ -26,13 +26,13 @@ export interface KeyState {
   /** Keyed by claim ID, in the order in which the holds were granted. */
   readonly holds: Map<string, MemoryHold>;
   /** Keyed by claim ID, in FIFO order. The entries that have been woken are always at the front. */
-  readonly queue: Map<string, Place>;
+  readonly queue: Map<string, QueueEntry>;
   /** Fires when a hold or a woken entry expires, to wake the next waiters. Created when the first waiter arrives. */
-  watch: DeadlineTimer | undefined;
+  expiryTimer: DeadlineTimer | undefined;
 }
 
 /** Summarizes the requests ahead of a claim, to decide whether the claim can hold the lock together with them. */
-class Ahead {
+class RequestsAhead {
   #count = 0;
   #allShared = true;
 
@@ -48,8 +48,8 @@ class Ahead {
 }
 
 /** Yields the entries at the head of the queue that can all acquire the lock now. */
-export function* admitted({ holds, queue }: KeyState): Generator<[id: string, place: Place]> {
-  const ahead = new Ahead();
+export function* admitted({ holds, queue }: KeyState): Generator<[id: string, entry: QueueEntry]> {
+  const ahead = new RequestsAhead();
   for (const { request } of holds.values()) ahead.add(request);
   for (const entry of queue) {
     if (!ahead.admits(entry[1].request)) return;
@@ -62,30 +62,31 @@ export function* admitted({ holds, queue }: KeyState): Generator<[id: string, pl
  * True if the claim is compatible with all holders and all waiters ahead of it. A claim that is not queued counts as
  * last.
  */
-export function mayEnter({ holds, queue }: KeyState, id: string, wanted: ClaimRequest): boolean {
+export function canAcquire({ holds, queue }: KeyState, id: string, incoming: ClaimRequest): boolean {
   if (holds.size === 0 && queue.size === 0) return true;
-  const ahead = new Ahead();
+  const ahead = new RequestsAhead();
   for (const { request } of holds.values()) ahead.add(request);
-  for (const [other, { request }] of queue) {
-    if (other === id || !ahead.admits(wanted)) break;
+  for (const [queuedId, { request }] of queue) {
+    if (queuedId === id || !ahead.admits(incoming)) break;
     ahead.add(request);
   }
-  return ahead.admits(wanted);
+  return ahead.admits(incoming);
 }
 
 /** Throws `LockConfigError` if the key is already in use with a different limit. */
-export function checkLimit({ holds, queue }: KeyState, wanted: ClaimRequest): void {
+export function checkLimit({ holds, queue }: KeyState, incoming: ClaimRequest): void {
   // All holders and waiters have the same limit, so checking one is enough.
-  const [other] = holds.size > 0 ? holds.values() : queue.values();
-  if (other !== undefined && other.request.limit !== wanted.limit) throw limitConflict(wanted, other.request.limit);
+  const [existing] = holds.size > 0 ? holds.values() : queue.values();
+  if (existing !== undefined && existing.request.limit !== incoming.limit)
+    throw limitConflict(incoming, existing.request.limit);
 }
 
 /** Removes the holds and queue entries that have expired at `now`, a Unix time in milliseconds. */
 export function removeExpired({ holds, queue }: KeyState, now: number): void {
   for (const [id, { expires }] of holds) if (expires <= now) holds.delete(id);
-  for (const [id, { calledUntil }] of queue) {
-    if (calledUntil === notCalled) return;
-    if (calledUntil <= now) queue.delete(id);
+  for (const [id, { expires }] of queue) {
+    if (expires === notWoken) return;
+    if (expires <= now) queue.delete(id);
   }
 }
 
@@ -93,9 +94,9 @@ export function removeExpired({ holds, queue }: KeyState, now: number): void {
 export function nextExpiry({ holds, queue }: KeyState): number {
   let next = Number.POSITIVE_INFINITY;
   for (const { expires } of holds.values()) next = Math.min(next, expires);
-  for (const { calledUntil } of queue.values()) {
-    if (calledUntil === notCalled) break;
-    next = Math.min(next, calledUntil);
+  for (const { expires } of queue.values()) {
+    if (expires === notWoken) break;
+    next = Math.min(next, expires);
   }
   return next;
 }

@@ -39,13 +39,13 @@ export class MemoryClaim implements LeaseClaim {
   waitTurn(signal: Signal): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
-        forget();
+        cancel();
         signal.removeEventListener("abort", end);
         resolve();
       };
-      let forget = () => {};
+      let cancel = () => {};
       signal.addEventListener("abort", end);
-      forget = this.#store.awaitTurn(this.#request, end);
+      cancel = this.#store.awaitTurn(this.#request, end);
       if (signal.aborted) end();
     });
   }

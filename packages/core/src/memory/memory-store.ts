@@ -4,16 +4,16 @@ import type { LockStatus } from "../contract/lock-status.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { admitted, checkLimit, type KeyState, mayEnter, nextExpiry, notCalled, removeExpired } from "./key-state.js";
+import { admitted, checkLimit, type KeyState, canAcquire, nextExpiry, notWoken, removeExpired } from "./key-state.js";
 import { TokenCounter } from "./token-counter.js";
 
 /**
  * How long a woken claim has to acquire the lock. After that it is considered stalled or gone, and the next claim is
  * woken.
  */
-const claimWindow = 1_000;
+const claimWindowMs = 1_000;
 /** The minimum delay before a sweep for expired holds. */
-const shortestSweep = 100;
+const minSweepDelayMs = 100;
 
 /** The lock state that memory providers share. It plays the role of the server: each method is one atomic operation. */
 export class MemoryStore {
@@ -23,7 +23,7 @@ export class MemoryStore {
   /** One timer serves all keys without waiters, because most holds are released long before they expire. */
   readonly #sweeper = new DeadlineTimer(() => this.#sweep(), { background: true });
   /** Unix time in milliseconds. */
-  #nextSweep = Number.POSITIVE_INFINITY;
+  #nextSweepTime = Number.POSITIVE_INFINITY;
 
   /** `now` is the clock for leases and fencing tokens, and returns Unix time in milliseconds. */
   constructor(now: () => number) {
@@ -38,23 +38,23 @@ export class MemoryStore {
     const { key, id } = request;
     const now = this.#now();
     const state = this.#state(key);
-    const place = state.queue.get(id);
+    const queueEntry = state.queue.get(id);
     // A woken claim that arrives late keeps its turn, as long as its entry has not been removed yet.
-    if (place !== undefined && place.calledUntil !== notCalled) place.calledUntil = now + claimWindow;
+    if (queueEntry !== undefined && queueEntry.expires !== notWoken) queueEntry.expires = now + claimWindowMs;
     removeExpired(state, now);
     checkLimit(state, request);
-    let mine = state.holds.get(id);
-    if (mine === undefined && mayEnter(state, id, request)) {
+    let hold = state.holds.get(id);
+    if (hold === undefined && canAcquire(state, id, request)) {
       state.queue.delete(id);
-      mine = { request, token: this.#tokens.next(key, now), since: now, expires: 0, revoked: false };
-      state.holds.set(id, mine);
+      hold = { request, token: this.#tokens.next(key, now), since: now, expires: 0, revoked: false };
+      state.holds.set(id, hold);
     }
-    if (mine !== undefined) mine.expires = now + request.ttl;
-    else if (request.join && place === undefined) {
-      state.queue.set(id, { request, wake: () => {}, calledUntil: notCalled });
+    if (hold !== undefined) hold.expires = now + request.ttl;
+    else if (request.join && queueEntry === undefined) {
+      state.queue.set(id, { request, wake: () => {}, expires: notWoken });
     }
     this.#wakeNext(key, state, now);
-    return mine?.token;
+    return hold?.token;
   }
 
   /** Returns the owner of the oldest hold. */
@@ -69,36 +69,36 @@ export class MemoryStore {
    */
   awaitTurn({ key, id }: ClaimRequest, wake: () => void): () => void {
     const state = this.#keys.get(key);
-    const place = state?.queue.get(id);
-    if (state === undefined || place === undefined || mayEnter(state, id, place.request)) wake();
-    else place.wake = wake;
+    const queueEntry = state?.queue.get(id);
+    if (state === undefined || queueEntry === undefined || canAcquire(state, id, queueEntry.request)) wake();
+    else queueEntry.wake = wake;
     return () => {
-      if (place?.wake === wake) place.wake = () => {};
+      if (queueEntry?.wake === wake) queueEntry.wake = () => {};
     };
   }
 
   /** Restarts the lease at `ttl` ms. Returns false if the claim does not hold the lock, or its hold was revoked. */
   renew({ key, id }: ClaimRequest, ttl: number): boolean {
-    return this.#change(key, ({ holds }, now) => {
-      const mine = holds.get(id);
-      if (mine === undefined || mine.revoked) return false;
-      mine.expires = now + ttl;
+    return this.#update(key, ({ holds }, now) => {
+      const hold = holds.get(id);
+      if (hold === undefined || hold.revoked) return false;
+      hold.expires = now + ttl;
       return true;
     });
   }
 
   /** Turns the claim's hold into a shared hold. Returns false if the claim does not hold the lock. */
   downgrade({ key, id }: ClaimRequest): boolean {
-    return this.#change(key, ({ holds }) => {
-      const mine = holds.get(id);
-      if (mine !== undefined) mine.request = { ...mine.request, mode: "shared" };
-      return mine !== undefined;
+    return this.#update(key, ({ holds }) => {
+      const hold = holds.get(id);
+      if (hold !== undefined) hold.request = { ...hold.request, mode: "shared" };
+      return hold !== undefined;
     });
   }
 
   /** Makes all later tokens of the key larger than `floor`. Returns false if the claim does not hold the lock. */
   raise({ key, id }: ClaimRequest, floor: FencingToken): boolean {
-    return this.#change(key, ({ holds }, now) => {
+    return this.#update(key, ({ holds }, now) => {
       const held = holds.has(id);
       if (held) this.#tokens.raise(key, floor, now);
       return held;
@@ -107,7 +107,7 @@ export class MemoryStore {
 
   /** Removes the claim's hold or queue entry. */
   release({ key, id }: ClaimRequest): void {
-    this.#change(key, ({ holds, queue }) => {
+    this.#update(key, ({ holds, queue }) => {
       holds.delete(id);
       queue.delete(id);
     });
@@ -115,7 +115,7 @@ export class MemoryStore {
 
   /** Removes all holds of the key. Returns false if it had none. */
   forceRelease(key: string): boolean {
-    return this.#change(key, ({ holds }) => {
+    return this.#update(key, ({ holds }) => {
       const held = holds.size > 0;
       holds.clear();
       return held;
@@ -134,7 +134,7 @@ export class MemoryStore {
 
   /** Removes the hold with this token. */
   evict(key: string, token: FencingToken): void {
-    this.#change(key, ({ holds }) => {
+    this.#update(key, ({ holds }) => {
       for (const [id, hold] of holds) if (hold.token === token) holds.delete(id);
     });
   }
@@ -166,12 +166,12 @@ export class MemoryStore {
   #state(key: string): KeyState {
     const found = this.#keys.get(key);
     if (found) return found;
-    const state: KeyState = { holds: new Map(), queue: new Map(), watch: undefined };
+    const state: KeyState = { holds: new Map(), queue: new Map(), expiryTimer: undefined };
     this.#keys.set(key, state);
     return state;
   }
 
-  #change<Result>(key: string, change: (state: KeyState, now: number) => Result): Result {
+  #update<Result>(key: string, change: (state: KeyState, now: number) => Result): Result {
     const state = this.#state(key);
     const now = this.#now();
     removeExpired(state, now);
@@ -184,40 +184,40 @@ export class MemoryStore {
   #wakeNext(key: string, state: KeyState, now: number): void {
     const { holds, queue } = state;
     if (queue.size === 0) {
-      state.watch?.clear();
+      state.expiryTimer?.clear();
       if (holds.size === 0) this.#forget(key);
-      else this.#sweepAt(nextExpiry(state), now);
+      else this.#scheduleSweep(nextExpiry(state), now);
       return;
     }
-    for (const [, place] of admitted(state)) {
-      if (place.calledUntil !== notCalled) continue;
-      place.calledUntil = now + claimWindow;
-      place.wake();
+    for (const [, queueEntry] of admitted(state)) {
+      if (queueEntry.expires !== notWoken) continue;
+      queueEntry.expires = now + claimWindowMs;
+      queueEntry.wake();
     }
-    state.watch ??= new DeadlineTimer(() => this.#change(key, () => {}), { background: false });
-    state.watch.set(monotonicNow() + nextExpiry(state) - now);
+    state.expiryTimer ??= new DeadlineTimer(() => this.#update(key, () => {}), { background: false });
+    state.expiryTimer.set(monotonicNow() + nextExpiry(state) - now);
   }
 
   #forget(key: string): void {
     this.#keys.delete(key);
     if (this.#keys.size > 0) return;
     this.#sweeper.clear();
-    this.#nextSweep = Number.POSITIVE_INFINITY;
+    this.#nextSweepTime = Number.POSITIVE_INFINITY;
   }
 
   /**
    * Schedules a sweep for the Unix time `expiry`. Without it, an expired hold whose key is never used again would leak
    * memory.
    */
-  #sweepAt(end: number, now: number): void {
-    if (end >= this.#nextSweep) return;
-    this.#nextSweep = end;
-    this.#sweeper.set(monotonicNow() + Math.max(end - now, shortestSweep));
+  #scheduleSweep(expiry: number, now: number): void {
+    if (expiry >= this.#nextSweepTime) return;
+    this.#nextSweepTime = expiry;
+    this.#sweeper.set(monotonicNow() + Math.max(expiry - now, minSweepDelayMs));
   }
 
   #sweep(): void {
-    this.#nextSweep = Number.POSITIVE_INFINITY;
-    for (const key of this.keys) this.#change(key, () => {});
+    this.#nextSweepTime = Number.POSITIVE_INFINITY;
+    for (const key of this.keys) this.#update(key, () => {});
   }
 }
 

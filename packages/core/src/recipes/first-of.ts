@@ -10,9 +10,9 @@ import { onAbort } from "../time/on-abort.js";
  * The maximum delay before waiting for one more key. Waits are staggered because most holds are short, and each wait
  * takes a queue entry.
  */
-const patience = 250;
+const maxStaggerMs = 250;
 /** Concurrent waits are limited because each one takes a connection on some backends. */
-const most = 8;
+const maxConcurrentWaits = 8;
 
 /**
  * Runs the task under whichever lock is acquired first, and resolves with the result and that lock's index in `keys`.
@@ -24,37 +24,37 @@ export async function withFirstOf<Result>(
   locks: Locks,
   keys: readonly string[],
   { signal, waitTimeout, ...options }: AcquireOptions,
-  task: (lock: Lock, place: number) => Promise<Result>,
-): Promise<{ readonly place: number; readonly result: Result }> {
-  const since = monotonicNow();
-  const over = new AbortController();
-  const stop = signal && onAbort(signal, () => over.abort(signal.reason));
-  let taken: number | undefined;
-  const take = async (place: number) => {
-    const left = waitTimeout && Math.max(1, waitTimeout - (monotonicNow() - since));
-    const terms = { ...options, waitTimeout: left, signal: over.signal };
+  task: (lock: Lock, index: number) => Promise<Result>,
+): Promise<{ readonly index: number; readonly result: Result }> {
+  const startedAt = monotonicNow();
+  const cancel = new AbortController();
+  const stop = signal && onAbort(signal, () => cancel.abort(signal.reason));
+  let winner: number | undefined;
+  const waitFor = async (index: number) => {
+    const remainingMs = waitTimeout && Math.max(1, waitTimeout - (monotonicNow() - startedAt));
+    const waitOptions = { ...options, waitTimeout: remainingMs, signal: cancel.signal };
     try {
-      return await locks.withLock(keys[place] as string, terms, async (lock) => {
+      return await locks.withLock(keys[index] as string, waitOptions, async (lock) => {
         // Two locks may be granted at the same moment. Only the first runs the task.
-        if (taken !== undefined) return undefined;
-        taken = place;
-        over.abort(new Error("another lock was free"));
-        return task(lock, place);
+        if (winner !== undefined) return undefined;
+        winner = index;
+        cancel.abort(new Error("another lock was free"));
+        return task(lock, index);
       });
     } catch (error) {
       // All waits share one deadline, so one failure ends them all. Only a reentry error is specific to its key.
-      if (!hasCode(error, "LOCK_REENTRY")) over.abort(error);
+      if (!hasCode(error, "LOCK_REENTRY")) cancel.abort(error);
       throw error;
     }
   };
   const settled = new AbortController();
   const waits: Promise<Result | undefined>[] = [];
-  while (waits.length < Math.min(keys.length, most) && taken === undefined && !over.signal.aborted) {
-    const wait = take(waits.length);
+  while (waits.length < Math.min(keys.length, maxConcurrentWaits) && winner === undefined && !cancel.signal.aborted) {
+    const wait = waitFor(waits.length);
     // The error is handled below, after all waits have settled.
     wait.catch(() => {}).finally(() => settled.abort());
     waits.push(wait);
-    await delay(Math.min(patience, (waitTimeout ?? patience * most) / most), {
+    await delay(Math.min(maxStaggerMs, (waitTimeout ?? maxStaggerMs * maxConcurrentWaits) / maxConcurrentWaits), {
       background: true,
       signal: settled.signal,
     });
@@ -62,8 +62,8 @@ export async function withFirstOf<Result>(
   const outcomes = await Promise.allSettled(waits);
   stop?.();
   // No wait was started, because the signal had already been aborted.
-  if (waits.length === 0) throw over.signal.reason;
-  if (taken !== undefined) return { place: taken, result: (await waits[taken]) as Result };
+  if (waits.length === 0) throw cancel.signal.reason;
+  if (winner !== undefined) return { index: winner, result: (await waits[winner]) as Result };
   const reasons = outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason as unknown);
   throw reasons.find((reason) => !hasCode(reason, "LOCK_REENTRY")) ?? reasons[0];
 }

@@ -143,9 +143,9 @@ async function* campaign(
 class LeaderTerm implements Term {
   readonly #lock: Lock;
   readonly #settings: Settings;
-  readonly #over = new AbortController();
+  readonly #lost = new AbortController();
   readonly #ended = new AbortController();
-  readonly #stop: () => void = () => {};
+  readonly #stopListening: () => void = () => {};
   /**
    * When the last successful renewal was sent. The term tracks this itself, because a session can outlive
    * `renewDeadline` without a renewal.
@@ -156,8 +156,8 @@ class LeaderTerm implements Term {
   constructor(lock: Lock, settings: Settings) {
     this.#lock = lock;
     this.#settings = settings;
-    this.#stop = onAbort(lock.signal, () => this.#end(lock.signal.reason));
-    void this.#keep();
+    this.#stopListening = onAbort(lock.signal, () => this.#end(lock.signal.reason));
+    void this.#renewLoop();
   }
 
   get fencingToken(): FencingToken {
@@ -165,33 +165,36 @@ class LeaderTerm implements Term {
   }
 
   get signal(): Signal {
-    return this.#over.signal;
+    return this.#lost.signal;
   }
 
   throwIfOver(marginMs = 0): void {
-    if (this.#over.signal.aborted) throw this.#over.signal.reason as LockLostError;
+    if (this.#lost.signal.aborted) throw this.#lost.signal.reason as LockLostError;
     this.#lock.throwIfLost(marginMs);
     const { renewDeadline } = this.#settings;
-    if (this.#left > marginMs) return;
-    const ago = Math.ceil(renewDeadline - this.#left);
-    throw new LockLostError(this.#lock.key, `was renewed ${ago} ms ago, and the renew deadline is ${renewDeadline} ms`);
+    if (this.#remainingMs > marginMs) return;
+    const sinceRenewalMs = Math.ceil(renewDeadline - this.#remainingMs);
+    throw new LockLostError(
+      this.#lock.key,
+      `was renewed ${sinceRenewalMs} ms ago, and the renew deadline is ${renewDeadline} ms`,
+    );
   }
 
   async resign(): Promise<void> {
-    this.#stop();
+    this.#stopListening();
     this.#ended.abort();
     await awaitConfirmation(this.#lock.release());
   }
 
   /** How much longer the term lasts without another renewal. */
-  get #left(): number {
+  get #remainingMs(): number {
     return this.#renewedAt + this.#settings.renewDeadline - monotonicNow();
   }
 
-  async #keep(): Promise<void> {
+  async #renewLoop(): Promise<void> {
     for (;;) {
-      const pause = Math.min(this.#settings.retry, Math.max(1, this.#left));
-      await delay(pause, { background: true, signal: this.#ended.signal });
+      const delayMs = Math.min(this.#settings.retry, Math.max(1, this.#remainingMs));
+      await delay(delayMs, { background: true, signal: this.#ended.signal });
       if (this.#ended.signal.aborted) return;
       void this.#renew();
       try {
@@ -206,10 +209,10 @@ class LeaderTerm implements Term {
   async #renew(): Promise<void> {
     if (this.#isRenewing) return;
     this.#isRenewing = true;
-    const askedAt = monotonicNow();
+    const sentAt = monotonicNow();
     try {
       await this.#lock.extend();
-      this.#renewedAt = askedAt;
+      this.#renewedAt = sentAt;
     } catch {
       // `#renewedAt` stays unchanged, so the term ends at `renewDeadline` if the failures continue.
     }
@@ -217,16 +220,16 @@ class LeaderTerm implements Term {
   }
 
   #end(reason: unknown): void {
-    this.#stop();
+    this.#stopListening();
     this.#ended.abort();
-    this.#over.abort(reason);
+    this.#lost.abort(reason);
     void this.#lock.release();
   }
 }
 
 async function* observe(
   current: () => Promise<HolderStatus | undefined>,
-  every: number,
+  intervalMs: number,
   signal: Signal | undefined,
 ): AsyncGenerator<HolderStatus | undefined, void, void> {
   let last: FencingToken | undefined | "not polled yet" = "not polled yet";
@@ -240,6 +243,6 @@ async function* observe(
     } catch (error) {
       if (!isRetryable(error)) throw error;
     }
-    await delay(every, { background: false, signal });
+    await delay(intervalMs, { background: false, signal });
   }
 }

@@ -73,10 +73,10 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
   if (!Number.isSafeInteger(stripes) || stripes < 1) {
     throw new LockConfigError("stripes", stripes, "a whole number from 1", name);
   }
-  const endOf = (stripe: number) => `#${stripe}/${stripes}`;
-  checkTextBefore(endOf(stripes - 1), "name", name);
-  const keyOf = (stripe: number) => name + endOf(stripe);
-  checkRoom(locks, keyOf(stripes - 1));
+  const suffixOf = (stripe: number) => `#${stripe}/${stripes}`;
+  checkTextBefore(suffixOf(stripes - 1), "name", name);
+  const keyOf = (stripe: number) => name + suffixOf(stripe);
+  checkPrefixedLength(locks, keyOf(stripes - 1));
   const stripeOf = (key: string) => hash(checkKey(key)) % stripes;
   return {
     stripes,
@@ -106,12 +106,12 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
  * Throws `LockConfigError` if the longest key exceeds the length limit once it is prefixed. Only `locks` knows its
  * prefix, so the check goes through `prefixed`.
  */
-function checkRoom(locks: Locks, longest: string): void {
+function checkPrefixedLength(locks: Locks, longestKey: string): void {
   try {
-    locks.prefixed(longest);
+    locks.prefixed(longestKey);
   } catch (error) {
     if (!hasCode(error, "LOCK_CONFIG")) throw error;
-    throw new LockConfigError("name", longest, error.accepted, error.key);
+    throw new LockConfigError("name", longestKey, error.accepted, error.key);
   }
 }
 
@@ -126,45 +126,51 @@ async function anyStripe(
   { waitTimeout, ...options }: AcquireOptions,
   task: StripeTask<unknown>,
 ): Promise<unknown> {
-  let end = endOf(name, waitTimeout);
+  let deadline = deadlineOf(name, waitTimeout);
   const latency = new LatencyEstimate();
-  let askedAt = monotonicNow();
-  let answered = false;
+  let sentAt = monotonicNow();
+  let hasResponse = false;
   let isTrying = true;
   // `waitTimeout` covers only waiting, so the deadline is postponed by the task's duration.
   const run = (stripe: number) => async (lock: Lock) => {
-    answered = true;
+    hasResponse = true;
     timer.clear();
-    const since = monotonicNow();
+    const startedAt = monotonicNow();
     try {
       return await task(lock, stripe);
     } finally {
-      end += monotonicNow() - since;
-      if (isTrying) timer.set(end);
+      deadline += monotonicNow() - startedAt;
+      if (isTrying) timer.set(deadline);
     }
   };
-  const over = new AbortController();
-  const isAnswering = () => answered || !latency.isOverdue(monotonicNow() - askedAt);
-  const timer = new DeadlineTimer(() => over.abort(timeOut(name, waitTimeout, isAnswering())), { background: false });
-  timer.set(end);
-  const stop = options.signal && onAbort(options.signal, () => over.abort(options.signal?.reason));
+  const cancel = new AbortController();
+  const isResponsive = () => hasResponse || !latency.isOverdue(monotonicNow() - sentAt);
+  const timer = new DeadlineTimer(() => cancel.abort(timeoutError(name, waitTimeout, isResponsive())), {
+    background: false,
+  });
+  timer.set(deadline);
+  const stop = options.signal && onAbort(options.signal, () => cancel.abort(options.signal?.reason));
   // Start at a random stripe, or all calls would contend for the same one.
   const start = Math.floor(Math.random() * keys.length);
   let busy: number[] = [];
   try {
     const order = keys.map((_key, index) => (start + index) % keys.length);
     for (const [index, stripe] of order.entries()) {
-      askedAt = monotonicNow();
-      answered = false;
+      sentAt = monotonicNow();
+      hasResponse = false;
       try {
-        const done = await locks.tryWithLock(keys[stripe] as string, { ...options, signal: over.signal }, run(stripe));
+        const done = await locks.tryWithLock(
+          keys[stripe] as string,
+          { ...options, signal: cancel.signal },
+          run(stripe),
+        );
         if (done !== undefined && done.result !== nextStripe) return done.result;
         if (done !== undefined) continue;
-        latency.answered(monotonicNow() - askedAt);
+        latency.answered(monotonicNow() - sentAt);
       } catch (error) {
         // On a transient failure, stop trying stripes and start waiting for them, because a wait survives a short
         // outage.
-        if (answered || over.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
+        if (hasResponse || cancel.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
         busy = busy.concat(order.slice(index));
         break;
       }
@@ -176,50 +182,50 @@ async function anyStripe(
     stop?.();
   }
   while (busy.length > 0) {
-    const left = end === Number.POSITIVE_INFINITY ? waitTimeout : end - monotonicNow();
-    if (left !== undefined && left < 0) throw timeOut(name, waitTimeout, true);
-    answered = false;
+    const remainingMs = deadline === Number.POSITIVE_INFINITY ? waitTimeout : deadline - monotonicNow();
+    if (remainingMs !== undefined && remainingMs < 0) throw timeoutError(name, waitTimeout, true);
+    hasResponse = false;
     try {
       const [next, ...others] = busy as [number];
-      busy = [next, ...others.toSorted((one, other) => rankOf(one, keys.length) - rankOf(other, keys.length))];
-      const wanted = busy.map((stripe) => keys[stripe] as string);
-      const terms = { ...options, waitTimeout: left };
-      const { place, result } = await withFirstOf(locks, wanted, terms, (lock, index) =>
+      busy = [next, ...others.toSorted((a, b) => rankOf(a, keys.length) - rankOf(b, keys.length))];
+      const busyKeys = busy.map((stripe) => keys[stripe] as string);
+      const waitOptions = { ...options, waitTimeout: remainingMs };
+      const { index: winner, result } = await withFirstOf(locks, busyKeys, waitOptions, (lock, index) =>
         run(busy[index] as number)(lock),
       );
       if (result !== nextStripe) return result;
       // Drop the stripe that was just used, and move the stripes before it to the back: they were slower to become
       // free.
-      busy = [...busy.slice(place + 1), ...busy.slice(0, place)];
+      busy = [...busy.slice(winner + 1), ...busy.slice(0, winner)];
     } catch (error) {
       // Errors thrown by the task are passed on unchanged.
-      if (answered || !hasCode(error, "LOCK_TIMEOUT")) throw error;
-      throw timeOut(name, waitTimeout ?? error.waitTimeout, true, error.holder);
+      if (hasResponse || !hasCode(error, "LOCK_TIMEOUT")) throw error;
+      throw timeoutError(name, waitTimeout ?? error.waitTimeout, true, error.holder);
     }
   }
   return undefined;
 }
 
 /** This process's random offset into the stripes, as a fraction of their number. */
-const ownPart = Math.random();
+const processOffset = Math.random();
 
 /**
  * Defines the order in which this process waits for further stripes. All its calls use the same order after their first
  * stripe, so they can share queue entries and connections.
  */
 function rankOf(stripe: number, stripes: number): number {
-  return (stripe + Math.floor(ownPart * stripes)) % stripes;
+  return (stripe + Math.floor(processOffset * stripes)) % stripes;
 }
 
 /** Returns the monotonic deadline, or `Infinity` if the call does not wait or uses the default from `createLocks`. */
-function endOf(name: string, waitTimeout = 0): number {
+function deadlineOf(name: string, waitTimeout = 0): number {
   return checkDuration("waitTimeout", waitTimeout, 0, name) === 0
     ? Number.POSITIVE_INFINITY
     : monotonicNow() + waitTimeout;
 }
 
-function timeOut(name: string, waitTimeout = 0, answered: boolean, holder?: string): LockError {
-  if (answered) return new LockTimeoutError(name, waitTimeout, undefined, holder);
+function timeoutError(name: string, waitTimeout = 0, isResponsive: boolean, holder?: string): LockError {
+  if (isResponsive) return new LockTimeoutError(name, waitTimeout, undefined, holder);
   const message = `the backend gave no answer about "${name}" for ${waitTimeout} ms`;
   return new LockBackendError(message, { key: name, retryable: true });
 }

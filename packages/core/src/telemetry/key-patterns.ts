@@ -3,15 +3,15 @@ import { fitsPattern } from "../contract/key-pattern.js";
 /**
  * Limits the cardinality of patterns derived from keys, because a key may start with a customer's name, for example.
  */
-const mostDerived = 100;
+const maxDerivedPatterns = 100;
 
 /** Maps keys to a bounded number of patterns, for use as low-cardinality attributes. */
 export class KeyPatterns {
-  readonly given: readonly string[];
+  readonly configured: readonly string[];
   readonly #derived = new Set<string>();
 
-  constructor(given: readonly string[]) {
-    this.given = [...given];
+  constructor(configured: readonly string[]) {
+    this.configured = [...configured];
   }
 
   /**
@@ -19,10 +19,10 @@ export class KeyPatterns {
    * falls back to `*`.
    */
   of(key: string): string {
-    const given = this.given.find((pattern) => fitsPattern(pattern, key));
-    if (given !== undefined) return given;
+    const configured = this.configured.find((pattern) => fitsPattern(pattern, key));
+    if (configured !== undefined) return configured;
     const derived = `${key.slice(0, key.indexOf(":") + 1)}*`;
-    if (this.#derived.size < mostDerived) this.#derived.add(derived);
+    if (this.#derived.size < maxDerivedPatterns) this.#derived.add(derived);
     return this.#derived.has(derived) ? derived : "*";
   }
 }

@@ -23,36 +23,37 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     description: "Unix time at which this process last ran a job to its end",
     unit: "s",
   });
-  const about = (key: string): Attributes => ({ "dlock.pattern": patterns.of(key) });
+  const attributesOf = (key: string): Attributes => ({ "dlock.pattern": patterns.of(key) });
 
   // Initialize the counters to 0, because Prometheus does not see the first increase of a series that did not exist
   // before.
   for (const request of ["acquire", "renew", "release"]) failures.add(0, { "dlock.request": request });
-  for (const pattern of patterns.given) {
+  for (const pattern of patterns.configured) {
     for (const outcome of outcomes) ticks.add(0, { "dlock.pattern": pattern, "dlock.outcome": outcome });
   }
   return {
     acquired({ key, waited }) {
-      const attributes = about(key);
+      const attributes = attributesOf(key);
       waits.record(waited / 1_000, attributes);
       lost.add(0, attributes);
     },
-    contended: ({ key }) => contended.add(1, about(key)),
-    abandoned: ({ key, reason }) => abandoned.add(1, { ...about(key), "error.type": errorType(reason) }),
-    released: ({ key, heldFor }) => holds.record(heldFor / 1_000, about(key)),
+    contended: ({ key }) => contended.add(1, attributesOf(key)),
+    abandoned: ({ key, reason }) => abandoned.add(1, { ...attributesOf(key), "error.type": errorType(reason) }),
+    released: ({ key, heldFor }) => holds.record(heldFor / 1_000, attributesOf(key)),
     releaseFailed({ key, heldFor }) {
-      holds.record(heldFor / 1_000, about(key));
+      holds.record(heldFor / 1_000, attributesOf(key));
       failures.add(1, { "dlock.request": "release" });
     },
     lost({ key, heldFor }) {
-      holds.record(heldFor / 1_000, about(key));
-      lost.add(1, about(key));
+      holds.record(heldFor / 1_000, attributesOf(key));
+      lost.add(1, attributesOf(key));
     },
     backendFailed: () => failures.add(1, { "dlock.request": "acquire" }),
     renewFailed: () => failures.add(1, { "dlock.request": "renew" }),
     tickEnded({ key, outcome }) {
-      for (const each of outcomes) ticks.add(each === outcome ? 1 : 0, { ...about(key), "dlock.outcome": each });
-      if (outcome === "ran") lastSuccess.record(Date.now() / 1_000, about(key));
+      for (const candidate of outcomes)
+        ticks.add(candidate === outcome ? 1 : 0, { ...attributesOf(key), "dlock.outcome": candidate });
+      if (outcome === "ran") lastSuccess.record(Date.now() / 1_000, attributesOf(key));
     },
   };
 }

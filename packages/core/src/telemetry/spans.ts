@@ -16,11 +16,11 @@ interface TracedHold {
 }
 
 /** Returns listeners that create a span for each wait, hold and release, as children of the caller's active span. */
-export function spanListeners(tracer: TracerLike, about: (call: CallInfo) => Attributes): LockListeners {
+export function spanListeners(tracer: TracerLike, attributesOf: (call: CallInfo) => Attributes): LockListeners {
   const holds = new Map<string, TracedHold>();
   const idOf = ({ key, fencingToken }: HoldInfo) => `${fencingToken} ${key}`;
-  const start = (name: string, call: CallInfo, ago: number) =>
-    tracer.startSpan(name, { startTime: Date.now() - ago, attributes: about(call) });
+  const start = (name: string, call: CallInfo, elapsedMs: number) =>
+    tracer.startSpan(name, { startTime: Date.now() - elapsedMs, attributes: attributesOf(call) });
 
   function take(hold: HoldInfo): TracedHold | undefined {
     const traced = holds.get(idOf(hold));

@@ -40,12 +40,15 @@ export function telemetry(options: TelemetryOptions): LockListeners {
   checkTelemetry(options);
   const { meter, tracer, keysInSpans } = options;
   const patterns = new KeyPatterns(options.patterns ?? []);
-  const about = ({ key, mode }: CallInfo) => ({
+  const attributesOf = ({ key, mode }: CallInfo) => ({
     "dlock.pattern": patterns.of(key),
     "dlock.mode": mode,
     ...(keysInSpans && { "dlock.key": key }),
   });
-  return both(meter ? metricListeners(meter, patterns) : {}, tracer ? spanListeners(tracer, about) : {});
+  return combineListeners(
+    meter ? metricListeners(meter, patterns) : {},
+    tracer ? spanListeners(tracer, attributesOf) : {},
+  );
 }
 
 function checkTelemetry(options: TelemetryOptions): void {
@@ -67,7 +70,7 @@ function checkTelemetry(options: TelemetryOptions): void {
  * Combines two sets of listeners. An event that neither set handles gets no listener, so that core can skip creating
  * it.
  */
-function both(first: LockListeners, second: LockListeners): LockListeners {
+function combineListeners(first: LockListeners, second: LockListeners): LockListeners {
   const names = Object.keys({ ...first, ...second }) as LockEventName[];
   const listenerOf =
     <Name extends LockEventName>(name: Name): LockListener<Name> =>

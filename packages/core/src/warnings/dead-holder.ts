@@ -5,22 +5,22 @@ import type { ProviderNotice } from "../contract/provider.js";
 import { holdsOfProcess, isOfProcess } from "../holds/process-holds.js";
 import { delay } from "../time/delay.js";
 import type { StatusLookup } from "./status-lookup.js";
-import { silentThread } from "./threads.js";
+import { unresponsiveThread } from "./threads.js";
 
 /** Time for an in-flight grant to arrive, so that a new hold of this process is not mistaken for a dead one. */
-const answerTime = 250;
+const responseTimeoutMs = 250;
 
 /**
  * Resolves with a warning if a holder of the lock seems to have exited, which blocks the waiters until its lease
  * expires.
  */
-export async function deadHolder(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
+export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
   const { key, holders } = status;
   const warning = (holder: HolderStatus, who: string): ProviderNotice => {
     const message = `A call is waiting for "${key}", which is held by ${who}. The lock will be free ${whenFree(holder)}`;
     return { code: "DEAD_HOLDER", message, key };
   };
-  const dead = holders.find(({ owner }) => hasEnded(owner));
+  const dead = holders.find(({ owner }) => hasExited(owner));
   // A custom owner label may resemble `host:pid`, so first rule out that this process holds the lock under that label.
   if (dead && !holdsOfProcess(status).some(({ owner }) => owner === dead.owner)) {
     return warning(
@@ -28,15 +28,15 @@ export async function deadHolder(status: LockStatus, lookup: StatusLookup): Prom
       `"${dead.owner}", but no such process is running on this host. Unless it runs in another container, it has exited`,
     );
   }
-  const former = formerSelf(status);
-  if (former) {
-    await delay(answerTime, { background: true });
+  const predecessor = predecessorOf(status);
+  if (predecessor) {
+    await delay(responseTimeoutMs, { background: true });
     const later = await lookup.inspect(key);
-    const who = `"${former.owner}". That is this process's label, but not one of its locks, so an earlier process with the same label has exited`;
-    if (later && formerSelf(later)?.fencingToken === former.fencingToken) return warning(former, who);
+    const who = `"${predecessor.owner}". That is this process's label, but not one of its locks, so an earlier process with the same label has exited`;
+    if (later && predecessorOf(later)?.fencingToken === predecessor.fencingToken) return warning(predecessor, who);
   }
   for (const holder of holders) {
-    const thread = await silentThread(holder.owner);
+    const thread = await unresponsiveThread(holder.owner);
     const who = `worker thread ${thread} of this process, which does not respond. Unless it is busy, it has exited without calling release()`;
     if (thread !== undefined) return warning(holder, who);
   }
@@ -48,12 +48,12 @@ export async function deadHolder(status: LockStatus, lookup: StatusLookup): Prom
  * container and gets its predecessor's host name and PID. It also happens briefly while a grant for this process is in
  * flight.
  */
-function formerSelf({ key, holders }: LockStatus): HolderStatus | undefined {
+function predecessorOf({ key, holders }: LockStatus): HolderStatus | undefined {
   return holders.find((holder) => holder.owner === processLabel() && !isOfProcess(key, holder));
 }
 
 /** True if `owner` is a default `host:pid` label, and names a process on this machine that is no longer running. */
-function hasEnded(owner: string): boolean {
+function hasExited(owner: string): boolean {
   const [, host, pid] = /^(.+):(\d+)(?:\/\d+)?$/.exec(owner) ?? [];
   if (host !== hostname()) return false;
   try {

@@ -4,8 +4,8 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import { holdsOfProcess } from "../holds/process-holds.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { deadHolder } from "./dead-holder.js";
-import { longWait, selfDeadlock, suspiciousTime } from "./self-deadlock.js";
+import { deadHolderWarning } from "./dead-holder.js";
+import { longWaitMs, selfDeadlock, suspicionThresholdMs } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
 
 /**
@@ -23,11 +23,11 @@ export class LongWaitWarning {
     { background: true },
   );
   readonly #ownHoldsTimer = new DeadlineTimer(() => this.#checkOwnHolds(), { background: true });
-  #since = 0;
+  #waitingSince = 0;
   /** The holds of this process that have already caused a warning. */
-  readonly #told = new WeakSet<Hold>();
+  readonly #reportedHolds = new WeakSet<Hold>();
   /** The code of the last warning and the tokens of its holders, used to suppress duplicates. */
-  #reported = "";
+  #lastReport = "";
 
   constructor(holds: HoldRegistry, lookup: StatusLookup, request: LockRequest) {
     this.#holds = holds;
@@ -37,9 +37,9 @@ export class LongWaitWarning {
 
   /** Starts the timers. Call it when the lock was denied and a caller begins to wait. */
   start(): void {
-    this.#since = monotonicNow();
-    this.#lookupTimer.set(this.#since + longWait);
-    this.#ownHoldsTimer.set(this.#since + Math.min(longWait, 2 * this.#request.ttl));
+    this.#waitingSince = monotonicNow();
+    this.#lookupTimer.set(this.#waitingSince + longWaitMs);
+    this.#ownHoldsTimer.set(this.#waitingSince + Math.min(longWaitMs, 2 * this.#request.ttl));
   }
 
   stop(): void {
@@ -51,39 +51,43 @@ export class LongWaitWarning {
   #checkOwnHolds(): void {
     let wait = Number.POSITIVE_INFINITY;
     for (const hold of this.#holds.of(this.#request.key)) {
-      if (this.#told.has(hold)) continue;
-      const left = this.#timeLeft(hold);
-      if (left > 0) wait = Math.min(wait, left);
-      else {
-        this.#told.add(hold);
-        this.#holds.emitter.warn(selfDeadlock(hold, this.#waited));
+      if (this.#reportedHolds.has(hold)) continue;
+      const remainingMs = this.#timeUntilSuspect(hold);
+      if (remainingMs > 0) {
+        wait = Math.min(wait, remainingMs);
+      } else {
+        this.#reportedHolds.add(hold);
+        this.#holds.emitter.warn(selfDeadlock(hold, this.#waitedMs));
       }
     }
     this.#ownHoldsTimer.set(monotonicNow() + wait);
   }
 
-  get #waited(): number {
-    return monotonicNow() - this.#since;
+  get #waitedMs(): number {
+    return monotonicNow() - this.#waitingSince;
   }
 
   /** Returns the time left until waiting for this process's own hold counts as a likely deadlock. */
-  #timeLeft(hold: Hold): number {
-    return suspiciousTime(hold, this.#request.ttl) - Math.min(this.#waited, hold.heldFor);
+  #timeUntilSuspect(hold: Hold): number {
+    return suspicionThresholdMs(hold, this.#request.ttl) - Math.min(this.#waitedMs, hold.heldFor);
   }
 
   /**
    * Looks up the holder on the backend, to detect a dead holder or a hold of another `Locks` instance in this process.
    */
   async #checkHolder(): Promise<void> {
-    this.#lookupTimer.set(monotonicNow() + this.#waited);
+    this.#lookupTimer.set(monotonicNow() + this.#waitedMs);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
-    const elsewhere = holdsOfProcess(status).find((hold) => hold.context !== this.#holds && this.#timeLeft(hold) <= 0);
-    const notice = (await deadHolder(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waited));
+    const elsewhere = holdsOfProcess(status).find(
+      (hold) => hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
+    );
+    const notice =
+      (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waitedMs));
     // Warn only once about the same holders.
     const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
-    if (notice === undefined || reported === this.#reported) return;
-    this.#reported = reported;
+    if (notice === undefined || reported === this.#lastReport) return;
+    this.#lastReport = reported;
     this.#holds.emitter.warn(notice);
   }
 }

@@ -3,15 +3,15 @@ import type { ProviderNotice } from "../contract/provider.js";
 import type { Hold } from "../holds/hold.js";
 
 /** How long a caller waits before the holder is first looked up. The interval doubles after that. */
-export const longWait = 1_000;
+export const longWaitMs = 1_000;
 
 /**
  * Returns how long a call must have waited for a hold of its own process before a deadlock is suspected. A lock from
  * `acquire` is suspect early, because its `release()` may be missing. The threshold is twice the ttl for `withLock`,
  * which releases automatically, and in servers, where concurrent requests routinely wait for each other.
  */
-export function suspiciousTime({ isLent }: Hold, ttl: number): number {
-  return isLent && !isServer() ? Math.min(2 * ttl, longWait) : 2 * ttl;
+export function suspicionThresholdMs({ isLent }: Hold, ttl: number): number {
+  return isLent && !isServer() ? Math.min(2 * ttl, longWaitMs) : 2 * ttl;
 }
 
 function isServer(): boolean {

@@ -1,7 +1,7 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
-const most = 10;
+const maxInFlight = 10;
 
 /**
  * Looks up the holders of a lock for warnings. Lookups are best-effort: their concurrency is limited, and errors are
@@ -9,8 +9,8 @@ const most = 10;
  */
 export class StatusLookup {
   readonly #provider: LockProvider;
-  #running = 0;
-  #closed = false;
+  #inFlight = 0;
+  #isClosed = false;
 
   constructor(provider: LockProvider) {
     this.#provider = provider;
@@ -21,17 +21,17 @@ export class StatusLookup {
    * rejects.
    */
   async inspect(key: string): Promise<LockStatus | undefined> {
-    if (this.#running >= most || this.#closed) return undefined;
-    this.#running += 1;
+    if (this.#inFlight >= maxInFlight || this.#isClosed) return undefined;
+    this.#inFlight += 1;
     // Errors can be ignored, because a waiter learns of a backend failure from its own requests.
-    const ask = async () => this.#provider.inspect?.(key, { holdersOnly: true });
-    const status = await ask().catch(() => undefined);
-    this.#running -= 1;
+    const lookUp = async () => this.#provider.inspect?.(key, { holdersOnly: true });
+    const status = await lookUp().catch(() => undefined);
+    this.#inFlight -= 1;
     return status;
   }
 
   /** Makes every later `inspect` resolve with `undefined`. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
   }
 }

@@ -8,7 +8,7 @@ const name = "dlock.threads";
  * A thread that is busy for longer than this misses the ping although it still holds its lock. The warning mentions
  * that.
  */
-const answerTime = 500;
+const responseTimeoutMs = 500;
 
 let channel: BroadcastChannel | undefined;
 
@@ -27,21 +27,21 @@ export function answerThreads(): void {
  * If `owner` is the label of another worker thread of this process, pings that thread and resolves with its ID if it
  * does not reply. A terminated worker never releases its locks.
  */
-export async function silentThread(owner: string): Promise<number | undefined> {
-  const [ofProcess, number] = owner.split("/");
+export async function unresponsiveThread(owner: string): Promise<number | undefined> {
+  const [processPart, number] = owner.split("/");
   const thread = Number(number);
-  if (ofProcess !== processLabel().split("/")[0] || number === undefined || thread === threadId) return undefined;
-  const asking = new BroadcastChannel(name);
+  if (processPart !== processLabel().split("/")[0] || number === undefined || thread === threadId) return undefined;
+  const pingChannel = new BroadcastChannel(name);
   try {
-    const answer = new Promise<undefined>((resolve) => {
-      asking.onmessage = (event) => {
+    const reply = new Promise<undefined>((resolve) => {
+      pingChannel.onmessage = (event) => {
         if ((event as { data?: unknown }).data === `${thread} runs`) resolve(undefined);
       };
     });
-    asking.unref();
-    asking.postMessage(thread);
-    return await Promise.race([answer, delay(answerTime, { background: true }).then(() => thread)]);
+    pingChannel.unref();
+    pingChannel.postMessage(thread);
+    return await Promise.race([reply, delay(responseTimeoutMs, { background: true }).then(() => thread)]);
   } finally {
-    asking.close();
+    pingChannel.close();
   }
 }

@@ -2,12 +2,12 @@ import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { LeaseClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { MigrationClaim } from "./migration-claim.js";
-import type { MigrationTerms } from "./migration-terms.js";
+import type { MigrationState } from "./migration-terms.js";
 
 /** A migration claim for two lease-based backends. Core calls `renew`, which renews both leases. */
 export class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
-  constructor(terms: MigrationTerms, request: ClaimRequest) {
-    super(terms, request, { renewsHere: false });
+  constructor(state: MigrationState, request: ClaimRequest) {
+    super(state, request, { renewsLeases: false });
   }
 
   get ttl(): number | undefined {

@@ -5,7 +5,7 @@ import type { LockProvider } from "../../contract/provider.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
-import { endingMethods } from "../end-parts.js";
+import { forcedReleaseMethods } from "../end-parts.js";
 import { listMembers } from "../list-members.js";
 import { LeaseMigrationClaim } from "./lease-migration-claim.js";
 import { SessionMigrationClaim } from "./session-migration-claim.js";
@@ -53,26 +53,26 @@ export function migrate({ from, to, names }: Migration): LockProvider {
     order: "none",
   };
   const raisesTokens = sides.every(canRaise);
-  const promised: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
-  const terms = { sides, secondFailed: false, raisesTokens };
+  const effectiveGuarantees: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
+  const state = { sides, isSecondDown: false, raisesTokens };
   const inspect: LockProvider["inspect"] = async (key, options) =>
-    merge(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
+    mergeStatuses(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
   const forceRelease = async (key: string) =>
     (await Promise.all(sides.map(async (side) => side.forceRelease?.(key)))).includes(true);
   return {
-    guarantees: promised,
+    guarantees: effectiveGuarantees,
     capacityFor: (key) => smallestCapacity(sides, key),
     claim(request) {
-      checkRequest(promised, request);
-      const Claim = promised.alive === "lease" ? LeaseMigrationClaim : SessionMigrationClaim;
-      return new Claim(terms, request);
+      checkRequest(effectiveGuarantees, request);
+      const Claim = effectiveGuarantees.alive === "lease" ? LeaseMigrationClaim : SessionMigrationClaim;
+      return new Claim(state, request);
     },
     ...(sides.every((side) => side.inspect) && { inspect }),
     ...(sides.every((side) => side.inspect && side.list) && {
       list: (pattern) => listMembers(sides, pattern, inspect),
     }),
     ...(sides.every((side) => side.forceRelease) && { forceRelease }),
-    ...endingMethods(sides, (key) =>
+    ...forcedReleaseMethods(sides, (key) =>
       Promise.all(sides.map(async (provider) => ({ provider, status: await provider.inspect?.(key) }))),
     ),
     async connect() {
@@ -85,18 +85,18 @@ export function migrate({ from, to, names }: Migration): LockProvider {
  * Merges the statuses of both backends. A hold on both appears once, with the larger token, which is the token that its
  * holder received. Claims that hold only the first backend come last, because they may still be waiting for the second.
  */
-function merge(key: string, statuses: readonly (LockStatus | undefined)[]): LockStatus {
+function mergeStatuses(key: string, statuses: readonly (LockStatus | undefined)[]): LockStatus {
   // One owner's holds have the same order on both backends, so sorting by token pairs them up.
   const [first = [], second = []] = statuses.map((status) => status?.holders.toSorted(byToken));
   const others = [...first];
   const holders = second.map((holder) => {
-    const place = others.findIndex(({ owner }) => owner === holder.owner);
-    const [same = holder] = place < 0 ? [] : others.splice(place, 1);
+    const index = others.findIndex(({ owner }) => owner === holder.owner);
+    const [same = holder] = index < 0 ? [] : others.splice(index, 1);
     return same.fencingToken > holder.fencingToken ? same : holder;
   });
   return { key, holders: [...holders, ...others], waiters: statuses.flatMap((status) => status?.waiters ?? []) };
 }
 
-function byToken(one: HolderStatus, other: HolderStatus): number {
-  return one.fencingToken < other.fencingToken ? -1 : 1;
+function byToken(a: HolderStatus, b: HolderStatus): number {
+  return a.fencingToken < b.fencingToken ? -1 : 1;
 }

@@ -7,10 +7,10 @@ import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
-import type { MigrationTerms, Pair } from "./migration-terms.js";
+import type { MigrationState, Pair } from "./migration-terms.js";
 
 /** The maximum timeout for one renewal, raise or release request. */
-const longestCallTimeout = 4_000;
+const maxCallTimeoutMs = 4_000;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
 export abstract class MigrationClaim {
@@ -18,19 +18,19 @@ export abstract class MigrationClaim {
   readonly request: ClaimRequest;
   readonly #lost = new AbortController();
   readonly lost: Signal = this.#lost.signal;
-  readonly #terms: MigrationTerms;
-  readonly #renewsHere: boolean;
+  readonly #state: MigrationState;
+  readonly #renewsLeases: boolean;
   /** The pending releases of claims that were replaced. */
-  readonly #leaving = new Set<Promise<unknown>>();
+  readonly #pendingReleases = new Set<Promise<unknown>>();
   #claims: Pair<MemberClaim>;
   /** True while the lock is held on both backends and the caller has received the token. */
-  #complete = false;
+  #isComplete = false;
   /**
    * True if this claim acquired the first backend and then could not reach the second. It is tracked per claim as well
    * as per migration, because another key may succeed on a different server and clear the shared flag.
    */
-  #secondFailed = false;
-  #released = false;
+  #isSecondDown = false;
+  #isReleased = false;
   #wake: () => void = () => {};
   #holder: string | undefined;
 
@@ -38,13 +38,13 @@ export abstract class MigrationClaim {
    * With `renewsLeases`, this claim keeps renewing leases after `tryAcquire` resolves, because core does not renew a
    * session claim.
    */
-  constructor(terms: MigrationTerms, request: ClaimRequest, { renewsHere }: { readonly renewsHere: boolean }) {
+  constructor(state: MigrationState, request: ClaimRequest, { renewsLeases }: { readonly renewsLeases: boolean }) {
     this.request = request;
-    this.#terms = terms;
-    this.#renewsHere = renewsHere;
-    this.#claims = [this.#makeClaim(0), this.#makeClaim(1)];
-    const raise = (floor: FencingToken) => this.#all((claim) => claim.raise(floor));
-    if (terms.raisesTokens) this.raise = raise;
+    this.#state = state;
+    this.#renewsLeases = renewsLeases;
+    this.#claims = [this.#createClaim(0), this.#createClaim(1)];
+    const raise = (floor: FencingToken) => this.#sendToBoth((claim) => claim.raise(floor));
+    if (state.raisesTokens) this.raise = raise;
   }
 
   get holder(): string | undefined {
@@ -64,23 +64,23 @@ export abstract class MigrationClaim {
   }
 
   async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
-    if (this.#released) return undefined;
-    this.#replace((claim) => claim.sessionOver);
+    if (this.#isReleased) return undefined;
+    this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
     const [first, second] = claims;
-    await this.#take(claims, deadline);
-    if (first.token === undefined || second.token === undefined) return this.#refused(claims, deadline);
+    await this.#acquireBoth(claims, deadline);
+    if (first.token === undefined || second.token === undefined) return this.#handleDenial(claims, deadline);
     const token = first.token > second.token ? first.token : second.token;
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
     const raised = await Promise.all(claims.map((claim) => claim.raise(token)));
-    if (this.#released) return undefined;
+    if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
       return undefined;
     }
-    if (!this.#renewsHere) for (const claim of claims) claim.stopRenewing();
-    this.#complete = true;
+    if (!this.#renewsLeases) for (const claim of claims) claim.stopRenewing();
+    this.#isComplete = true;
     return token;
   }
 
@@ -88,9 +88,9 @@ export abstract class MigrationClaim {
     const [first, second] = this.#claims;
     const waiting = first.token === undefined ? first : second;
     // Do not wait if there is no pending attempt to wait for, or if the state of either hold calls for a new attempt.
-    const isWorthACall =
-      !waiting.hasAttempted || waiting.sessionOver || (waiting === second && (!first.certain || second.certain));
-    if (isWorthACall) return;
+    const shouldRetryNow =
+      !waiting.hasAttempted || waiting.isSessionOver || (waiting === second && (!first.isCertain || second.isCertain));
+    if (shouldRetryNow) return;
     const wait = new AbortController();
     this.#wake = () => wait.abort();
     const stop = onAbort(signal, this.#wake);
@@ -102,50 +102,50 @@ export abstract class MigrationClaim {
   }
 
   async release(): Promise<void> {
-    this.#released = true;
+    this.#isReleased = true;
     this.#wake();
-    const failures = await Promise.all([...this.#claims.map((claim) => claim.giveUp()), ...this.#leaving]);
+    const failures = await Promise.all([...this.#claims.map((claim) => claim.release()), ...this.#pendingReleases]);
     const failure = failures.find((reason) => reason !== undefined);
     if (failure !== undefined) throw asLockError(failure, this.request.key);
   }
 
   protected renewAll(ttl: number): Promise<boolean> {
-    return this.#all((claim) => claim.renew(ttl));
+    return this.#sendToBoth((claim) => claim.renew(ttl));
   }
 
   /**
    * Acquires the first backend, then the second. If both are already held, confirms them in parallel, in a single round
    * trip.
    */
-  async #take([first, second]: Pair<MemberClaim>, deadline: number): Promise<void> {
-    if (this.#secondFailed || (this.#terms.secondFailed && first.token === undefined)) {
-      await this.#reachSecond(deadline);
+  async #acquireBoth([first, second]: Pair<MemberClaim>, deadline: number): Promise<void> {
+    if (this.#isSecondDown || (this.#state.isSecondDown && first.token === undefined)) {
+      await this.#probeSecond(deadline);
     }
-    if (this.#released) return;
+    if (this.#isReleased) return;
     let secondFailed = false;
     try {
       if (first.token !== undefined && second.token !== undefined) {
         // Core keeps renewing a complete lease hold even if one backend fails to respond now, so do not renew it here
         // too.
-        const keepAlive = this.#renewsHere || !this.#complete;
-        const takes = await Promise.allSettled([
-          first.take(deadline, { keepAlive }),
-          second.take(deadline, { keepAlive }),
+        const keepAlive = this.#renewsLeases || !this.#isComplete;
+        const results = await Promise.allSettled([
+          first.tryAcquire(deadline, { keepAlive }),
+          second.tryAcquire(deadline, { keepAlive }),
         ]);
-        secondFailed = !this.#complete && takes[1].status === "rejected";
-        for (const take of takes) if (take.status === "rejected") throw take.reason;
-      } else if ((await first.take(deadline)) !== undefined && !this.#released) {
+        secondFailed = !this.#isComplete && results[1].status === "rejected";
+        for (const result of results) if (result.status === "rejected") throw result.reason;
+      } else if ((await first.tryAcquire(deadline)) !== undefined && !this.#isReleased) {
         secondFailed = true;
-        await second.take(deadline);
+        await second.tryAcquire(deadline);
         secondFailed = false;
       }
     } catch (error) {
       if (secondFailed) {
         // A claim that cannot get both backends must not block other clients on the first.
-        this.#terms.secondFailed = true;
-        this.#secondFailed = true;
+        this.#state.isSecondDown = true;
+        this.#isSecondDown = true;
         this.#replace(() => true);
-      } else if (!this.#complete && first.deadline <= monotonicNow()) {
+      } else if (!this.#isComplete && first.deadline <= monotonicNow()) {
         // Holding only the second backend would deadlock with a client that holds the first and waits for the second.
         this.#replace((claim) => claim === second);
       }
@@ -158,51 +158,51 @@ export abstract class MigrationClaim {
    * Rejects if the second backend is unreachable, so that the first is not locked for nothing. Non-retryable errors are
    * ignored here: if they affect locking, the attempt itself reports them.
    */
-  async #reachSecond(deadline: number): Promise<void> {
+  async #probeSecond(deadline: number): Promise<void> {
     const { key } = this.request;
-    const [, second] = this.#terms.sides;
-    const late = () =>
+    const [, second] = this.#state.sides;
+    const timeoutError = () =>
       new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
-    const look = async () => second.inspect?.(key, { holdersOnly: true });
-    await withDeadline(look, deadline, late, { background: false }).catch((error: unknown) => {
+    const probe = async () => second.inspect?.(key, { holdersOnly: true });
+    await withDeadline(probe, deadline, timeoutError, { background: false }).catch((error: unknown) => {
       if (isRetryable(error)) throw error;
     });
-    this.#terms.secondFailed = false;
-    this.#secondFailed = false;
+    this.#state.isSecondDown = false;
+    this.#isSecondDown = false;
   }
 
-  async #refused(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
-    this.#complete = false;
+  async #handleDenial(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
+    this.#isComplete = false;
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
-    if (this.request.join || this.#released) return undefined;
+    if (this.request.join || this.#isReleased) return undefined;
     this.#replace((claim) => claims.includes(claim));
-    await settledWithin(Math.max(1, deadline - monotonicNow()), [...this.#leaving]);
+    await settledWithin(Math.max(1, deadline - monotonicNow()), [...this.#pendingReleases]);
     return undefined;
   }
 
   /** Releases each used claim that matches the predicate, and replaces it with a new claim. */
-  #replace(which: (claim: MemberClaim) => boolean): void {
-    if (this.#released) return;
-    const renewed = this.#claims.map((claim, side) => {
-      if (!claim.used || !which(claim)) return claim;
-      this.#complete = false;
-      const leaving: Promise<unknown> = claim.giveUp().then((failure) => {
-        this.#leaving.delete(leaving);
+  #replace(predicate: (claim: MemberClaim) => boolean): void {
+    if (this.#isReleased) return;
+    const replaced = this.#claims.map((claim, side) => {
+      if (!claim.isUsed || !predicate(claim)) return claim;
+      this.#isComplete = false;
+      const pendingRelease: Promise<unknown> = claim.release().then((failure) => {
+        this.#pendingReleases.delete(pendingRelease);
         return failure;
       });
-      this.#leaving.add(leaving);
-      return this.#makeClaim(side as 0 | 1);
+      this.#pendingReleases.add(pendingRelease);
+      return this.#createClaim(side as 0 | 1);
     });
-    this.#claims = renewed as unknown as Pair<MemberClaim>; // `map` preserves the length.
+    this.#claims = replaced as unknown as Pair<MemberClaim>; // `map` preserves the length.
   }
 
-  #makeClaim(side: 0 | 1): MemberClaim {
-    const callTimeout = Math.min(longestCallTimeout, this.request.ttl);
-    const claim: MemberClaim = new MemberClaim(newClaim(this.#terms.sides[side], this.request), this.request, {
-      callTimeout,
-      onDoubt: (reason) => {
+  #createClaim(side: 0 | 1): MemberClaim {
+    const callTimeoutMs = Math.min(maxCallTimeoutMs, this.request.ttl);
+    const claim: MemberClaim = new MemberClaim(newClaim(this.#state.sides[side], this.request), this.request, {
+      callTimeoutMs,
+      onUncertain: (reason) => {
         if (!this.#claims.includes(claim)) return;
-        if (this.#complete) this.#lost.abort(reason);
+        if (this.#isComplete) this.#lost.abort(reason);
         else this.#wake();
       },
     });
@@ -210,16 +210,16 @@ export abstract class MigrationClaim {
   }
 
   /** Sends a request to both backends. Resolves with false as soon as either of them does. */
-  async #all(ask: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
-    if (this.#released || !this.#complete) return false;
+  async #sendToBoth(send: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
+    if (this.#isReleased || !this.#isComplete) return false;
     const refusal = new LockBackendError("refused");
     try {
       await Promise.all(
         this.#claims.map(async (claim) => {
-          if (!(await ask(claim))) throw refusal;
+          if (!(await send(claim))) throw refusal;
         }),
       );
-      return !this.#released;
+      return !this.#isReleased;
     } catch (error) {
       if (error === refusal) return false;
       throw error;

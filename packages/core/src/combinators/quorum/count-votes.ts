@@ -10,14 +10,14 @@ export interface VoteCount {
 }
 
 /** Allows for one iteration of a busy event loop. */
-const grace = 5;
+const graceMarginMs = 5;
 
 /**
  * Call this when a majority has just responded to requests sent at `since`. Returns the monotonic time until which to
  * wait for the slower members: as long again as the majority took, plus a small margin.
  */
-export function endOfGrace(since: number): number {
-  return monotonicNow() * 2 - since + grace;
+export function graceDeadline(since: number): number {
+  return monotonicNow() * 2 - since + graceMarginMs;
 }
 
 /**
@@ -33,35 +33,35 @@ export function countVotes(
   return new Promise((resolve) => {
     const counts = { yes: 0, no: 0 };
     const failed = new Map<number, unknown>();
-    const silent = new Set(votes.keys());
-    let settled = false;
+    const pending = new Set(votes.keys());
+    let isDecided = false;
     const end = (): void => {
       timer.clear();
-      for (const index of silent) failed.set(index, new Error("no answer yet"));
+      for (const index of pending) failed.set(index, new Error("no answer yet"));
       // Return copies, because late responses still update the originals.
-      resolve({ ...counts, failed: new Map([...failed].sort(([one], [other]) => one - other)) });
+      resolve({ ...counts, failed: new Map([...failed].sort(([a], [b]) => a - b)) });
     };
     const timer = new DeadlineTimer(end, { background: false });
     const check = (): void => {
-      if (silent.size === 0) end();
-      else if (!settled && (counts.yes >= needed || counts.no > votes.length - needed)) {
-        settled = true;
-        timer.set(endOfGrace(since));
+      if (pending.size === 0) end();
+      else if (!isDecided && (counts.yes >= needed || counts.no > votes.length - needed)) {
+        isDecided = true;
+        timer.set(graceDeadline(since));
       }
     };
     for (const [index, vote] of votes.entries()) {
-      const answered = (): void => {
-        silent.delete(index);
+      const onResponse = (): void => {
+        pending.delete(index);
         check();
       };
       vote.then(
         (yes) => {
           counts[yes ? "yes" : "no"] += 1;
-          answered();
+          onResponse();
         },
         (error: unknown) => {
           failed.set(index, error);
-          answered();
+          onResponse();
         },
       );
     }

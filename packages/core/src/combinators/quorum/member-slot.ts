@@ -4,14 +4,14 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import { asLockError, LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { withDeadline } from "../../time/with-deadline.js";
-import { MemberClaim, type MemberClaimTerms, newClaim } from "../member-claim.js";
+import { MemberClaim, type MemberClaimOptions, newClaim } from "../member-claim.js";
 import type { QuorumMember } from "./quorum-members.js";
 
 /**
  * A member with this many unconfirmed releases gets no new attempt, because each release is retried for several
  * seconds.
  */
-const mostLeaving = 3;
+const maxPendingReleases = 3;
 /** Caught in `join`, so it never reaches a caller. */
 const tooLate = new Error("too late");
 
@@ -21,22 +21,27 @@ const tooLate = new Error("too late");
  */
 export class MemberSlot {
   readonly name: string;
-  readonly #makeClaim: (claim?: Claim) => MemberClaim;
+  readonly #createClaim: (claim?: Claim) => MemberClaim;
   readonly #key: string;
   /** Earlier claims that are still being released, keyed by the promise of that release. */
-  readonly #leaving = new Map<Promise<unknown>, MemberClaim>();
+  readonly #pendingReleases = new Map<Promise<unknown>, MemberClaim>();
   #claim: MemberClaim;
-  #closed = false;
+  #isClosed = false;
 
   /**
    * `request` returns the request with its current ttl. `first` is an existing claim to start with, instead of a new
    * one.
    */
-  constructor({ name, provider }: QuorumMember, request: () => ClaimRequest, terms: MemberClaimTerms, first?: Claim) {
+  constructor(
+    { name, provider }: QuorumMember,
+    request: () => ClaimRequest,
+    options: MemberClaimOptions,
+    first?: Claim,
+  ) {
     this.name = name;
     this.#key = request().key;
-    this.#makeClaim = (claim = newClaim(provider, request())) => new MemberClaim(claim, request(), terms);
-    this.#claim = this.#makeClaim(first);
+    this.#createClaim = (claim = newClaim(provider, request())) => new MemberClaim(claim, request(), options);
+    this.#claim = this.#createClaim(first);
   }
 
   get claim(): MemberClaim {
@@ -44,22 +49,23 @@ export class MemberSlot {
   }
 
   /** True if the member has granted the lock to the current claim. */
-  get held(): boolean {
+  get isHeld(): boolean {
     return this.#claim.token !== undefined;
   }
 
   /** True if the current claim is unused and no release is pending. */
-  get empty(): boolean {
-    return !this.#claim.used && this.#leaving.size === 0;
+  get isEmpty(): boolean {
+    return !this.#claim.isUsed && this.#pendingReleases.size === 0;
   }
 
   /** Attempts to acquire the lock on the member. Resolves with true if the member grants it. */
-  async ask(limit: number): Promise<boolean> {
-    const granted = this.#leaving.size < mostLeaving && (await this.#claim.take(limit)) !== undefined;
-    if (granted || this.#leaving.size === 0) return granted;
+  async tryAcquire(deadline: number): Promise<boolean> {
+    const granted =
+      this.#pendingReleases.size < maxPendingReleases && (await this.#claim.tryAcquire(deadline)) !== undefined;
+    if (granted || this.#pendingReleases.size === 0) return granted;
     // One of this slot's own earlier claims may be what blocks the lock, so report a failure instead of contention.
-    const [why] = [...this.#leaving.values()].flatMap((claim) => claim.releaseFailure ?? []);
-    const reason = why === undefined ? "" : `: ${messageOf(why)}`;
+    const [failure] = [...this.#pendingReleases.values()].flatMap((claim) => claim.releaseFailure ?? []);
+    const reason = failure === undefined ? "" : `: ${messageOf(failure)}`;
     const message = `has not confirmed yet that an earlier claim to "${this.#key}" is gone${reason}`;
     throw new LockBackendError(message, { key: this.#key, retryable: true });
   }
@@ -68,20 +74,20 @@ export class MemberSlot {
    * Resolves with true if the member still holds the lock with the same token. A different token means that another
    * client may have held the lock in between.
    */
-  prove(limit: number, keepAlive: boolean): Promise<boolean> {
+  confirm(deadline: number, keepAlive: boolean): Promise<boolean> {
     const claim = this.#claim;
     const before = claim.token;
-    return this.#orReplace(claim, async () => (await claim.take(limit, { keepAlive })) === before);
+    return this.#sendOrReplace(claim, async () => (await claim.tryAcquire(deadline, { keepAlive })) === before);
   }
 
   renew(ttl: number): Promise<boolean> {
     const claim = this.#claim;
-    return this.#orReplace(claim, () => claim.renew(ttl));
+    return this.#sendOrReplace(claim, () => claim.renew(ttl));
   }
 
   raise(floor: FencingToken): Promise<boolean> {
     const claim = this.#claim;
-    return this.#orReplace(claim, () => claim.raise(floor));
+    return this.#sendOrReplace(claim, () => claim.raise(floor));
   }
 
   /**
@@ -89,44 +95,45 @@ export class MemberSlot {
    * Otherwise it releases the attempt. It also releases a grant whose token is larger than the hold's, because
    * `inspect` would report that token instead. Never rejects.
    */
-  async join(answer: Promise<FencingToken | undefined>, token: FencingToken, until: number): Promise<void> {
+  async join(response: Promise<FencingToken | undefined>, token: FencingToken, deadline: number): Promise<void> {
     const claim = this.#claim;
     const joined = async (): Promise<boolean> => {
-      const given = await withDeadline(
-        () => answer,
-        until,
+      const grantedToken = await withDeadline(
+        () => response,
+        deadline,
         () => tooLate,
         { background: true },
       );
-      return given !== undefined && given <= token && (await claim.raise(token));
+      return grantedToken !== undefined && grantedToken <= token && (await claim.raise(token));
     };
-    await this.#orReplace(claim, joined).catch(() => this.replace(claim));
+    await this.#sendOrReplace(claim, joined).catch(() => this.replace(claim));
   }
 
   /** Makes a new attempt to add the member to a hold that already has a majority. Never rejects. */
-  async fill(token: FencingToken, limit: number, keepAlive: boolean): Promise<void> {
+  async rejoin(token: FencingToken, deadline: number, keepAlive: boolean): Promise<void> {
     // The unused claim was created when its predecessor was released, and the ttl may have changed since then.
-    void this.#claim.giveUp();
-    const claim = this.#makeClaim();
+    void this.#claim.release();
+    const claim = this.#createClaim();
     this.#claim = claim;
-    const joined = async () => (await claim.take(limit, { keepAlive })) !== undefined && (await claim.raise(token));
-    await this.#orReplace(claim, joined).catch(() => this.replace(claim));
+    const joined = async () =>
+      (await claim.tryAcquire(deadline, { keepAlive })) !== undefined && (await claim.raise(token));
+    await this.#sendOrReplace(claim, joined).catch(() => this.replace(claim));
   }
 
   /** Releases the claim and replaces it with a new one. Does nothing if the claim is unused or was already replaced. */
   replace(claim: MemberClaim = this.#claim): void {
-    if (this.#closed || this.#claim !== claim || !claim.used) return;
-    const leaving: Promise<unknown> = claim.giveUp().then((failure) => {
-      this.#leaving.delete(leaving);
+    if (this.#isClosed || this.#claim !== claim || !claim.isUsed) return;
+    const pendingRelease: Promise<unknown> = claim.release().then((failure) => {
+      this.#pendingReleases.delete(pendingRelease);
       return failure;
     });
-    this.#leaving.set(leaving, claim);
-    this.#claim = this.#makeClaim();
+    this.#pendingReleases.set(pendingRelease, claim);
+    this.#claim = this.#createClaim();
   }
 
   /** Returns a promise for each earlier claim, which resolves when its release has finished or timed out. */
-  left(): readonly Promise<unknown>[] {
-    return [...this.#leaving.keys()];
+  pendingReleases(): readonly Promise<unknown>[] {
+    return [...this.#pendingReleases.keys()];
   }
 
   /**
@@ -134,14 +141,14 @@ export class MemberSlot {
    * the background.
    */
   async close(): Promise<void> {
-    this.#closed = true;
-    const failures = await Promise.all([this.#claim.giveUp(), ...this.#leaving.keys()]);
+    this.#isClosed = true;
+    const failures = await Promise.all([this.#claim.release(), ...this.#pendingReleases.keys()]);
     const failure = failures.find((reason) => reason !== undefined);
     if (failure !== undefined) throw asLockError(failure, this.#key);
   }
 
-  async #orReplace(claim: MemberClaim, ask: () => Promise<boolean>): Promise<boolean> {
-    const granted = await ask();
+  async #sendOrReplace(claim: MemberClaim, send: () => Promise<boolean>): Promise<boolean> {
+    const granted = await send();
     // A revoked claim is kept, so that it excludes other clients until the holder has learned of the revocation.
     if (!granted && !claim.claim.revoked) this.replace(claim);
     // Responses can arrive out of order: a later request may already have found the claim gone and replaced it.

@@ -4,7 +4,7 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
 import { afterAnswers, invoke } from "../../time/with-deadline.js";
-import { endOfGrace } from "./count-votes.js";
+import { graceDeadline } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
 
 /**
@@ -33,27 +33,27 @@ export function tokenToPropose(claims: readonly Claim[], needed: number): Fencin
  */
 export class Proposal {
   readonly attempts: SentAttempt[] = [];
-  readonly asked: Instant = new Instant();
+  readonly sent: Instant = new Instant();
   /** The monotonic time until which slower members may still join the majority's hold. */
   #joinUntil = 0;
   readonly #needed: number;
-  readonly #onTrouble: () => void;
+  readonly #onFallback: () => void;
   // The holder may have blocked the event loop briefly, so process responses that have already arrived before timing
   // out.
-  readonly #timer = new DeadlineTimer(() => afterAnswers(Number.NEGATIVE_INFINITY, this.#timedOut), {
+  readonly #timer = new DeadlineTimer(() => afterAnswers(Number.NEGATIVE_INFINITY, this.#onTimeout), {
     background: true,
   });
   /** The number of requests that are awaiting a response. */
-  #open = 0;
+  #inFlight = 0;
   /** Resolves the pending `acquire` or `release`. */
   #settle: (agreed: boolean) => void = () => {};
-  #released = false;
-  #ended = false;
+  #isReleased = false;
+  #hasEnded = false;
 
   /** `onFallback` is called when the fast path cannot continue. It must call `transferTo`. */
-  constructor(needed: number, onTrouble: () => void) {
+  constructor(needed: number, onFallback: () => void) {
     this.#needed = needed;
-    this.#onTrouble = onTrouble;
+    this.#onFallback = onFallback;
   }
 
   /**
@@ -65,35 +65,35 @@ export class Proposal {
     let granted = 0;
     for (const claim of claims) {
       const answer = invoke(() => claim.tryAcquire(deadline, token));
-      const attempt: SentAttempt = { claim, answer, asked: this.asked, deadline, token: undefined };
+      const attempt: SentAttempt = { claim, answer, asked: this.sent, deadline, token: undefined };
       this.attempts.push(attempt);
-      answer.then((given) => {
-        if (this.#ended) return;
-        attempt.token = given;
+      answer.then((grantedToken) => {
+        if (this.#hasEnded) return;
+        attempt.token = grantedToken;
         // After a release, the token no longer matters: a released claim undoes a late grant on its own.
-        if (given !== token && !this.#released) return this.#onTrouble();
-        this.#answered();
+        if (grantedToken !== token && !this.#isReleased) return this.#onFallback();
+        this.#recordResponse();
         granted += 1;
         if (granted !== this.#needed) return;
-        this.#joinUntil = Math.min(endOfGrace(this.asked.at), deadline);
-        if (this.#open > 0) this.#timer.set(this.#joinUntil);
+        this.#joinUntil = Math.min(graceDeadline(this.sent.at), deadline);
+        if (this.#inFlight > 0) this.#timer.set(this.#joinUntil);
         this.#settle(true);
-      }, this.#failed);
+      }, this.#onFailure);
     }
     return outcome;
   }
 
   /** Resolves with true once a majority has confirmed the release, or with false if the proposal ends first. */
   release(deadline: number): Promise<boolean> {
-    this.#released = true;
+    this.#isReleased = true;
     const outcome = this.#begin(this.attempts.length, deadline);
     let freed = 0;
     const confirmed = (): void => {
-      this.#answered();
+      this.#recordResponse();
       freed += 1;
       if (freed === this.#needed) this.#settle(true);
     };
-    for (const { claim } of this.attempts) invoke(() => claim.release()).then(confirmed, this.#failed);
+    for (const { claim } of this.attempts) invoke(() => claim.release()).then(confirmed, this.#onFailure);
     return outcome;
   }
 
@@ -101,15 +101,15 @@ export class Proposal {
    * Ends the proposal, hands each attempt to its member's slot, and returns the attempts' votes. `token` is the hold's
    * token, or `undefined` if the lock is not held.
    */
-  leaveTo(slots: readonly MemberSlot[], token: FencingToken | undefined): readonly Promise<boolean>[] {
-    this.#ended = true;
+  transferTo(slots: readonly MemberSlot[], token: FencingToken | undefined): readonly Promise<boolean>[] {
+    this.#hasEnded = true;
     this.#timer.clear();
     this.#settle(false);
     return this.attempts.map((attempt, index) => {
       const slot = slots[index] as MemberSlot; // There is one slot per member.
-      const answer = slot.claim.adopt(attempt, token === undefined);
-      if (token !== undefined) void slot.join(answer, token, this.#joinUntil);
-      const vote = answer.then((given) => given !== undefined);
+      const response = slot.claim.adopt(attempt, token === undefined);
+      if (token !== undefined) void slot.join(response, token, this.#joinUntil);
+      const vote = response.then((grantedToken) => grantedToken !== undefined);
       // Once a majority has decided, nothing awaits the votes. Prevent an unhandled rejection.
       vote.catch(() => {});
       return vote;
@@ -117,23 +117,23 @@ export class Proposal {
   }
 
   #begin(calls: number, deadline: number): Promise<boolean> {
-    this.#open += calls;
+    this.#inFlight += calls;
     this.#timer.set(deadline);
     return new Promise((resolve) => {
       this.#settle = resolve;
     });
   }
 
-  #answered(): void {
-    this.#open -= 1;
-    if (this.#open === 0) this.#timer.clear();
+  #recordResponse(): void {
+    this.#inFlight -= 1;
+    if (this.#inFlight === 0) this.#timer.clear();
   }
 
-  readonly #failed = (): void => {
-    if (!this.#ended) this.#onTrouble();
+  readonly #onFailure = (): void => {
+    if (!this.#hasEnded) this.#onFallback();
   };
 
-  readonly #timedOut = (): void => {
-    if (this.#open > 0) this.#failed();
+  readonly #onTimeout = (): void => {
+    if (this.#inFlight > 0) this.#onFailure();
   };
 }

@@ -25,33 +25,35 @@ export interface QuorumMembers {
  * Returns true if at least a tenth of a lease requested at `sentAt` remains, after allowing 1% plus 2 ms for clock
  * drift.
  */
-export function lastsLongEnough(askedAt: number, ttl: number): boolean {
-  return askedAt + ttl * 0.99 - 2 - monotonicNow() >= ttl / 10;
+export function lastsLongEnough(sentAt: number, ttl: number): boolean {
+  return sentAt + ttl * 0.99 - 2 - monotonicNow() >= ttl / 10;
 }
 
 /** Returns the owner that a majority of the members reports as the holder, if there is one. */
-export function majorityHolder(told: readonly (string | undefined)[], needed: number): string | undefined {
-  return told.find((one) => one !== undefined && told.filter((other) => other === one).length >= needed);
+export function majorityHolder(owners: readonly (string | undefined)[], needed: number): string | undefined {
+  return owners.find(
+    (owner) => owner !== undefined && owners.filter((reported) => reported === owner).length >= needed,
+  );
 }
 
 /**
  * Creates the error for a request to which too few members responded. `failed` maps an index in `members` to that
  * member's error.
  */
-export function noMajority(
-  asked: readonly Pick<QuorumMember, "name">[],
+export function noMajorityError(
+  members: readonly Pick<QuorumMember, "name">[],
   needed: number,
   failed: ReadonlyMap<number, unknown>,
   key?: string,
 ): LockBackendError {
-  const silent = [...failed].map(([index, error]) => `${asked[index]?.name} (${messageOf(error)})`);
+  const failures = [...failed].map(([index, error]) => `${members[index]?.name} (${messageOf(error)})`);
   const about = key === undefined ? "" : ` about "${key}"`;
-  const message = `${asked.length - failed.size} of ${asked.length} members answered${about}, ${needed} are needed; no answer from ${silent.join(", ")}`;
+  const message = `${members.length - failed.size} of ${members.length} members answered${about}, ${needed} are needed; no answer from ${failures.join(", ")}`;
   const errors = [...failed.values()];
   return new LockBackendError(message, {
     key,
     cause: new AggregateError(errors, message),
     retryable: errors.some(isRetryable),
-    noEffect: errors.length === asked.length && errors.every(hadNoEffect),
+    noEffect: errors.length === members.length && errors.every(hadNoEffect),
   });
 }

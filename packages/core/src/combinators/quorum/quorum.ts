@@ -9,11 +9,11 @@ import { LockBackendError, LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
-import { endingMethods } from "../end-parts.js";
+import { forcedReleaseMethods } from "../end-parts.js";
 import { listMembers } from "../list-members.js";
 import { countVotes } from "./count-votes.js";
 import { LeaseQuorumClaim } from "./lease-quorum-claim.js";
-import { noMajority, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
+import { noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
 import { SessionQuorumClaim } from "./session-quorum-claim.js";
 
 /** The options of `quorum`. */
@@ -30,10 +30,10 @@ export interface QuorumOptions {
 }
 
 /** Every lock sends a request to every member, so their number is limited. */
-export const mostMembers = 100;
+export const maxMembers = 100;
 /** The timeout for the initial connection to one member, unless `memberTimeout` is longer. */
-const connectTimeout = 5_000;
-const noAnswer = () => new LockBackendError("no answer", { retryable: true });
+const connectTimeoutMs = 5_000;
+const timeoutError = () => new LockBackendError("no answer", { retryable: true });
 const fields = ["names", "memberTimeout"];
 
 /**
@@ -60,24 +60,26 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
    * Sends a request to all members, and resolves with the responses that arrive in time. Rejects if they are not a
    * majority.
    */
-  const polled = async <Answer>(key: string, ask: (provider: LockProvider) => Promise<Answer>) => {
-    const answers: Answer[] = [];
+  const sendToAll = async <Reply>(key: string, send: (provider: LockProvider) => Promise<Reply>) => {
+    const replies: Reply[] = [];
     const votes = members.map(async ({ provider }) => {
-      const by = monotonicNow() + quorumMembers.callTimeout(undefined);
-      answers.push(await withDeadline(() => ask(provider), by, noAnswer, { background: false }));
+      const deadline = monotonicNow() + quorumMembers.callTimeout(undefined);
+      replies.push(await withDeadline(() => send(provider), deadline, timeoutError, { background: false }));
       return true;
     });
     const { yes, failed } = await countVotes(votes, members.length);
-    if (yes < needed) throw noMajority(members, needed, failed, key);
-    return answers;
+    if (yes < needed) throw noMajorityError(members, needed, failed, key);
+    return replies;
   };
   const inspect: LockProvider["inspect"] = async (key, options) =>
-    merge(key, needed, await polled(checkKey(key), async (one) => one.inspect?.(key, options)));
-  const offers = (member: "inspect" | "list" | "forceRelease"): boolean =>
-    providers.every((one) => one[member] !== undefined);
+    mergeStatuses(key, needed, await sendToAll(checkKey(key), async (provider) => provider.inspect?.(key, options)));
+  const supports = (method: "inspect" | "list" | "forceRelease"): boolean =>
+    providers.every((provider) => provider[method] !== undefined);
   return {
     guarantees,
-    ...(providers.some((one) => one.capacityFor) && { capacityFor: (key) => smallestCapacity(providers, key, needed) }),
+    ...(providers.some((provider) => provider.capacityFor) && {
+      capacityFor: (key) => smallestCapacity(providers, key, needed),
+    }),
     claim(request) {
       checkRequest(guarantees, request);
       // A job's finished mark lets a later tick evict the job's lease by its token. But members have their own tokens,
@@ -92,37 +94,37 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
       const Claim = guarantees.alive === "lease" ? LeaseQuorumClaim : SessionQuorumClaim;
       return new Claim(quorumMembers, request);
     },
-    ...(offers("inspect") && {
+    ...(supports("inspect") && {
       // Waits for all members: the hold's token is the largest that any member issued, and that member may be the
       // slowest.
       inspect,
     }),
-    ...(offers("list") &&
-      offers("inspect") && {
+    ...(supports("list") &&
+      supports("inspect") && {
         // Any two majorities overlap, so listing a majority of the members finds every held lock.
         list: (pattern: string) => listMembers(providers, pattern, inspect, members.length - needed),
       }),
-    ...(offers("forceRelease") && {
+    ...(supports("forceRelease") && {
       // Waits for all members: a request that arrived after this call resolved could end the next holder's hold.
       forceRelease: async (key: string) =>
-        (await polled(checkKey(key), async (one) => one.forceRelease?.(key))).includes(true),
+        (await sendToAll(checkKey(key), async (provider) => provider.forceRelease?.(key))).includes(true),
     }),
-    ...endingMethods(
+    ...forcedReleaseMethods(
       providers,
-      (key) => polled(checkKey(key), async (provider) => ({ provider, status: await provider.inspect?.(key) })),
+      (key) => sendToAll(checkKey(key), async (provider) => ({ provider, status: await provider.inspect?.(key) })),
       members.length - needed,
     ),
     async connect() {
       const { yes, failed } = await countVotes(
         members.map(async ({ provider }) => {
           // Without a timeout, an unresponsive member would keep the other members' errors from being reported.
-          const by = monotonicNow() + Math.max(connectTimeout, quorumMembers.callTimeout(undefined));
-          await withDeadline(async () => provider.connect?.(), by, noAnswer, { background: false });
+          const deadline = monotonicNow() + Math.max(connectTimeoutMs, quorumMembers.callTimeout(undefined));
+          await withDeadline(async () => provider.connect?.(), deadline, timeoutError, { background: false });
           return true;
         }),
         needed,
       );
-      if (yes < needed) throw noMajority(members, needed, failed);
+      if (yes < needed) throw noMajorityError(members, needed, failed);
     },
   };
 }
@@ -136,7 +138,7 @@ function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOpti
   if (names !== undefined && names.length !== providers.length) {
     throw new LockConfigError("names", names, "as many names as there are members");
   }
-  checkCount("quorum", providers.length, mostMembers);
+  checkCount("quorum", providers.length, maxMembers);
   if (memberTimeout !== undefined) checkDuration("memberTimeout", memberTimeout, 1);
   const members: readonly QuorumMember[] = providers.map((provider, index) => ({
     name: checkText("names", names?.[index] ?? `member ${index + 1}`),
@@ -151,16 +153,16 @@ function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOpti
 }
 
 function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
-  const least = combinedGuarantees(providers.map((provider) => provider.guarantees));
+  const weakest = combinedGuarantees(providers.map((provider) => provider.guarantees));
   return {
-    ...least,
+    ...weakest,
     exclusion: "quorum",
-    failover: least.failover === "keeps" ? "keeps" : "may-forget",
-    fencing: providers.every(canRaise) ? least.fencing : "best-effort",
+    failover: weakest.failover === "keeps" ? "keeps" : "may-forget",
+    fencing: providers.every(canRaise) ? weakest.fencing : "best-effort",
     order: "none",
     waiting: "poll",
     // If each member admitted k holders, more than k clients could each win a majority.
-    modes: least.modes.filter((mode) => mode !== "semaphore"),
+    modes: weakest.modes.filter((mode) => mode !== "semaphore"),
   };
 }
 
@@ -168,28 +170,32 @@ function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
  * Reports only the holders that a majority knows. A claim on a minority of the members is still being acquired or
  * released.
  */
-function merge(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
+function mergeStatuses(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
   const byOwner = new Map<string, HolderStatus[]>();
   for (const holder of statuses.flatMap((status) => status?.holders ?? [])) {
     byOwner.set(holder.owner, [...(byOwner.get(holder.owner) ?? []), holder]);
   }
-  const holders = [...byOwner.values()].filter((seen) => seen.length >= needed).map((seen) => merged(seen, needed));
+  const holders = [...byOwner.values()]
+    .filter((reports) => reports.length >= needed)
+    .map((reports) => mergeHolder(reports, needed));
   return { key, holders, waiters: [] };
 }
 
-function merged(seen: readonly HolderStatus[], needed: number): HolderStatus {
-  const [first] = seen as [HolderStatus];
+function mergeHolder(reports: readonly HolderStatus[], needed: number): HolderStatus {
+  const [first] = reports as [HolderStatus];
   // This is either the holder's token or the token of a member that joined the hold later. The two cannot be
   // distinguished.
-  const fencingToken = seen.reduce((most, one) => (one.fencingToken > most ? one.fencingToken : most), 0n);
-  const ends = seen.map(({ expiresIn }) => expiresIn ?? Number.POSITIVE_INFINITY).sort((one, other) => other - one);
+  const fencingToken = reports.reduce((max, holder) => (holder.fencingToken > max ? holder.fencingToken : max), 0n);
+  const ends = reports.map(({ expiresIn }) => expiresIn ?? Number.POSITIVE_INFINITY).sort((a, b) => b - a);
   const expiresIn = ends[needed - 1] ?? Number.POSITIVE_INFINITY;
   const { owner, mode, since } = first;
   return {
     owner,
     mode,
     fencingToken,
-    ...(seen.some((one) => one.tokenMayDiffer || one.fencingToken < fencingToken) && { tokenMayDiffer: true }),
+    ...(reports.some((holder) => holder.tokenMayDiffer || holder.fencingToken < fencingToken) && {
+      tokenMayDiffer: true,
+    }),
     ...(since !== undefined && { since }),
     ...(Number.isFinite(expiresIn) && { expiresIn }),
   };

@@ -17,6 +17,6 @@ export class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   }
 
   certainUntil(): number {
-    return this.majorityEnd;
+    return this.majorityCertainUntil;
   }
 }

@@ -4,38 +4,38 @@ import { monotonicNow } from "../../time/clock.js";
 import { delay, settledWithin } from "../../time/delay.js";
 import { countVotes } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
-import { lastsLongEnough, majorityHolder, noMajority } from "./quorum-members.js";
+import { lastsLongEnough, majorityHolder, noMajorityError } from "./quorum-members.js";
 
 /**
  * How often a round is retried when competing claims split the vote. Retries use exponential backoff with full jitter.
  */
-const moreRounds = 6;
+const maxRetries = 6;
 /** The upper bound of the delay before the first retry. */
-const firstPause = 10;
+const initialBackoffMs = 10;
 
 type Outcome = FencingToken | "split" | undefined;
 
 /** One attempt on every member. */
 interface Round {
   /** Each promise resolves with true if its member grants the lock. */
-  readonly answers: readonly Promise<boolean>[];
-  readonly askedAt: number;
+  readonly responses: readonly Promise<boolean>[];
+  readonly sentAt: number;
   /** The monotonic time by which the members must respond. */
-  readonly limit: number;
+  readonly roundDeadline: number;
 }
 
 /** What `VotingRounds` needs from its `QuorumClaim`. */
-interface VotingTerms {
+interface VotingOptions {
   readonly request: ClaimRequest;
   /** The size of a majority. */
   readonly needed: number;
   /** The timeout for one request to one member. */
-  readonly callTimeout: number;
+  readonly callTimeoutMs: number;
   isReleased(): boolean;
   /**
    * Called synchronously when the lock is won, so that a release cannot run before the claim has recorded its token.
    */
-  won(token: FencingToken): void;
+  onWon(token: FencingToken): void;
 }
 
 /**
@@ -45,12 +45,12 @@ export class VotingRounds {
   #holder: string | undefined;
   readonly #slots: readonly MemberSlot[];
   readonly #needed: number;
-  readonly #terms: VotingTerms;
+  readonly #options: VotingOptions;
 
-  constructor(slots: readonly MemberSlot[], terms: VotingTerms) {
+  constructor(slots: readonly MemberSlot[], options: VotingOptions) {
     this.#slots = slots;
-    this.#needed = terms.needed;
-    this.#terms = terms;
+    this.#needed = options.needed;
+    this.#options = options;
   }
 
   /** The holder that a majority reported in the most recent lost round. */
@@ -60,53 +60,57 @@ export class VotingRounds {
 
   /** Tries to acquire the lock. Has the same contract as `Claim.tryAcquire`. */
   begin(deadline: number): Promise<FencingToken | undefined> {
-    return this.#rounds(deadline, this.#round(deadline));
+    return this.#retrySplitVotes(deadline, this.#runRound(deadline));
   }
 
   /** Like `begin`, but for a first round whose requests have already been sent. */
   resume(first: Round, deadline: number): Promise<FencingToken | undefined> {
-    return this.#rounds(deadline, this.#decide(first));
+    return this.#retrySplitVotes(deadline, this.#decide(first));
   }
 
   /** Retries while the vote is split, up to the retry limit or the deadline. */
-  async #rounds(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
+  async #retrySplitVotes(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
     for (let round = 0; ; round++) {
-      const outcome = await (round === 0 ? first : this.#round(deadline));
+      const outcome = await (round === 0 ? first : this.#runRound(deadline));
       if (outcome !== "split") return outcome;
-      const pause = firstPause * 2 ** round * Math.random();
-      if (round === moreRounds || monotonicNow() + pause >= deadline) return undefined;
-      await delay(pause, { background: false });
+      const delayMs = initialBackoffMs * 2 ** round * Math.random();
+      if (round === maxRetries || monotonicNow() + delayMs >= deadline) return undefined;
+      await delay(delayMs, { background: false });
     }
   }
 
-  async #round(deadline: number): Promise<Outcome> {
-    if (this.#terms.isReleased()) return undefined;
-    const askedAt = monotonicNow();
-    const limit = Math.min(deadline, askedAt + this.#terms.callTimeout);
+  async #runRound(deadline: number): Promise<Outcome> {
+    if (this.#options.isReleased()) return undefined;
+    const sentAt = monotonicNow();
+    const roundDeadline = Math.min(deadline, sentAt + this.#options.callTimeoutMs);
     for (const slot of this.#slots) slot.replace();
-    return this.#decide({ answers: this.#slots.map((slot) => slot.ask(limit)), askedAt, limit });
+    return this.#decide({
+      responses: this.#slots.map((slot) => slot.tryAcquire(roundDeadline)),
+      sentAt,
+      roundDeadline,
+    });
   }
 
-  async #decide({ answers, askedAt, limit }: Round): Promise<Outcome> {
-    const votes = await countVotes(answers, this.#needed, askedAt);
-    if (this.#terms.isReleased()) return undefined;
+  async #decide({ responses, sentAt, roundDeadline }: Round): Promise<Outcome> {
+    const votes = await countVotes(responses, this.#needed, sentAt);
+    if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
       this.#holder = majorityHolder(
         this.#slots.map(({ claim }) => claim.claim.holder),
         this.#needed,
       );
-      await giveUpAll(this.#slots, limit);
+      await releaseAll(this.#slots, roundDeadline);
       // Throw only if the failed members could have completed a majority. With an even number of members, half of them
       // can deny the lock, which is a definite result although fewer than a majority responded.
       const isUnknown = votes.yes + votes.failed.size >= this.#needed;
-      if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajority(this.#slots, votes.failed);
+      if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajorityError(this.#slots, votes.failed);
       // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
       return votes.yes > 0 ? "split" : undefined;
     }
     // Release the attempts on the other members: a grant that arrives from now on is too late to join the hold.
-    for (const slot of this.#slots) if (!slot.held) slot.replace();
-    if (lastsLongEnough(askedAt, this.#terms.request.ttl)) return this.#raiseTokens();
-    await giveUpAll(this.#slots, limit);
+    for (const slot of this.#slots) if (!slot.isHeld) slot.replace();
+    if (lastsLongEnough(sentAt, this.#options.request.ttl)) return this.#raiseTokens();
+    await releaseAll(this.#slots, roundDeadline);
     return undefined;
   }
 
@@ -115,33 +119,33 @@ export class VotingRounds {
    * caller gets the token: the next majority overlaps this one, but may not include the member that issued the token.
    */
   async #raiseTokens(): Promise<FencingToken | undefined> {
-    const slots = this.#slots.filter((slot) => slot.held);
-    const token = slots.reduce((most, { claim }) => (claim.token && claim.token > most ? claim.token : most), 0n);
+    const slots = this.#slots.filter((slot) => slot.isHeld);
+    const token = slots.reduce((max, { claim }) => (claim.token && claim.token > max ? claim.token : max), 0n);
     const votes = await countVotes(
       slots.map((slot) => slot.raise(token)),
       this.#needed,
     );
-    if (this.#terms.isReleased()) return undefined;
+    if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
-      await giveUpAll(this.#slots, monotonicNow() + this.#terms.callTimeout);
-      if (votes.yes + votes.failed.size >= this.#needed) throw this.#noMajority(slots, votes.failed);
+      await releaseAll(this.#slots, monotonicNow() + this.#options.callTimeoutMs);
+      if (votes.yes + votes.failed.size >= this.#needed) throw this.#noMajorityError(slots, votes.failed);
       return undefined;
     }
-    this.#terms.won(token);
+    this.#options.onWon(token);
     return token;
   }
 
-  #noMajority(slots: readonly MemberSlot[], failed: ReadonlyMap<number, unknown>): Error {
-    return noMajority(slots, this.#needed, failed, this.#terms.request.key);
+  #noMajorityError(slots: readonly MemberSlot[], failed: ReadonlyMap<number, unknown>): Error {
+    return noMajorityError(slots, this.#needed, failed, this.#options.request.key);
   }
 }
 
 /** Releases the claims on all members. Waits until `deadline` for the members that had granted the lock. */
-export async function giveUpAll(slots: readonly MemberSlot[], until: number): Promise<void> {
-  const holding = slots.filter((slot) => slot.held);
+export async function releaseAll(slots: readonly MemberSlot[], deadline: number): Promise<void> {
+  const holding = slots.filter((slot) => slot.isHeld);
   for (const slot of slots) slot.replace();
   await settledWithin(
-    Math.max(1, until - monotonicNow()),
-    holding.flatMap((slot) => slot.left()),
+    Math.max(1, deadline - monotonicNow()),
+    holding.flatMap((slot) => slot.pendingReleases()),
   );
 }

@@ -78,9 +78,9 @@ async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Prom
   if (!isLease(claim.claim)) return true;
   if ((await acquire(hold, claim, deadline)) !== undefined) return true;
   const removeEarlier = async (): Promise<boolean> => {
-    const other = await readMark(context.provider, key);
-    if (other?.leaseToken !== undefined && other.leaseToken >= fencingToken) return true;
-    if (other !== undefined) await context.provider.evict?.(markKeyOf(key), other.token);
+    const existing = await readMark(context.provider, key);
+    if (existing?.leaseToken !== undefined && existing.leaseToken >= fencingToken) return true;
+    if (existing !== undefined) await context.provider.evict?.(markKeyOf(key), existing.token);
     return false;
   };
   const sentAt = monotonicNow();
@@ -101,8 +101,8 @@ async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: 
   const claim = markClaim(hold, markLabel(span, undefined), ttl);
   const grant = await acquire(hold, claim, deadline);
   if (grant === undefined) return false;
-  const terms = { key: markKeyOf(hold.key), ttl, backendTimeout };
-  const keepAlive = new KeepAlive(claim.claim, grant, terms, {
+  const options = { key: markKeyOf(hold.key), ttl, backendTimeout };
+  const keepAlive = new KeepAlive(claim.claim, grant, options, {
     lost({ revoked }) {
       if (revoked) onRevoked();
     },
@@ -115,9 +115,17 @@ async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: 
 }
 
 function markClaim({ key, context, request }: Hold, owner: string, ttl: number): TrackedClaim {
-  const terms = { key: markKeyOf(key), ttl, backendTimeout: request.backendTimeout };
-  const wanted = { key: terms.key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false } as const;
-  return new TrackedClaim(context.provider.claim(wanted), terms);
+  const options = { key: markKeyOf(key), ttl, backendTimeout: request.backendTimeout };
+  const claimRequest = {
+    key: options.key,
+    id: newClaimId(),
+    owner,
+    ttl,
+    mode: "exclusive",
+    limit: 1,
+    join: false,
+  } as const;
+  return new TrackedClaim(context.provider.claim(claimRequest), options);
 }
 
 async function acquire({ context }: Hold, claim: TrackedClaim, deadline: number): Promise<Grant | undefined> {

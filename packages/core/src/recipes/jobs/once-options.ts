@@ -4,7 +4,7 @@ import { LockConfigError } from "../../errors/errors.js";
 import { defaultBackendTimeout } from "../../time/default-timeout.js";
 
 /** The minimum value of `every`. */
-const shortestPeriod = 20;
+const minPeriodMs = 20;
 /** Caps the default `atLeast` at 24 days, which every backend and Node's timers support. */
 const maxAtLeastMs = 24 * 86_400_000;
 
@@ -48,7 +48,7 @@ export interface OnceOptions {
 }
 
 /** The options of `once`, validated and with defaults applied. */
-export interface OnceTerms {
+export interface OnceSettings {
   readonly ttl: number;
   readonly atLeast: number;
   /** True if the caller set `atLeast` explicitly. */
@@ -61,9 +61,9 @@ export interface OnceTerms {
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
   /** How soon after the call the next tick may begin, allowing for clock skew. */
-  readonly tick: number;
+  readonly minTickGapMs: number;
   /** How long to keep retrying while the backend is unreachable. */
-  readonly outage: number;
+  readonly retryWindowMs: number;
 }
 
 /**
@@ -83,7 +83,7 @@ export function checkOnceOptions(options: OnceOptions, key?: string): void {
 }
 
 /** Validates the options and applies their defaults. Throws `LockConfigError`. */
-export function checkOnce(options: OnceOptions, key: string | undefined): OnceTerms {
+export function checkOnce(options: OnceOptions, key: string | undefined): OnceSettings {
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
   const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
   if (next !== undefined && options.every !== undefined) {
@@ -93,8 +93,8 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
   if (every === undefined && options.ttl === undefined) {
     throw new LockConfigError("every", every, "the milliseconds between two ticks, unless next or ttl is set", key);
   }
-  if (every !== undefined && !(typeof every === "number" && every >= shortestPeriod)) {
-    throw new LockConfigError("every", every, `${shortestPeriod} milliseconds or more`, key);
+  if (every !== undefined && !(typeof every === "number" && every >= minPeriodMs)) {
+    throw new LockConfigError("every", every, `${minPeriodMs} milliseconds or more`, key);
   }
   // The 10% margin allows for clock skew, and for the 23-hour day when daylight saving time starts.
   const tick = 0.9 * (every ?? Number.POSITIVE_INFINITY);
@@ -102,13 +102,13 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
   const defaultAtLeast = Number.isFinite(tick) ? Math.min(tick, maxAtLeastMs) : (every ?? 0);
   const atLeast = checkEnd("atLeast", options.atLeast ?? defaultAtLeast, key);
   // The period is unknown if the scheduler reports no next tick, or reports the current tick as the next.
-  const knowsPeriod = Number.isFinite(every) && next !== null && (next === undefined || every !== shortestPeriod);
+  const knowsPeriod = Number.isFinite(every) && next !== null && (next === undefined || every !== minPeriodMs);
   if (options.every !== undefined && atLeast >= options.every) {
     throw new LockConfigError("atLeast", atLeast, `less than every (${every}): the next tick would be missed`, key);
   }
   // With half of the period as its ttl, a process that crashes early in the task does not block the next tick.
-  const longestTtl = next === undefined ? (every ?? 0) : Math.max(500, (every ?? 0) / 2);
-  const { ttl = Math.min(30_000, Math.ceil(longestTtl)) } = options;
+  const maxDefaultTtl = next === undefined ? (every ?? 0) : Math.max(500, (every ?? 0) / 2);
+  const { ttl = Math.min(30_000, Math.ceil(maxDefaultTtl)) } = options;
   return {
     ttl: checkTtl(ttl, key),
     // With `next`, cap `atLeast` instead of rejecting it: the caller cannot know how late in its tick the call is made.
@@ -119,10 +119,10 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceTe
     maxHold: checkDuration("maxHold", maxHold, 1, key),
     retryFailed: checkOneOf("retryFailed", retryFailed, [true, false], key),
     owner,
-    tick,
+    minTickGapMs: tick,
     // Retry as long as a waiter would by default, but for at most half of the period. A process that gets the lock late
     // still has to keep it for a while, because other processes may be about to retry.
-    outage: Math.min(defaultBackendTimeout, (every ?? Number.POSITIVE_INFINITY) / 2),
+    retryWindowMs: Math.min(defaultBackendTimeout, (every ?? Number.POSITIVE_INFINITY) / 2),
   };
 }
 
@@ -131,5 +131,5 @@ function timeUntil(next: { getTime(): number } | null, key: string | undefined):
   if (next === null) return 30_000;
   const time = typeof next.getTime === "function" ? next.getTime() : Number.NaN;
   if (!Number.isFinite(time)) throw new LockConfigError("next", next, "the Date of the next tick, or null", key);
-  return Math.min(Math.max(time - Date.now(), shortestPeriod), longestTimer);
+  return Math.min(Math.max(time - Date.now(), minPeriodMs), longestTimer);
 }

@@ -4,12 +4,12 @@ import { checkKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { RunSpan } from "./finished-mark.js";
-import { checkOnce, type OnceOptions, type OnceTerms } from "./once-options.js";
+import { checkOnce, type OnceOptions, type OnceSettings } from "./once-options.js";
 import { runJob } from "./run-job.js";
 import { TickPlan } from "./tick-plan.js";
 
 /** A healthy backend grants the lock within this time. A later grant suggests an outage. */
-const punctualMs = 250;
+const maxHealthyLatencyMs = 250;
 /** After an outage, all processes reach the backend within this time, because their backoff is at most one second. */
 const stragglersMs = 2_500;
 
@@ -42,23 +42,23 @@ export async function once<Result>(
   options: OnceOptions,
   task: Task<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
-  const terms = checkOnce(options, checkKey(key));
+  const settings = checkOnce(options, checkKey(key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
-  const { ttl, atLeast, maxHold, retryFailed, owner } = terms;
+  const { ttl, atLeast, maxHold, retryFailed, owner } = settings;
   const calledAt = monotonicNow();
-  const plan = new TickPlan(terms, calledAt);
+  const plan = new TickPlan(settings, calledAt);
   const firstTtl = Math.max(ttl, Math.ceil(atLeast));
-  const span = (): RunSpan => spanOf(terms, calledAt);
+  const span = (): RunSpan => spanOf(settings, calledAt);
   return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, span }, task);
 }
 
-function spanOf({ atLeast, tick, isStrict }: OnceTerms, calledAt: number): RunSpan {
+function spanOf({ atLeast, minTickGapMs, isStrict }: OnceSettings, calledAt: number): RunSpan {
   const now = monotonicNow();
-  const isLate = now > calledAt + punctualMs;
+  const isLate = now > calledAt + maxHealthyLatencyMs;
   // After an outage, the other processes' retries trickle in, so keep the lock until they have all arrived. The cap
   // below keeps that from reaching into the next tick.
   const end = isLate ? now + Math.max(atLeast, stragglersMs) : calledAt + atLeast;
   // `expireIn` and `extend` reject durations above the timer limit. The extra millisecond allows for rounding.
-  const until = Math.min(end, calledAt + Math.max(atLeast, tick), now + longestTimer - 1);
+  const until = Math.min(end, calledAt + Math.max(atLeast, minTickGapMs), now + longestTimer - 1);
   return { since: calledAt, until, isStrict };
 }

@@ -8,6 +8,6 @@ const units = [
 
 /** Formats a duration for a message, such as "21.6 hours". */
 export function readableDuration(ms: number): string {
-  const [unit, unitMs] = units.find(([, each]) => ms >= 2 * each) ?? [];
+  const [unit, unitMs] = units.find(([, size]) => ms >= 2 * size) ?? [];
   return unitMs === undefined ? `${Math.max(0, Math.round(ms))} ms` : `${Number((ms / unitMs).toFixed(1))} ${unit}`;
 }

@@ -102,16 +102,16 @@ async function runTask<Result>(
   finish: (span: RunSpan) => void,
 ): Promise<Result> {
   const span = job.span();
-  const over = new AbortController();
+  const taskEnded = new AbortController();
   const lastRenewalAt = Math.min(span.until - job.ttl, monotonicNow() + job.maxHold);
-  void keepUntil(lastRenewalAt, span.until, job.ttl, lock, over.signal);
+  void renewUntil(lastRenewalAt, span.until, job.ttl, lock, taskEnded.signal);
   let failed = true;
   try {
     const result = await task(lock);
     failed = false;
     return result;
   } finally {
-    over.abort();
+    taskEnded.abort();
     if (!failed || !job.retryFailed) finish(span);
   }
 }
@@ -120,10 +120,16 @@ async function runTask<Result>(
  * Renews the lock until `lastRenewalAt`, each time so that it lasts until `until`, or for `ttl` if that is longer.
  * Core's own renewals would reuse the long initial ttl, and keep the lock beyond the tick. Never rejects.
  */
-async function keepUntil(last: number, until: number, ttl: number, lock: Lock, over: Signal): Promise<void> {
-  while (monotonicNow() < last) {
-    await delay(ttl / 3, { background: true, signal: over });
-    if (over.aborted) return;
+async function renewUntil(
+  lastRenewalAt: number,
+  until: number,
+  ttl: number,
+  lock: Lock,
+  taskEnded: Signal,
+): Promise<void> {
+  while (monotonicNow() < lastRenewalAt) {
+    await delay(ttl / 3, { background: true, signal: taskEnded });
+    if (taskEnded.aborted) return;
     // Ignore a failed renewal: the lease outlasts the next iteration, and the lock's own signal reports a loss.
     await lock.extend(Math.max(ttl, Math.ceil(until - monotonicNow()))).catch(() => {});
   }

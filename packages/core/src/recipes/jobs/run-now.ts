@@ -58,7 +58,7 @@ export async function runNow<Result>(
   const span = (): RunSpan => plan.span;
   const job = { plan, ttl, firstTtl: ttl, maxHold, retryFailed: false, owner: options.owner, span };
   const ran = await runJob(locks, key, job, task);
-  if (ran === undefined) throw notFinished(plan.key, plan.holder);
+  if (ran === undefined) throw notFinishedError(plan.key, plan.holder);
   return ran.result;
 }
 
@@ -91,7 +91,7 @@ class RunNowPlan implements TryPlan {
   }
 }
 
-function notFinished(key: string, holder: HolderStatus | undefined): LockTimeoutError {
+function notFinishedError(key: string, holder: HolderStatus | undefined): LockTimeoutError {
   const { owner, fencingToken, expiresIn = Number.POSITIVE_INFINITY } = holder ?? {};
   const who = owner === undefined ? "another caller" : JSON.stringify(owner);
   const lasts = Number.isFinite(expiresIn) ? ` for ${readableDuration(expiresIn)} more` : "";
@@ -103,6 +103,6 @@ function notFinished(key: string, holder: HolderStatus | undefined): LockTimeout
       `If you are sure that it is over, release the lock by force${token} with a grace of 0, and try again.`,
   );
   // Recapture the stack, because it starts with the message that was just replaced.
-  Error.captureStackTrace(error, notFinished);
+  Error.captureStackTrace(error, notFinishedError);
   return error;
 }

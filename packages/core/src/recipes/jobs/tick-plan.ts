@@ -4,7 +4,7 @@ import { isRetryable } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import { endFinishedRun, type FinishedMark, maxReleaseWaitMs, readMark, soleHolder } from "./finished-mark.js";
-import type { OnceTerms } from "./once-options.js";
+import type { OnceSettings } from "./once-options.js";
 import { readableDuration } from "./readable-duration.js";
 
 /**
@@ -21,21 +21,21 @@ const markLatencyMs = 5_000;
 export class TickPlan implements TryPlan {
   readonly retryUntil: number;
   readonly recheckUntil: number;
-  readonly #terms: OnceTerms;
+  readonly #settings: OnceSettings;
   readonly #calledAt: number;
   #hasEndedRun = false;
 
-  constructor(terms: OnceTerms, calledAt: number) {
-    this.retryUntil = calledAt + terms.outage;
+  constructor(settings: OnceSettings, calledAt: number) {
+    this.retryUntil = calledAt + settings.retryWindowMs;
     // Another process's run may have started before this call, so stop rechecking well before this call's `atLeast`
     // ends. By then that run's lock may have expired.
-    this.recheckUntil = calledAt + 0.75 * terms.atLeast;
-    this.#terms = terms;
+    this.recheckUntil = calledAt + 0.75 * settings.atLeast;
+    this.#settings = settings;
     this.#calledAt = calledAt;
   }
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
-    const { periodMs } = this.#terms;
+    const { periodMs } = this.#settings;
     const { provider, key } = refusal;
     if (periodMs === undefined) return false;
     try {
@@ -62,15 +62,15 @@ export class TickPlan implements TryPlan {
 
   /** True if the run's lock would have expired by now, had it been acquired with this call's options. */
   #mayReplace({ since, until, isStrict }: FinishedMark, periodMs: number): boolean {
-    const { tick, atLeast, hasNext } = this.#terms;
-    if (isStrict || this.#calledAt >= until || this.#calledAt - since < Math.max(tick, atLeast)) return false;
+    const { minTickGapMs, atLeast, hasNext } = this.#settings;
+    if (isStrict || this.#calledAt >= until || this.#calledAt - since < Math.max(minTickGapMs, atLeast)) return false;
     // The time until `next` is also short if this call is merely late in the same tick. In that case the run's lock
     // expires before `next`, so only replace a lock that outlasts `next`.
     return !hasNext || until - markLatencyMs > this.#calledAt + periodMs;
   }
 
   #warnIfBlocked(refusal: Refusal, holder: HolderStatus, mark: FinishedMark | undefined, periodMs: number): void {
-    const { ttl, hasNext } = this.#terms;
+    const { ttl, hasNext } = this.#settings;
     const leaseToken = mark?.leaseToken ?? holder.fencingToken;
     const run = holder.tokenMayDiffer || leaseToken === holder.fencingToken ? mark : undefined;
     const blockedMs = run === undefined ? holder.expiresIn : run.until - monotonicNow();
