@@ -9,7 +9,7 @@ import { onTestFinished } from "vitest";
 
 export const program = fileURLToPath(new URL("../dist/dlock.js", import.meta.url));
 
-/** Starts dlock without a terminal, also when the tests have one. It is killed when the test is over. */
+/** Starts dlock without a terminal, even if the test runner has one. Kills it when the test finishes. */
 export function start(url: string, ...args: string[]) {
   const env = { ...process.env, DLOCK_URL: url };
   const child = spawn(process.execPath, [program, ...args], { env, detached: true });
@@ -35,18 +35,21 @@ export function folder(): string {
 
 export const sqlite = () => `sqlite:${folder()}/locks.db`;
 
-/** Stops the server when the test is over. */
+/** Stops the server when the test finishes. */
 export async function opened<Server extends { readonly stop: () => Promise<unknown> }>(opening: Promise<Server>) {
   const server = await opening;
   onTestFinished(async () => void (await server.stop()));
   return server;
 }
 
-/** A script that prints those of the pids in a file that are alive. */
+/** Returns a script that reads PIDs from a file, and prints those that are still alive. */
 export const printLivePids = (file: string) =>
   `for pid in $(cat ${file}); do case $(ps -o stat= -p $pid) in ""|Z*) ;; *) echo alive $pid;; esac; done`;
 
-/** A script that ignores SIGTERM, with children that do too: in its group, in another group, and in another session. It writes all pids to a file. */
+/**
+ * Returns a script that ignores SIGTERM, and starts children that do too: in its own group, in another group and in
+ * another session. It writes all their PIDs to a file.
+ */
 export const ignoringSigterm = (file: string) => `trap "" TERM; echo $$ > ${file}
   (sleep 300 & echo $! >> ${file})
   (perl -e 'setpgrp; exec "sleep", 300' & echo $! >> ${file})

@@ -14,9 +14,9 @@ import { afterAll, expect, test } from "vitest";
 import { dlock, folder, opened, sqlite } from "./dlock.js";
 import * as servers from "./misconfigured-servers.js";
 
-/** A URL, or the content of a configuration file; `undefined`: this machine cannot have such a server. */
+/** A URL, the contents of a configuration file, or `undefined` if this machine cannot run such a server. */
 type Where = string | { readonly url: string; readonly tls: object } | undefined;
-/** The heading in docs/errors.md, if it has one; what is wrong; the line of dlock doctor; the server. */
+/** The code in docs/errors.md (if any), the problem, the expected line of output, and the server's setup. */
 type Row = readonly [code: string, what: string, line: RegExp, open: () => Promise<Where>];
 
 const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
@@ -54,7 +54,7 @@ const onRedis: readonly Row[] = [
   ],
   ["NO_CHANNEL", "no channels", /^warn +waiting .*ACL SETUSER/, () => servers.redisUser("resetchannels")],
   ["", "no INFO", /^warn +rights .*\+info/, () => servers.redisUser("-info")],
-  ["LOCK_BACKEND", "missing rights", /^fail +rights .*README of @dlock\/redis/, () => servers.redisUser("-set")],
+  ["LOCK_BACKEND", "missing permissions", /^fail +rights .*README of @dlock\/redis/, () => servers.redisUser("-set")],
   [
     "LOCK_BACKEND",
     "a server that is down",
@@ -85,7 +85,7 @@ const onRedis: readonly Row[] = [
   ...costly(
     [
       "FORMER_RIGHTS",
-      "the rights of the first release",
+      "the ACL of the first release",
       /^warn +rights .*~\{\*\}\?dlock/,
       () => servers.redisUser("resetkeys", "~dlock:*", "~{*}:dlock:*", "resetchannels", "&dlock1.*"),
     ],
@@ -100,7 +100,7 @@ const onRedis: readonly Row[] = [
     ["NO_CHANNEL", "no PUBLISH", /^warn +waiting .*\+publish/, () => servers.redisUser("-publish")],
     [
       "LOCK_BACKEND",
-      "silence",
+      "an unresponsive server",
       /^fail +reachable .*firewalls/,
       async () => `redis://127.0.0.1:${await servers.listening((client) => client.resume())}`,
     ],
@@ -197,7 +197,7 @@ const urlOf = async (...statements: string[]) => (await servers.database(...stat
 const securePostgres = async (tls: object) => ({ url: (await servers.securePostgres()).url, tls });
 const onPostgres: readonly Row[] = [
   ["", "no fsync", /^warn +persistence .*fsync = on/, () => urlOf()],
-  ["LOCK_CONFIG", "missing rights", /^fail .*GRANT/, async () => (await servers.database()).asRole],
+  ["LOCK_CONFIG", "missing privileges", /^fail .*GRANT/, async () => (await servers.database()).asRole],
   [
     "TABLE_OPEN",
     "an open table",
@@ -321,7 +321,7 @@ const onZooKeeper: readonly Row[] = [
     ],
     [
       "ACL_UNREADABLE",
-      "hidden rights above the locks",
+      "an unreadable ACL above the locks",
       /^warn +rights .*may not read.*grant/,
       async () => {
         await servers.unreadableNode("/hidden");
@@ -385,21 +385,21 @@ afterAll(servers.stopShared);
 
 for (const [backend, rows] of Object.entries(table)) {
   if (backend !== "sqlite" && !isSelected(backend as Backend)) continue;
-  test.for(rows)(`on ${backend}, dlock doctor says what is wrong: $1`, async ([, , line, open], { skip }) => {
+  test.for(rows)(`on ${backend}, dlock doctor reports the problem: $1`, async ([, , line, open], { skip }) => {
     const where = (await open()) ?? skip();
     const named =
       typeof where === "string" ? ["--url", where] : ["--config", servers.file("dlock.json", JSON.stringify(where))];
     const { status, stdout, stderr } = await dlock("", "doctor", ...named);
     const lines = stdout.split("\n");
     expect(lines).toContainEqual(expect.stringMatching(line));
-    // One cause has one line.
+    // Each cause is reported only once.
     const failures = line.source.startsWith("^fail") ? 1 : 0;
-    expect(lines.filter((one) => one.startsWith("fail"))).toHaveLength(failures);
+    expect(lines.filter((text) => text.startsWith("fail"))).toHaveLength(failures);
     expect({ status, stderr }).toEqual({ status: failures, stderr: "" });
   });
 }
 
-test.runIf(isSelected("redis"))("dlock doctor has no warning about a sound Redis", async () => {
+test.runIf(isSelected("redis"))("dlock doctor reports no warnings for a healthy Redis", async () => {
   expect((await dlock((await servers.redis()).url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
 });
 
@@ -409,7 +409,7 @@ test.runIf(isSelected("zookeeper"))("dlock release removes a node without a sess
   expect((await dlock(url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
 });
 
-test.runIf(isAll)("each entry of docs/errors.md has a row, unless no setting of a server causes it", () => {
+test.runIf(isAll)("every code in docs/errors.md that a server setting can cause has a test case", () => {
   const ofPrograms =
     /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS)$/;
   const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME)$/;

@@ -12,7 +12,7 @@ test.each([
   expect(parseDuration(text)).toBe(ms);
 });
 
-test.each(["", "h", "-1s", "5 m", "1h30m", "2w"])("%j is refused, with examples of what is accepted", (text) => {
+test.each(["", "h", "-1s", "5 m", "1h30m", "2w"])("%j is rejected with examples of valid durations", (text) => {
   expect(() => parseDuration(text)).toThrow("such as 500ms");
 });
 

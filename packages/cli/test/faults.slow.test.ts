@@ -34,7 +34,7 @@ const targets = [
 
 type Fault = "frozen link" | "SIGKILL" | "SIGSTOP";
 
-/** Resolves with what the next command has seen alive of the first one. */
+/** Resolves with the next command's output: any surviving PIDs of the first command, then the number of PIDs. */
 async function survivors({ url, link }: Target, key: string, fault: Fault) {
   const pids = `${folder()}/pids`;
   const proxy = fault === "frozen link" ? await link?.() : undefined;
@@ -54,7 +54,7 @@ async function expectNoSurvivors(name: string, target: Target, faults: readonly 
   const dead = new Map<string, number>();
   const lane = async () => {
     for (const [index, fault] of runs) {
-      // The next command has found four pids, and none of them alive.
+      // The next command found four PIDs, and none of them was alive.
       expect(await survivors(target, `k${index}`, fault), fault).toBe("4");
       dead.set(fault, (dead.get(fault) ?? 0) + 1);
     }
@@ -64,7 +64,7 @@ async function expectNoSurvivors(name: string, target: Target, faults: readonly 
 }
 
 describe.each(targets.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
-  test("commands exclude each other; list shows one that runs, and release ends it", { retry: 0 }, async () => {
+  test("commands exclude each other; list shows the running command, and release ends it", { retry: 0 }, async () => {
     const [{ url }, inside] = [await open(), `${folder()}/inside`];
     const section = () => dlock(url, "run", "k", "--", "sh", "-c", `mkdir ${inside} && sleep 0.3 && rmdir ${inside}`);
     const ended = await Promise.all([section(), section(), section()]);
@@ -96,7 +96,7 @@ test.each(byConnection.slice(0, isAll ? undefined : 1).filter(([name]) => isSele
     expectNoSurvivors(`${name} ${strategy}`, await onServer(open(), `?strategy=${strategy}`), ["SIGKILL"]),
 );
 
-test.runIf(isSelected("redis"))("where a hold needs no connection, the watcher keeps none open", async () => {
+test.runIf(isSelected("redis"))("the watcher inherits no connection if the lock is a lease", async () => {
   const { url, client } = await opened(startRedis());
   const running = start(url, "run", "k", "--ttl", "5m", "--", "sh", "-c", 'trap "" TERM; echo $$ began; exec sleep 60');
   await running.printed("began");
@@ -105,18 +105,21 @@ test.runIf(isSelected("redis"))("where a hold needs no connection, the watcher k
   await expect.poll(() => client.info("clients")).toMatch(/^connected_clients:1\b/m);
 });
 
-test.runIf(isSelected("postgres"))("where a hold ends with its process, dlock once stays for the tick", async () => {
-  const { url } = await onServer(openPostgres(), "?strategy=advisory");
-  const tick = () => start(url, "once", "k", "--every", "1h", "--", "echo", "ran");
-  const first = tick();
-  await first.printed("ran");
-  expect(await tick().ended).toMatchObject({ status: 0, stdout: "" });
-  first.child.kill("SIGTERM");
-  expect((await first.ended).status).toBe(0);
-});
+test.runIf(isSelected("postgres"))(
+  "dlock once stays alive for the tick if the lock ends with its process",
+  async () => {
+    const { url } = await onServer(openPostgres(), "?strategy=advisory");
+    const tick = () => start(url, "once", "k", "--every", "1h", "--", "echo", "ran");
+    const first = tick();
+    await first.printed("ran");
+    expect(await tick().ended).toMatchObject({ status: 0, stdout: "" });
+    first.child.kill("SIGTERM");
+    expect((await first.ended).status).toBe(0);
+  },
+);
 
 test.runIf(isSelected("zookeeper"))(
-  "on ZooKeeper, dlock release names the hold that an older token may mean",
+  "on ZooKeeper, dlock release names the hold that an older token may refer to",
   async () => {
     const { url } = await onServer(openZooKeeper(), "/older");
     const provider = zookeeperProvider({ url });
@@ -146,7 +149,7 @@ test("when its watcher is killed, dlock kills the command itself", async () => {
 });
 
 test.runIf(spawnSync("tmux", ["-V"]).status === 0)(
-  "in a terminal the command reads /dev/tty, and dies with dlock while the shell lives on",
+  "in a terminal the command reads /dev/tty, and dies with dlock while the shell survives",
   async () => {
     const home = folder();
     const tmux = (...args: string[]) => execFileSync("tmux", ["-S", `${home}/tmux`, ...args], { encoding: "utf8" });
@@ -166,6 +169,6 @@ test.runIf(spawnSync("tmux", ["-V"]).status === 0)(
   },
 );
 
-test("without /proc, ps tells the processes", () => {
+test("without /proc, processes are listed with ps", () => {
   expect(tableOfPs()).toContainEqual(expect.objectContaining({ pid: process.pid, parent: process.ppid }));
 });

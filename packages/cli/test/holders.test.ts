@@ -23,7 +23,7 @@ test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
   },
 );
 
-test("on a terminal, and only there, a long wait says once who holds the lock", async (context) => {
+test("a long wait prints the holder once, but only on a terminal", async (context) => {
   skipWithout(context, ["terminal"]);
   const output = await shell(`
     $DLOCK run k --owner web:1 -c 'touch began; await go' & await began

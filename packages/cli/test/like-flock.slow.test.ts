@@ -20,11 +20,14 @@ const wrappers = {
     awaitWaiter() { await waiting; }`,
 };
 
-/** The configuration of a waiter, as `DLOCK_URL=waiter.mjs`. It uses all standard streams, as drivers do, and tells that dlock has started. */
+/**
+ * A waiter's configuration, used as `DLOCK_URL=waiter.mjs`. It touches all standard streams, as drivers do, and creates
+ * a file to signal that dlock has started.
+ */
 const waiter = `import { writeFileSync } from "node:fs"; import { stdin, stdout, stderr } from "node:process";
 writeFileSync("waiting", ""); export default { url: "sqlite:./locks.db" };`;
 
-/** Prints how a program has ended: a shell shows death by a signal and an exit with 128 + its number alike. */
+/** Prints how a program ended, because a shell cannot distinguish death by signal N from exit status 128 + N. */
 const ending = `#!/usr/bin/env perl
 my $pid = fork // die; if (!$pid) { $SIG{INT} = "DEFAULT"; setpgrp; exec @ARGV }
 open my $file, ">", "group.new"; print $file $pid; close $file; rename "group.new", "group"; waitpid $pid, 0;
@@ -41,7 +44,7 @@ const blocking = `#!/usr/bin/env perl
 use Fcntl; print join(" ", map { fcntl($_, F_GETFL, 0) & O_NONBLOCK ? "non-blocking" : "blocking" } STDIN, STDOUT, STDERR), "\\n";`;
 
 const job = `#!/bin/sh\ntouch began; await go; echo finished`;
-/** The time in which a signal that must not arrive would have arrived. */
+/** Long enough for an unwanted signal to arrive. */
 const settle = "sleep 0.5";
 
 const rows: readonly Row[] = [
@@ -51,7 +54,7 @@ const rows: readonly Row[] = [
     output: "-n||é *|c|in\n7",
   },
   {
-    title: "a waiter leaves shared pipes blocking, also if it loads code that uses them",
+    title: "a waiter leaves shared pipes blocking, even if it loads code that uses them",
     files: { blocking },
     script: `: | { $LOCK sh -c 'touch began; await go; blocking' <&0 & await began
       DLOCK_URL=waiter.mjs $LOCK true <&0 & awaitWaiter; touch go; wait; } 2>&1 | cat`,
@@ -94,13 +97,13 @@ const rows: readonly Row[] = [
     output: "step 143",
   },
   ...Object.entries({ HUP: 1, INT: 2, TERM: 15 }).map(([name, number]): Row => ({
-    title: `the wrapper dies by a SIG${name} that ends its command`,
+    title: `the wrapper dies from a SIG${name} that ends its command`,
     files: { ending },
     script: `ending $LOCK sh -c 'touch began; exec sleep 60' & await began; kill -${name} -- -$(cat group); wait`,
     output: `signal ${number}`,
   })),
   {
-    title: "a waiter dies by SIGTERM, but not by SIGWINCH",
+    title: "a waiter dies from SIGTERM, but not from SIGWINCH",
     files: { ending, job },
     script: `$LOCK job & await began; DLOCK_URL=waiter.mjs ending $LOCK echo ran & awaitWaiter; await group
       kill -WINCH $(cat group); ${settle}; kill -TERM $(cat group); wait $!; touch go; wait`,
@@ -165,13 +168,13 @@ const rows: readonly Row[] = [
     output: "received 1",
   },
   {
-    title: "the settings that the command gives its terminal stay",
+    title: "terminal settings that the command changes are not reset",
     needs: ["terminal"],
     script: `script -qec "$LOCK stty -echo; stty -a" /dev/null <>keyboard | grep -ow -- '-\\?echo'`,
     output: "-echo",
   },
   {
-    title: "as pid 1, the wrapper gives the status of the command",
+    title: "as pid 1, the wrapper exits with the command's status",
     needs: ["unshare"],
     script: `unshare --map-root-user --pid --fork --mount-proc $LOCK sh -c 'echo $PPID; exit 7'; echo $?`,
     output: "1\n7",

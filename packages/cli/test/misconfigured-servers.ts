@@ -22,11 +22,11 @@ import {
 import { onTestFinished } from "vitest";
 import { folder, opened } from "./dlock.js";
 
-/** Loads one of the drivers that the testbed has. */
+/** Loads a driver from the testbed's dependencies. */
 const driver = createRequire(new URL("../../testbed/", import.meta.url));
 
 const running: (() => Promise<unknown>)[] = [];
-/** Stops the servers that rows share. */
+/** Stops the servers that test cases share. */
 export const stopShared = () => Promise.all(running.splice(0).map((stop) => stop()));
 
 function shared<Server extends { readonly stop: () => Promise<unknown> }>(start: () => Promise<Server>) {
@@ -68,7 +68,7 @@ export const securePostgres = shared(async () => {
 
 export const postgres = shared(() => startPostgres());
 
-/** Resolves with the URL of a new database, in which these statements have run. `NAME` stands for its name, and for that of a new role. */
+/** Creates a database and a role of the same name, and runs the statements with `NAME` replaced by that name. */
 export async function database(...statements: string[]) {
   const [server, name] = [await postgres(), unique()];
   await server.query(`CREATE DATABASE ${name}`);
@@ -98,7 +98,7 @@ export async function galeraNode() {
   return config && (await opened(startMariadb(config))).url;
 }
 
-/** Debian has no MySQL. So MariaDB is asked for another variable that is OFF. */
+/** Debian has no MySQL, so a proxy rewrites the query to read another MariaDB variable that is OFF. */
 export async function groupMember() {
   const { url, host, port } = await mariadb();
   const [requested, substitute] = ["'group_replication_single_primary_mode'", "'general_log'"];
@@ -117,7 +117,7 @@ export const zookeeper = shared(async () => {
   return Object.assign(await startZooKeeper(secure.config, { files: secure.files }), { secureUrl: secure.url });
 });
 
-/** Makes a node below which everybody may create nodes, and whose ACL nobody may read. */
+/** Creates a node under which any client may create children, but whose ACL no client may read. */
 export async function unreadableNode(path: string) {
   const { ACL, createClient, Id, Permission } = driver("node-zookeeper-client");
   const client = createClient(new URL((await zookeeper()).url).host);
@@ -126,7 +126,7 @@ export async function unreadableNode(path: string) {
   await promisify(client.create.bind(client))(path, [new ACL(Permission.CREATE, new Id("world", "anyone"))]);
 }
 
-/** Resolves with the port of a server that plays a part. */
+/** Starts a mock TCP server, and resolves with its port. */
 export async function listening(serve: (client: Socket) => void) {
   const server = createServer((client) => serve(client.on("error", () => {}))).listen(0, "127.0.0.1");
   await once(server, "listening");

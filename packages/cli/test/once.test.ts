@@ -11,7 +11,7 @@ const backends = [
 ] as const;
 
 describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
-  test("--now reruns a monthly job that has failed, but never beside a run", async () => {
+  test("--now reruns a monthly job that has failed, but never overlaps a run", async () => {
     const [url, key] = [await open(), crypto.randomUUID()];
     const tick = start(url, "once", key, "--every", "30d", "-c", "echo began; read line; exit 3");
     await tick.printed("began");
@@ -19,7 +19,7 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
     expect(refused).toEqual({ status: 1, stdout: "", stderr: expect.stringContaining("not marked it as finished") });
 
     tick.child.stdin.end();
-    // On ZooKeeper the first dlock stays for its tick, so its exit does not tell when the run is marked.
+    // On ZooKeeper the first dlock stays alive for its tick, so its exit does not show when the run is marked.
     if (name !== "zookeeper") expect((await tick.ended).status).toBe(3);
     const rerun = () => dlock(url, "once", key, "--every", "30d", "--now", "-c", "echo again; exit 4");
     await expect.poll(rerun, { timeout: 60_000 }).toMatchObject({ status: 4, stdout: "again\n" });
@@ -32,7 +32,7 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
   });
 });
 
-test("a tick that a lease without a mark blocks for longer than its period warns", async () => {
+test("a tick warns if an unmarked lease blocks it for longer than its period", async () => {
   const url = sqlite();
   await using locks = await createLocks(url);
   await (await locks.acquire("k")).expireIn(86_400_000);
@@ -40,7 +40,7 @@ test("a tick that a lease without a mark blocks for longer than its period warns
   expect(skipped).toEqual({ status: 0, stdout: "", stderr: expect.stringContaining("stays blocked") });
 });
 
-test("for the lease of a daily job, dlock release advises --now and no grace of a day", async () => {
+test("for the lease of a daily job, dlock release suggests --now instead of a day-long grace", async () => {
   const url = sqlite();
   await dlock(url, "once", "k", "--every", "1d", "--", "false");
   const { stderr } = await dlock(url, "release", "k", "--any");
@@ -58,7 +58,7 @@ test.each([
   ["run k -c true --ttl", "30d"],
   ["run k -c true --wait", "30d"],
   ["release k --any --grace", "30d"],
-])("dlock %s %s is refused with a limit that it accepts", async (line, time) => {
+])("dlock %s %s is rejected, and the limit in the error is itself accepted", async (line, time) => {
   const url = sqlite();
   const refused = await dlock(url, ...line.split(" "), time);
   const [, limit = "none"] = /at (?:least|most) (\w+)\.$/m.exec(refused.stderr) ?? [];

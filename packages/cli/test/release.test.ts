@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
 import { dlock, sqlite, start } from "./dlock.js";
 
-test("dlock release ends nothing without --yes or with another token, and says when it took a lock away", async () => {
+test("dlock release ends nothing without --yes or with another token, and reports an eviction", async () => {
   const url = sqlite();
   await using locks = await createLocks(url, { owner: "web:1", ttl: 600_000 });
   const token = String((await locks.acquire("k")).fencingToken);
@@ -20,7 +20,7 @@ test("dlock release ends nothing without --yes or with another token, and says w
   expect((await locks.inspect("k")).holders).toEqual([]);
 });
 
-test("a command whose lock is released by force gets SIGTERM, and has ended when the lock is free", async () => {
+test("a command whose lock is released by force gets SIGTERM, and exits before the lock is free", async () => {
   const url = sqlite();
   const script = 'trap "echo tidied; exit" TERM; echo began; sleep 300 & wait';
   const running = start(url, "run", "k", "--ttl", "9s", "--", "sh", "-c", script);

@@ -12,7 +12,7 @@ const targets = [
 const earlier = releases.flatMap((release) => released(release) ?? []);
 
 test.runIf(earlier.length > 0).each(targets.filter(([name]) => name === "sqlite" || isSelected(name)))(
-  "on %s, a holder of an earlier release loses its lock by force, and the result says if it was told",
+  "on %s, a holder of an earlier release loses its lock by force, and the result reports whether it was notified",
   async (name, open) => {
     const server = await open();
     for (const old of earlier) {
@@ -23,7 +23,7 @@ test.runIf(earlier.length > 0).each(targets.filter(([name]) => name === "sqlite"
       for (const mode of ["exclusive", "shared"] as const) {
         const lock = await locks.acquire(mode, { mode });
         const forced = operator.forceRelease(mode, { fencingToken: lock.fencingToken, grace: 300 });
-        // Whether it is refused or not, a renewal of a marked hold damages nothing.
+        // Renewing a revoked hold does no harm, whether it succeeds or not.
         await lock.extend().catch(() => {});
         expect(await forced).toMatchObject({ ended: [{ mode }], ...(name !== "sqlite" && { certain: false }) });
         await until(() =>

@@ -7,7 +7,7 @@ import { shell } from "./shell.js";
 const sh = (script: string) => ["--", "sh", "-c", script];
 
 describe("dlock run", () => {
-  test("the command gets stdin, its arguments, the key and the token, and its status is that of dlock", async () => {
+  test("the command gets stdin, its arguments, the key and the token, and dlock exits with its status", async () => {
     const url = sqlite();
     const script = 'echo "$DLOCK_KEY $DLOCK_FENCING_TOKEN $1"; cat; echo said >&2; exit 7';
     const running = start(url, "run", "a b", ...sh(script), "sh", "--json");
@@ -18,7 +18,7 @@ describe("dlock run", () => {
     expect(await running.ended).toEqual({ status: 7, stdout, stderr: "said\n" });
   });
 
-  test("a lock that is not free gives 1, or the status of -E, and the command does not run", async () => {
+  test("if the lock is held, dlock exits with 1 or the status of -E without running the command", async () => {
     const url = sqlite();
     await using locks = await createLocks(url, { owner: "other" });
     await locks.acquire("k");
@@ -30,7 +30,7 @@ describe("dlock run", () => {
     expect(quiet).toEqual({ status: 0, stdout: "", stderr: "" });
   });
 
-  test("a signal reaches the command, and the lock is free after its end", async () => {
+  test("a signal reaches the command, and the lock is free after it exits", async () => {
     const url = sqlite();
     const running = start(url, "run", "k", ...sh("echo began; exec sleep 300"));
     await running.printed("began");
@@ -46,7 +46,7 @@ describe("dlock run", () => {
     expect(execFileSync("sh", ["-c", printLivePids(pids)], { encoding: "utf8" })).toBe("");
   });
 
-  test("a descriptor that a preloaded module has closed again is not passed on, whatever has its number now", async () => {
+  test("a descriptor that a preloaded module closed is not inherited, even if its number was reused", async () => {
     const files = {
       "preload.cjs": 'globalThis.early = require("node:fs").openSync(__filename);',
       "config.mjs": `import { closeSync, openSync } from "node:fs"; closeSync(early); openSync("private", "w");
@@ -83,7 +83,7 @@ describe("dlock run", () => {
     [125, /or dlock run KEY -c 'string'/, ["-c", "true", "--", "true"]],
     [125, /Write a time such as/, ["--ttl", "soon", "--", "true"]],
     [125, /a backend that other processes share/, ["--url", "memory:", "--", "true"]],
-  ])("a mistake gives %i and one line: %s", async (status, message, args) => {
+  ])("a usage error exits with %i and prints one line: %s", async (status, message, args) => {
     const ended = await dlock(sqlite(), "run", "k", ...args);
     expect(ended).toEqual({ status, stdout: "", stderr: expect.stringMatching(/^dlock: .*\n$/) });
     expect(ended.stderr).toMatch(message);
@@ -104,7 +104,7 @@ test("dlock once runs the command in the first process of a tick only", async ()
   expect(await tick()).toEqual({ status: 0, stdout: "", stderr: "" });
 });
 
-test("dlock list shows the locks that fit, and a key cannot forge a line or steer the terminal", async () => {
+test("dlock list shows matching locks, and escapes newlines and control sequences in keys", async () => {
   const url = sqlite();
   await using locks = await createLocks(url, { owner: "web:1" });
   const { fencingToken } = await locks.acquire("order:\n\u001b[2J");
@@ -116,7 +116,7 @@ test("dlock list shows the locks that fit, and a key cannot forge a line or stee
   ]);
 });
 
-test("dlock doctor tries a lock, and says in one line what is wrong with a configuration", async () => {
+test("dlock doctor tests a lock, and reports an invalid configuration in one line", async () => {
   const [healthy, wrong] = await Promise.all([dlock(sqlite(), "doctor", "--json"), dlock("nosuch://host", "doctor")]);
   expect(healthy.status).toBe(0);
   expect(

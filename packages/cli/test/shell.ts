@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { onTestFinished, type TestContext } from "vitest";
 import { folder, program } from "./dlock.js";
 
-/** Each of these commands succeeds on a machine where this user can use the tool. */
+/** Each command succeeds if this user can run the tool on this machine. */
 const probes = {
   flock: "flock --version",
   make: "make --version",
@@ -28,8 +28,8 @@ for _ in $(seq 400); do [ -e "$1" ] && exit; sleep 0.05; done
 echo "$1 did not appear"; exit 1`;
 
 /**
- * Runs a bash script in a folder and a session of its own, with a SQLite file as `DLOCK_URL`. `$DLOCK` is the command
- * line of dlock, and `<>keyboard` is an input that never ends. Resolves with stdout and stderr when no process has them open any more.
+ * Runs a bash script in its own directory and session, with a SQLite file as `DLOCK_URL`. `$DLOCK` runs dlock, and
+ * `<>keyboard` is an input that never ends. Resolves with stdout and stderr once all processes have closed them.
  */
 export async function shell(script: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
   const cwd = folder();

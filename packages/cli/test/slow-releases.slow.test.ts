@@ -33,8 +33,8 @@ const backends: readonly (readonly [
   ]),
 ];
 
-/** Two clients want the lock all the time, and leave it only a while after they were told. A third one releases it by force. */
-async function contend([one, other, operator]: readonly Locks[], key: string, rounds: number) {
+/** Two clients contend for the lock, and release it shortly after they are notified. A third force-releases it. */
+async function contend([first, second, operator]: readonly Locks[], key: string, rounds: number) {
   const seen = { forced: 0, overlaps: 0, uncertain: 0 };
   const stop = new AbortController();
   const began = Date.now();
@@ -50,7 +50,7 @@ async function contend([one, other, operator]: readonly Locks[], key: string, ro
       await section.catch((error) => expect(error.code === "LOCK_LOST" || stop.signal.aborted, error).toBe(true));
     }
   };
-  const workers = [work(one!), work(other!)];
+  const workers = [work(first!), work(second!)];
   while (seen.forced < rounds) {
     await until(() => inside > 0);
     const [holder] = (await operator!.inspect(key)).holders;
@@ -66,11 +66,11 @@ async function contend([one, other, operator]: readonly Locks[], key: string, ro
   return seen;
 }
 
-// The laws about forced releases run on all of them each time.
+// Two backends are enough by default, because the conformance tests cover forced releases on all of them.
 const isWanted = (name: string) => isAll || ["sqlite", "migrate"].includes(name);
 
 test.each(backends.filter(([name, needs]) => isWanted(name) && (needs === undefined || isSelected(needs))))(
-  "under forced releases no two sections overlap: %s",
+  "under forced releases no two critical sections overlap: %s",
   { retry: 0 },
   async (name, _, open) => {
     const [where, keys] = [await open(), keysOf(name)];

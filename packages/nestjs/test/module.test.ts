@@ -14,7 +14,7 @@ class Stock {
 @Module({ providers: [Stock] })
 class StockModule {}
 
-test("every module gets the locks by their type, and they close with the application", async () => {
+test("every module can inject Locks by type, and it closes with the application", async () => {
   const app = await start({ imports: [StockModule] }, { backend: "memory:", prefix: "shop:" });
   const { locks } = app.get(Stock);
   expect(await locks.withLock("stock", ({ key }) => key)).toBe("shop:stock");
@@ -42,7 +42,7 @@ test.each([
   expect(String(error)).not.toContain("secret");
 });
 
-test("Terminus shows whether the backend gives locks", async () => {
+test("Terminus shows whether the backend can grant locks", async () => {
   const backend = memoryProvider();
   const app = await start({ imports: [TerminusModule] }, { backend });
   const indicator = app.get(DlockHealthIndicator);
@@ -60,7 +60,7 @@ test("Terminus shows whether the backend gives locks", async () => {
   await expect(check()).rejects.toMatchObject({ status: 503, response: { error: down } });
 });
 
-test("Terminus 10 gets the error that it wants, also with the name that esbuild gives its service", async () => {
+test("Terminus 10 gets a thrown error, even if esbuild has renamed its service", async () => {
   class HealthCheckService2 {}
   const app = await start({ providers: [HealthCheckService2] });
   await app.get(Locks).close();

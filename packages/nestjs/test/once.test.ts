@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { gate, start } from "./support.js";
 
 const hour = 3_600_000;
-/** An expression whose next tick is in so many hours, less a minute at most. */
+/** Returns a cron expression whose next tick is `hours` from now, rounded down to the minute. */
 function inHours(hours: number): string {
   const time = new Date(Date.now() + hours * hour);
   return `${time.getUTCMinutes()} ${time.getUTCHours()} * * *`;
@@ -39,7 +39,7 @@ class Jobs {
 }
 const scheduled = { imports: [ScheduleModule.forRoot()], providers: [Jobs] };
 
-test("of three applications one runs the method", async () => {
+test("only one of three instances runs the method", async () => {
   const store = memoryStore();
   const fleet = await Promise.all([1, 2, 3].map(() => start(scheduled, { backend: memoryProvider({ store }) })));
   const results = await Promise.all(fleet.map((app) => app.get(Jobs).below()));
@@ -73,7 +73,7 @@ test("a job runs in a test without the scheduler", async () => {
   expect([await jobs.below(), await jobs.below()]).toEqual(["ran", undefined]);
 });
 
-describe("the start of an application", () => {
+describe("application startup", () => {
   class Unscheduled {
     @Once("job")
     async send(): Promise<void> {}
@@ -189,7 +189,7 @@ describe("runNow", () => {
     expect(await jobs.send("ada", "succeeds")).toBeUndefined();
   });
 
-  test("is refused while the job runs", async () => {
+  test("rejects while the job is running", async () => {
     const jobs = await reports();
     const running = jobs.send("ada", "waits");
     await expect(runNow(jobs, "send", "ada", "succeeds")).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
@@ -203,7 +203,7 @@ describe("runNow", () => {
     expect(await runNow(jobs, "send", "ada", "nests")).toBeUndefined();
   });
 
-  test("refuses a method without @Once, and a call during the shutdown, which waits for an earlier one", async () => {
+  test("rejects a method without @Once and a call during shutdown, which waits for an earlier call", async () => {
     const app = await start({ providers: [Reports] });
     const jobs = app.get(Reports);
     await expect(runNow(jobs, "plain")).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "runNow" });
@@ -252,7 +252,7 @@ describe("a shutdown", () => {
     expect(slow.steps).toEqual(["first began", "first ended", "database closed"]);
   });
 
-  test("ends the lock of a job that outlasts the grace", async () => {
+  test("ends the lock of a job that outlasts the grace period", async () => {
     const app = await start({ providers: [Slow] }, { backend: "memory:", grace: 20 });
     const slow = app.get(Slow);
     const job = slow.run("hangs");
@@ -262,7 +262,7 @@ describe("a shutdown", () => {
     await expect(job).rejects.toMatchObject({ code: "LOCK_LOST" });
   });
 
-  test("is no error for a tick that the backend has not answered", async () => {
+  test("skips a tick without an error if the backend has not responded yet", async () => {
     const [backend, response] = [memoryProvider(), gate()];
     const claim = backend.claim.bind(backend);
     backend.claim = (request) => Object.assign(claim(request), { tryAcquire: () => response.opened });

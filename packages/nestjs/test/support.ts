@@ -3,7 +3,7 @@ import type { ModuleMetadata } from "@nestjs/common";
 import { Test, type TestingModule } from "@nestjs/testing";
 import { onTestFinished } from "vitest";
 
-/** Starts an application that ends with the test. `errors`: what it logs as errors. */
+/** Starts an application that is closed when the test finishes. `errors` collects the errors that it logs. */
 export async function start(
   { imports = [], ...metadata }: ModuleMetadata,
   options: DlockOptions = { backend: "memory:" },

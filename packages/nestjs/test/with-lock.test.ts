@@ -23,14 +23,14 @@ class Shop {
   }
 }
 
-test("calls with one key run one after the other, and each sees its lock", async () => {
+test("calls with the same key run sequentially, and each sees its lock", async () => {
   const shop = (await start({ providers: [Shop] })).get(Shop);
   expect(await Promise.all([1, 2, 3].map((count) => shop.sell("tea", count)))).toEqual(Array(3).fill("stock:tea"));
   expect(shop.stock).toBe(4);
   expect(currentLock).toThrow("inside a method that is decorated with @WithLock");
 });
 
-test("a method that is called by another one sees its own lock, and the other sees its own again afterwards", async () => {
+test("in nested calls, currentLock returns the lock of the innermost method", async () => {
   @Injectable()
   class Till extends Shop {
     @WithLock("till")
@@ -42,14 +42,14 @@ test("a method that is called by another one sees its own lock, and the other se
   expect(await till.checkOut()).toEqual(["till", "stock:tea", "till"]);
 });
 
-test("a method rejects with its own error, or with that of the lock", async () => {
+test("a method rejects with its own error, or with the lock's error", async () => {
   const app = await start({ providers: [Shop] });
   await expect(app.get(Shop).fail()).rejects.toThrow(RangeError);
   await using _ = await app.get(Locks).acquire("close");
   await expect(app.get(Shop).fail()).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
 });
 
-test("subclasses and providers of a request use the locks of their own application", async () => {
+test("subclasses and request-scoped providers use the locks of their own application", async () => {
   @Injectable({ scope: Scope.REQUEST })
   class Branch extends Shop {}
   const open = (prefix: string) => start({ providers: [Branch] }, { backend: "memory:", prefix });
@@ -74,7 +74,7 @@ test("a method never runs without its lock", async () => {
   await expect(new Shop().sell("tea", 1)).rejects.toMatchObject({ code: "LOCK_CONFIG", value: "Shop.sell" });
 });
 
-test("what cannot be locked is refused when the class is defined", () => {
+test("an invalid key or a static method is rejected when the class is defined", () => {
   expect(() => WithLock("")).toThrow("key");
   expect(() => {
     class Static {

@@ -48,8 +48,9 @@ async function reportNoMatch({ key, holders }: LockStatus, { token, json }: Rele
   const candidates = holders
     .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
     .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
-  if (json) await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
-  else if (candidates.length === 0) {
+  if (json) {
+    await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
+  } else if (candidates.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
     report(
@@ -97,8 +98,9 @@ function describeOutcome(key: string, { ended, certain }: ForceReleaseResult): r
 }
 
 async function confirm(): Promise<boolean> {
-  if (!process.stdin.isTTY)
+  if (!process.stdin.isTTY) {
     throw new Error("nothing was released: there is no terminal to prompt for confirmation, so add --yes");
+  }
   process.stderr.write("Release it? [y/N] ");
   for await (const reply of createInterface({ input: process.stdin })) {
     process.stdin.destroy();

@@ -14,9 +14,13 @@ export function machineNow(): number {
  */
 export async function terminateTree(tree: ProcessTree, killAt: () => number): Promise<void> {
   // SIGCONT is needed because a stopped process cannot handle SIGTERM.
-  if (machineNow() < killAt() && !tree.signal("SIGTERM", "SIGCONT")) return;
+  if (machineNow() < killAt()) {
+    const hasProcesses = tree.signal("SIGTERM", "SIGCONT");
+    if (!hasProcesses) return;
+  }
   for (let remainingMs = killAt() - machineNow(); remainingMs > 0; remainingMs = killAt() - machineNow()) {
     await delay(Math.min(remainingMs, 25));
+    // Without arguments, `signal` only checks whether any process is left.
     if (machineNow() < killAt() && !tree.signal()) return;
   }
   // dlock cannot kill another user's process, so it keeps polling with exponential backoff until that process exits.

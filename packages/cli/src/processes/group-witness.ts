@@ -49,7 +49,10 @@ export class GroupWitness {
         this.#process.stdin.write("\n");
       });
     }
-    if (this.#received.delete(signal)) return true;
+    if (this.#received.has(signal)) {
+      this.#received.delete(signal);
+      return true;
+    }
     return this.#hasEnded ? undefined : false;
   }
 

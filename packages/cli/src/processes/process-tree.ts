@@ -36,7 +36,9 @@ export class ProcessTree {
     const isUrgent = signals.includes("SIGKILL") && pid !== undefined && sharedSession === undefined;
     if (isUrgent) sendSignal(-pid, "SIGSTOP");
     const members = this.#members();
-    for (const signal of signals) for (const member of members) sendSignal(member.pid, signal);
+    for (const signal of signals) {
+      for (const member of members) sendSignal(member.pid, signal);
+    }
     return members.length > 0;
   }
 
@@ -46,7 +48,9 @@ export class ProcessTree {
     // Breadth-first traversal: iterating over a Set also visits the entries that are added along the way.
     for (const { pid, started } of members) {
       this.#seen.set(pid, started);
-      for (const entry of table) if (entry.parent === pid) members.add(entry);
+      for (const entry of table) {
+        if (entry.parent === pid) members.add(entry);
+      }
     }
     return [...members];
   }

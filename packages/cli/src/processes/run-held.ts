@@ -29,8 +29,9 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
     return { marks: command.marks, terminateAt: end - 2 * marginMs(), killAt: end - marginMs() };
   };
   let plan = planNow();
-  if (plan.terminateAt <= machineNow())
+  if (plan.terminateAt <= machineNow()) {
     return { reason: `the hold on "${lock.key}" was about to expire when it was granted` };
+  }
   const updatePlan = (next: WatchPlan): void => {
     plan = next;
     watcher.sendPlan(next);

@@ -29,7 +29,10 @@ export class Watcher {
     // A write fails if the watcher has died, which `ended` already reports.
     this.#process.stdin.on("error", () => {});
     this.ended = once(this.#process, "exit").then(
-      ([status]) => (status === 0 ? "done" : status === overdueStatus ? "overdue" : "died"),
+      ([status]) => {
+        if (status === 0) return "done";
+        return status === overdueStatus ? "overdue" : "died";
+      },
       () => "died",
     );
   }

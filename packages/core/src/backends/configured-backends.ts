@@ -73,7 +73,9 @@ export class ConfiguredBackends {
   /** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
   async close(): Promise<void> {
     const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.()));
-    for (const result of closed) if (result.status === "rejected") throw result.reason;
+    for (const result of closed) {
+      if (result.status === "rejected") throw result.reason;
+    }
   }
 
   #openByKind(entry: BackendConfig): Promise<LockProvider> {

@@ -38,8 +38,7 @@ export function newClaim(provider: LockProvider, request: ClaimRequest): Claim {
  */
 export class MemberClaim {
   readonly claim: Claim;
-  /** The token from the latest response. The hold may have expired since; see `isCertain`. */
-  token: FencingToken | undefined;
+  #token: FencingToken | undefined;
   #hasAttempted = false;
   readonly #request: ClaimRequest;
   readonly #options: MemberClaimOptions;
@@ -71,6 +70,11 @@ export class MemberClaim {
     if (lost && !lost.aborted) this.#stopListening = onAbort(lost, () => options.onUncertain(lost.reason));
   }
 
+  /** The token from the latest response. The hold may have expired since; see `isCertain`. */
+  get token(): FencingToken | undefined {
+    return this.#token;
+  }
+
   /** True once an attempt has been sent to the member. */
   get hasAttempted(): boolean {
     return this.#hasAttempted;
@@ -96,7 +100,7 @@ export class MemberClaim {
    * expiry instead.
    */
   get isCertain(): boolean {
-    return this.token !== undefined && !this.isSessionOver && this.#keepAlive?.loss() === undefined;
+    return this.#token !== undefined && !this.isSessionOver && this.#keepAlive?.loss() === undefined;
   }
 
   /** The monotonic time until which the hold is certain, or `-Infinity` if this object is not renewing a hold. */
@@ -140,7 +144,7 @@ export class MemberClaim {
   #recordResponse(grant: Grant | undefined, keepAlive: boolean): FencingToken | undefined {
     this.stopRenewing();
     if (this.#releasing) return undefined;
-    this.token = grant?.token;
+    this.#token = grant?.token;
     if (grant === undefined) return undefined;
     this.#polls = 0;
     if (grant.token > this.#floor) this.#floor = grant.token;
@@ -209,7 +213,7 @@ export class MemberClaim {
   release(): Promise<unknown> {
     this.stopRenewing();
     this.#stopListening();
-    this.token = undefined;
+    this.#token = undefined;
     if (this.#isClean) return Promise.resolve();
     const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeoutMs);
     this.#releasing ??= this.#tracked.release(until, { background: true }, () => {});
@@ -233,6 +237,8 @@ export class MemberClaim {
  */
 export function commonTtl(members: readonly { readonly claim: Claim }[], { ttl }: ClaimRequest): number | undefined {
   let minTtl: number | undefined;
-  for (const { claim } of members) if (claim.ttl !== undefined) minTtl = Math.min(minTtl ?? ttl, claim.ttl);
+  for (const { claim } of members) {
+    if (claim.ttl !== undefined) minTtl = Math.min(minTtl ?? ttl, claim.ttl);
+  }
   return minTtl;
 }

@@ -36,8 +36,9 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
       async *list(pattern: string) {
         // The provider treats a `*` in the prefix as a wildcard, so its results have to be filtered again.
         for await (const status of list.call(provider, start + pattern)) {
-          if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length)))
+          if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length))) {
             yield stripPrefix(status);
+          }
         }
       },
     }),

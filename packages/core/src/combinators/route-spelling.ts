@@ -60,7 +60,8 @@ export class RouteSpelling {
  * unsubscribes.
  */
 export function listenToRoutes(provider: LockProvider, context: ProviderContext): () => void {
-  const contexts = spellings.get(provider)?.contexts.add(context);
+  const contexts = spellings.get(provider)?.contexts;
+  contexts?.add(context);
   const stops = delegatesOf(provider).map((member) => listenToRoutes(member, context));
   return () => {
     contexts?.delete(context);

@@ -71,7 +71,9 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
         for (const provider of all) {
           // A backend may also contain keys that are routed elsewhere. Those are not this provider's locks.
           const isOurs = ({ key }: LockStatus) => (table.get(index.mostSpecific(key) ?? "") ?? fallback) === provider;
-          for await (const status of provider.list?.(pattern) ?? []) if (isOurs(status)) yield status;
+          for await (const status of provider.list?.(pattern) ?? []) {
+            if (isOurs(status)) yield status;
+          }
         }
       },
     }),

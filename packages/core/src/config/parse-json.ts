@@ -76,8 +76,9 @@ export function parseJson(text: string, onDuplicate: (duplicate: DuplicateName) 
     while (!consume("}")) {
       if (!next.startsWith('"')) refuse("a name in double quotes, or }");
       // Unlike a value, a property name is not a secret, so the error may quote it.
-      if (next.includes(replacementCharacter))
+      if (next.includes(replacementCharacter)) {
         throw new JsonSyntaxError(`text in UTF-8, which ${next} is not`, lineOf(start));
+      }
       const offset = start;
       const name = parseValue(depth) as string; // The token starts with a double quote.
       const first = offsets.get(name);

@@ -120,7 +120,9 @@ export function secretFile(field: string, path: string): ReadSecret {
         refuse(error.code),
       );
       if (content.length > maxSecretBytes) refuse(`it has more than ${maxSecretBytes} bytes`);
-      return decode(content).replace(/\r?\n$/, "") || refuse("it is empty");
+      const secret = decode(content).replace(/\r?\n$/, "");
+      if (secret === "") refuse("it is empty");
+      return secret;
     });
   return read;
 

@@ -41,8 +41,9 @@ export function splitUrl(url: string): { readonly address: string; readonly quer
   const text = url.slice(address.length + 1);
   // Exclude the credentials from the check, because a password may contain any character.
   const withoutCredentials = address.replace(/^([^:]*:)\/\/(?:[^/]*@)?/, "$1");
-  if (optionInAddress.test(withoutCredentials) || optionInValue.test(text))
+  if (optionInAddress.test(withoutCredentials) || optionInValue.test(text)) {
     throw new LockConfigError("url", url, wellFormed);
+  }
   return { address, query: queryOf(text) };
 }
 
@@ -73,9 +74,7 @@ function checkEncoding(text: string): void {
   }
 }
 
-/**
- * Merges the options from a URL's query with the explicit `options`, which win unless they are `undefined`.
- */
+/** Merges the options from a URL's query with the explicit `options`, which win unless they are `undefined`. */
 export function mergeOptions(query: object, options: object): Record<string, unknown> {
   return { ...query, ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) };
 }

@@ -195,12 +195,7 @@ export class LockConfigError extends LockError {
   /** `message` replaces the generic message, for mistakes that the value alone does not explain. */
   constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string) {
     const [, path = field] = /: (.*)$/s.exec(field) ?? [];
-    const shown =
-      typeof value === "string"
-        ? (placeholderOf(value) ?? firstLine(maskedValue(value, path, key)))
-        : isSecret(path)
-          ? "…"
-          : kindOf(value);
+    const shown = loggableValue(value, path, key);
     const shownField = maskedText(field);
     // `accepted` may quote the value, including its credentials.
     const quotesValue = typeof value === "string" && value !== shown && value.length > 5;
@@ -217,8 +212,8 @@ export class LockConfigError extends LockError {
   }
 
   /**
-   * Returns a copy of this error with `location` prepended to the field: either a file name followed by `: `, or the path
-   * of the enclosing object.
+   * Returns a copy of this error with `location` prepended to the field: either a file name followed by `: `, or the
+   * path of the enclosing object.
    */
   within(location: string): LockConfigError {
     const isFileName = location.endsWith(" ");
@@ -227,6 +222,12 @@ export class LockConfigError extends LockError {
     const message = custom && (isFileName ? `${location}${custom}` : `${location}: ${custom}`);
     return new LockConfigError(field, this.value, this.accepted, this.key, this.cause, message);
   }
+}
+
+/** Returns a form of an invalid value that reveals no secret. `path` is the field's path, without the file name. */
+function loggableValue(value: unknown, path: string, key: string | undefined): unknown {
+  if (typeof value === "string") return placeholderOf(value) ?? firstLine(maskedValue(value, path, key));
+  return isSecret(path) ? "…" : kindOf(value);
 }
 
 /** Returns the `name` of each prototype in the object's prototype chain. */

@@ -94,7 +94,9 @@ function emptyLike(value: object): object | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (!isError(value)) return prototype === Object.prototype || prototype === null ? {} : undefined;
   const error = Object.setPrototypeOf(new Error(), prototype as object) as Error;
-  for (const method of printMethods) if (method in error) define(error, method, undefined, false);
+  for (const method of printMethods) {
+    if (method in error) define(error, method, undefined, false);
+  }
   return error;
 }
 

@@ -77,13 +77,16 @@ export function canAcquire({ holds, queue }: KeyState, id: string, incoming: Cla
 export function checkLimit({ holds, queue }: KeyState, incoming: ClaimRequest): void {
   // All holders and waiters have the same limit, so checking one is enough.
   const [existing] = holds.size > 0 ? holds.values() : queue.values();
-  if (existing !== undefined && existing.request.limit !== incoming.limit)
+  if (existing !== undefined && existing.request.limit !== incoming.limit) {
     throw limitConflict(incoming, existing.request.limit);
+  }
 }
 
 /** Removes the holds and queue entries that have expired at `now`, a Unix time in milliseconds. */
 export function removeExpired({ holds, queue }: KeyState, now: number): void {
-  for (const [id, { expires }] of holds) if (expires <= now) holds.delete(id);
+  for (const [id, { expires }] of holds) {
+    if (expires <= now) holds.delete(id);
+  }
   for (const [id, { expires }] of queue) {
     if (expires === notWoken) return;
     if (expires <= now) queue.delete(id);

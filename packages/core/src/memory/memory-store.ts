@@ -49,8 +49,9 @@ export class MemoryStore {
       hold = { request, token: this.#tokens.next(key, now), since: now, expires: 0, revoked: false };
       state.holds.set(id, hold);
     }
-    if (hold !== undefined) hold.expires = now + request.ttl;
-    else if (request.join && queueEntry === undefined) {
+    if (hold !== undefined) {
+      hold.expires = now + request.ttl;
+    } else if (request.join && queueEntry === undefined) {
       state.queue.set(id, { request, wake: () => {}, expires: notWoken });
     }
     this.#wakeNext(key, state, now);
@@ -135,7 +136,9 @@ export class MemoryStore {
   /** Removes the hold with this token. */
   evict(key: string, token: FencingToken): void {
     this.#update(key, ({ holds }) => {
-      for (const [id, hold] of holds) if (hold.token === token) holds.delete(id);
+      for (const [id, hold] of holds) {
+        if (hold.token === token) holds.delete(id);
+      }
     });
   }
 

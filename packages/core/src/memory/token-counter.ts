@@ -22,7 +22,9 @@ export class TokenCounter {
   /** Makes every later token of the key larger than `floor`. */
   raise(key: string, floor: FencingToken, now: number): void {
     const clock = micros(now);
-    for (const [floorKey, existingFloor] of this.#floors) if (existingFloor < clock) this.#floors.delete(floorKey);
+    for (const [floorKey, existingFloor] of this.#floors) {
+      if (existingFloor < clock) this.#floors.delete(floorKey);
+    }
     const known = this.#floors.get(key);
     if (known === undefined || known < floor) this.#floors.set(key, floor);
   }

@@ -51,8 +51,9 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     backendFailed: () => failures.add(1, { "dlock.request": "acquire" }),
     renewFailed: () => failures.add(1, { "dlock.request": "renew" }),
     tickEnded({ key, outcome }) {
-      for (const candidate of outcomes)
+      for (const candidate of outcomes) {
         ticks.add(candidate === outcome ? 1 : 0, { ...attributesOf(key), "dlock.outcome": candidate });
+      }
       if (outcome === "ran") lastSuccess.record(Date.now() / 1_000, attributesOf(key));
     },
   };

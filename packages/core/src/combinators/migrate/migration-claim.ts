@@ -79,7 +79,9 @@ export abstract class MigrationClaim {
       this.#replace(() => true);
       return undefined;
     }
-    if (!this.#renewsLeases) for (const claim of claims) claim.stopRenewing();
+    if (!this.#renewsLeases) {
+      for (const claim of claims) claim.stopRenewing();
+    }
     this.#isComplete = true;
     return token;
   }
@@ -133,7 +135,9 @@ export abstract class MigrationClaim {
           second.tryAcquire(deadline, { keepAlive }),
         ]);
         secondFailed = !this.#isComplete && results[1].status === "rejected";
-        for (const result of results) if (result.status === "rejected") throw result.reason;
+        for (const result of results) {
+          if (result.status === "rejected") throw result.reason;
+        }
       } else if ((await first.tryAcquire(deadline)) !== undefined && !this.#isReleased) {
         secondFailed = true;
         await second.tryAcquire(deadline);
@@ -171,6 +175,7 @@ export abstract class MigrationClaim {
     this.#isSecondDown = false;
   }
 
+  /** A claim that waits keeps what it holds or has queued. Any other claim releases both backends. */
   async #handleDenial(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
     this.#isComplete = false;
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;

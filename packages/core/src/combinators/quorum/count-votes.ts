@@ -43,8 +43,9 @@ export function countVotes(
     };
     const timer = new DeadlineTimer(end, { background: false });
     const check = (): void => {
-      if (pending.size === 0) end();
-      else if (!isDecided && (counts.yes >= needed || counts.no > votes.length - needed)) {
+      if (pending.size === 0) {
+        end();
+      } else if (!isDecided && (counts.yes >= needed || counts.no > votes.length - needed)) {
         isDecided = true;
         timer.set(graceDeadline(since));
       }

@@ -71,9 +71,9 @@ export abstract class QuorumClaim {
 
   async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     if (this.#token !== undefined) return this.#confirm(deadline);
-    const isFirst = this.#proposal === undefined && this.#createdSlots === undefined && this.#lost === undefined;
-    const token =
-      isFirst && this.request.mode === "exclusive" ? tokenToPropose(this.#initialClaims, this.#needed) : undefined;
+    const isFirstAttempt = this.#proposal === undefined && this.#createdSlots === undefined;
+    const canPropose = isFirstAttempt && this.#lost === undefined && this.request.mode === "exclusive";
+    const token = canPropose ? tokenToPropose(this.#initialClaims, this.#needed) : undefined;
     if (token === undefined) return this.#rounds.begin(deadline);
     const proposal = new Proposal(this.#needed, () => this.#createSlots());
     this.#proposal = proposal;
@@ -128,7 +128,11 @@ export abstract class QuorumClaim {
     const alive = !this.revoked && (await this.#sendToHolders((slot) => slot.renew(ttl))) && !this.revoked;
     // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
     // permanently.
-    if (alive) for (const slot of this.#slots) if (slot.isEmpty) void this.#rejoin(slot);
+    if (alive) {
+      for (const slot of this.#slots) {
+        if (slot.isEmpty) void this.#rejoin(slot);
+      }
+    }
     return alive;
   }
 
@@ -149,7 +153,9 @@ export abstract class QuorumClaim {
       onWon: (token) => {
         this.#floor = token;
         this.#token = token;
-        if (!this.#renewsLeases) for (const claim of this.heldClaims) claim.stopRenewing();
+        if (!this.#renewsLeases) {
+          for (const claim of this.heldClaims) claim.stopRenewing();
+        }
       },
     });
     return this.#createdRounds;
@@ -169,7 +175,9 @@ export abstract class QuorumClaim {
     this.#adoptedVotes = this.#proposal?.transferTo(slots, this.#token) ?? [];
     this.#proposal = undefined;
     // `release` may already have resolved on a majority, so the remaining members have to be released from here.
-    if (this.#isReleased) for (const slot of slots) slot.close().catch(() => {});
+    if (this.#isReleased) {
+      for (const slot of slots) slot.close().catch(() => {});
+    }
     return slots;
   }
 

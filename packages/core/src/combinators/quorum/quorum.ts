@@ -19,8 +19,8 @@ import { SessionQuorumClaim } from "./session-quorum-claim.js";
 /** The options of `quorum`. */
 export interface QuorumOptions {
   /**
-   * Names for the members in error messages, in the order of the providers. Do not include credentials. Default:
-   * `member 1`, `member 2` and so on.
+   * Names for the members in error messages, in the order of the providers. Do not include credentials.
+   * Default: `member 1`, `member 2` and so on.
    */
   readonly names?: readonly string[] | undefined;
   /**

@@ -13,6 +13,7 @@ const maxRetries = 6;
 /** The upper bound of the delay before the first retry. */
 const initialBackoffMs = 10;
 
+/** The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. */
 type Outcome = FencingToken | "split" | undefined;
 
 /** One attempt on every member. */
@@ -108,7 +109,9 @@ export class VotingRounds {
       return votes.yes > 0 ? "split" : undefined;
     }
     // Release the attempts on the other members: a grant that arrives from now on is too late to join the hold.
-    for (const slot of this.#slots) if (!slot.isHeld) slot.replace();
+    for (const slot of this.#slots) {
+      if (!slot.isHeld) slot.replace();
+    }
     if (lastsLongEnough(sentAt, this.#options.request.ttl)) return this.#raiseTokens();
     await releaseAll(this.#slots, roundDeadline);
     return undefined;

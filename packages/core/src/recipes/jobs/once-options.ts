@@ -39,8 +39,8 @@ export interface OnceOptions {
    */
   readonly maxHold?: number | undefined;
   /**
-   * If true, the lock is released when the task throws, so that another process can retry in the same tick. Default:
-   * false, so a failed run uses up its tick.
+   * If true, the lock is released when the task throws, so that another process can retry in the same tick.
+   * Default: false, so a failed run uses up its tick.
    */
   readonly retryFailed?: boolean | undefined;
   /** A label that identifies the holder when the lock is inspected. Default: `host:pid`. */

@@ -52,6 +52,7 @@ export async function once<Result>(
   return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, span }, task);
 }
 
+/** Computes how long the run keeps its lock. Called when the lock has just been acquired. */
 function spanOf({ atLeast, minTickGapMs, isStrict }: OnceSettings, calledAt: number): RunSpan {
   const now = monotonicNow();
   const isLate = now > calledAt + maxHealthyLatencyMs;

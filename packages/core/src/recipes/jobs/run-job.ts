@@ -46,6 +46,10 @@ export async function runJob<Result>(
   }
 }
 
+/**
+ * Tries the job's lock as a lease, which can outlive this process. If the backend has no leases, it falls back to a
+ * lock that this process holds until the end of the run's span.
+ */
 async function tryJob<Result>(
   locks: Locks,
   key: string,

@@ -62,30 +62,44 @@ export async function runNow<Result>(
   return ran.result;
 }
 
+/** Handles contention for `runNow`: replaces a finished run once, and otherwise records the holder for the error. */
 class RunNowPlan implements TryPlan {
   readonly retryUntil = monotonicNow() + defaultBackendTimeout;
   readonly recheckUntil = this.retryUntil;
-  /** The span of the replaced run. The default is empty, so a lock that was free is released right after the task. */
-  span: RunSpan = { since: 0, until: 0, isStrict: false };
-  /** The job's key. After the backend has denied the lock, this is the full key, including prefixes. */
-  key: string;
-  holder: HolderStatus | undefined;
+  #span: RunSpan = { since: 0, until: 0, isStrict: false };
+  #key: string;
+  #holder: HolderStatus | undefined;
   #hasEndedRun = false;
 
   constructor(key: string) {
-    this.key = key;
+    this.#key = key;
+  }
+
+  /** The span of the replaced run. The default is empty, so a lock that was free is released right after the task. */
+  get span(): RunSpan {
+    return this.#span;
+  }
+
+  /** The job's key. After the backend has denied the lock, this is the full key, including prefixes. */
+  get key(): string {
+    return this.#key;
+  }
+
+  /** The holder that blocked the run, if the backend reported exactly one. */
+  get holder(): HolderStatus | undefined {
+    return this.#holder;
   }
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
     const { provider, key } = refusal;
-    this.key = key;
+    this.#key = key;
     const mark = this.#hasEndedRun ? undefined : await refusal.send(() => readMark(provider, key));
     if (mark === undefined) {
-      this.holder = await refusal.send(() => soleHolder(provider, key));
+      this.#holder = await refusal.send(() => soleHolder(provider, key));
       return false;
     }
     this.#hasEndedRun = true;
-    this.span = mark;
+    this.#span = mark;
     await endFinishedRun(refusal, mark, monotonicNow() + maxReleaseWaitMs);
     return true;
   }

@@ -63,7 +63,9 @@ export class TickPlan implements TryPlan {
   /** True if the run's lock would have expired by now, had it been acquired with this call's options. */
   #mayReplace({ since, until, isStrict }: FinishedMark, periodMs: number): boolean {
     const { minTickGapMs, atLeast, hasNext } = this.#settings;
-    if (isStrict || this.#calledAt >= until || this.#calledAt - since < Math.max(minTickGapMs, atLeast)) return false;
+    const hasExpired = this.#calledAt >= until;
+    const isRecent = this.#calledAt - since < Math.max(minTickGapMs, atLeast);
+    if (isStrict || hasExpired || isRecent) return false;
     // The time until `next` is also short if this call is merely late in the same tick. In that case the run's lock
     // expires before `next`, so only replace a lock that outlasts `next`.
     return !hasNext || until - markLatencyMs > this.#calledAt + periodMs;
