@@ -233,8 +233,8 @@ describe("a bad backend", () => {
     );
     const { stdout } = await promisify(execFile)(process.execPath, [program], { cwd: folder });
     await rm(folder, { recursive: true });
-    expect(stdout).toMatch(/^url: "zookeeper:" .*npm install @dlock\/zookeeper;.*zookeeperProvider/m);
-    expect(stdout).toMatch(/^url: "redis:" .*npm install @dlock\/redis ioredis;.*redisProvider/m);
+    expect(stdout).toMatch(/^No adapter found for zookeeper: .*"npm install @dlock\/zookeeper".*zookeeperProvider/m);
+    expect(stdout).toMatch(/^No adapter found for redis: .*"npm install @dlock\/redis ioredis".*redisProvider/m);
   });
 
   test("never shows the credentials of its URL", async () => {

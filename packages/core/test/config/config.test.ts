@@ -213,7 +213,7 @@ const wrong: readonly [what: string, config: unknown, message: RegExp, schema?: 
   [
     "with a circle",
     { backends: { a: { quorum: ["a", "memory:", "memory:"] } } },
-    /backends\.a: "a → a" .* no circle/,
+    /backends\.a contains a circular reference \(a → a\)/,
     "passes",
   ],
   [
@@ -284,7 +284,7 @@ describe("a configuration is refused", () => {
     expect((await refusal(createLocks("nowhere.json"))).message).toMatch(/nowhere\.json.*a file that can be read/);
     await write("dlock.config.json", two);
     await write("dlock.config.mjs", "export default {}");
-    expect((await refusal(createLocks())).message).toMatch(/json and dlock\.config\.mjs.*expected one of them/);
+    expect((await refusal(createLocks())).message).toMatch(/json and dlock\.config\.mjs.*Keep only one of them/);
   });
 
   test("without its credentials in the message", async () => {

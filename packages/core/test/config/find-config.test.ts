@@ -95,7 +95,7 @@ test.each(Object.entries(modules))(
       expect(refused).toBeUndefined();
       expect(ran).toBe(kind === "json" ? undefined : kind);
       expect(heard).toEqual([["CONFIG_FOUND", expect.any(String)]]);
-      expect(heard[0]?.[1]).toContain(`above ${join(root, "packages/x")}: DLOCK_CONFIG=${join(root, file)} takes it`);
+      expect(heard[0]?.[1]).toContain(`root ${join(root, "packages/x")}. Set DLOCK_CONFIG=${join(root, file)} to use`);
       expect(await runIn(folder, { DLOCK_CONFIG: join(root, file) })).toMatchObject({ heard: [] });
     }
   },
@@ -134,7 +134,7 @@ test.each(Object.entries(unsafe))(
     expect(heard).toEqual([["CONFIG_BEYOND", expect.any(String)]]);
     expect(refused).toMatch(/^DLOCK_URL is not set; expected a URL/);
     for (const said of [heard[0]?.[1], refused]) {
-      expect(said).toContain(`others than this user may change ${path}:`);
+      expect(said).toContain(`other users can modify ${path}. Set`);
       expect(said).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
     }
   },
@@ -143,7 +143,7 @@ test.each(Object.entries(unsafe))(
 test("two files in one folder are a mistake, unless somebody else may have put them there", async () => {
   await lay({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
   for (const folder of ["", "app"])
-    expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*expected one of them/);
+    expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
   await chmod(root, 0o777);
   expect((await runIn("app")).heard).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
 });
@@ -220,7 +220,7 @@ describe("in a working directory that was deleted", () => {
     for (const where of [undefined, "./dlock.config.json"]) {
       await lay({ "app/x.js": "" });
       const { refused } = await runIn("app", {}, { ...gone, where });
-      expect(refused).toMatch(/^working directory is not set; expected one that exists/);
+      expect(refused).toMatch(/^The working directory has been deleted.* absolute path/);
     }
   });
 

@@ -16,7 +16,7 @@ test.each([
 ])("%s in place of a provider: the error names the function to write", async (_, client, accepted) => {
   const error: unknown = await createLocks(client as never).catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(LockConfigError);
-  expect((error as Error).message).toMatch(/^where: "a [\w ]+" is not accepted; expected [^;\n]+$/);
+  expect((error as Error).message).toMatch(/^Expected a lock provider but got a [\w ]+\. Wrap it in [^;\n]+$/);
   expect(error).toMatchObject({ field: "where", accepted });
 });
 

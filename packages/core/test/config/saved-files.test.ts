@@ -76,19 +76,15 @@ test.each([
   ["in Latin-1", Buffer.from(text, "latin1"), 'line 4 needs text in UTF-8, which "caf\uFFFD:*" is not'],
   ["in UTF-16 without a mark", Buffer.from(text, "utf16le"), "line 1 needs text in UTF-8"],
   ["in a Markdown fence", `\`\`\`json\n${text}\n\`\`\``, "line 1 needs the text without the ``` around it"],
-  ["with single quotes", "{\n 'url': 'memory:' }", 'line 2 needs texts in plain double quotes, such as "default"'],
-  ["with curly quotes", "{ “url”: “memory:” }", 'line 1 needs texts in plain double quotes, such as "default"'],
+  ["with single quotes", "{\n 'url': 'memory:' }", 'line 2 needs strings in plain double quotes, such as "default"'],
+  ["with curly quotes", "{ “url”: “memory:” }", 'line 1 needs strings in plain double quotes, such as "default"'],
   ["with a bare name", '{\n\n url: "memory:" }', "line 3 needs a name in double quotes, or }"],
-  [
-    "with an open text",
-    '{ "url": "redis://u:hunter2@h\n}',
-    "line 1 needs a text that ends with a quotation mark in the same line",
-  ],
+  ["with an open text", '{ "url": "redis://u:hunter2@h\n}', "line 1 needs a closing quotation mark"],
   ["without a comma", '{ "url": "memory:"\n "x": 1 }', "line 2 needs a comma or }"],
   [
     "with a Windows path",
     String.raw`{ "url": "sqlite:C:\data\locks.db" }`,
-    String.raw`line 1 needs a text in which \ is written as \\`,
+    String.raw`line 1 needs a string in which \ is written as \\`,
   ],
   ["that ends too early", '{ "backends": {', "line 1 needs a name in double quotes, or }"],
   ["with text behind it", `${text}\n}`, "line 6 needs nothing after the configuration"],
@@ -106,7 +102,7 @@ test("a password in another encoding is not shown", async () => {
 test("a name that stands twice is told with both lines, and the second one counts", async () => {
   const { locks, heard } = await open(text.replace('"default": "a",', '"default": "a",\n\n  "default": "b",'));
   expect(heard).toEqual([
-    'CONFIG_REPEATED locks.json has "default" in line 3 and again in line 5, which counts: remove one of them',
+    'CONFIG_REPEATED locks.json has "default" in line 3 and again in line 5. The second value wins. Remove one of them.',
   ]);
   const other = await createLocks("memory:saved-b");
   onTestFinished(() => other.close());
@@ -189,7 +185,7 @@ describe("more than anybody needs is refused", () => {
     [
       "named levels",
       { backends: { b0: "memory:", ...named }, default: "b50" },
-      /^backends\.b\d+: 11 .* 10 levels at most/,
+      /^backends\.b\d+ is nested 11 levels deep.* at most 10 levels/,
     ],
     [
       "routes",

@@ -71,7 +71,7 @@ test("a function that fails may succeed the next time", async () => {
     code: "LOCK_BACKEND",
     retryable: true,
     noEffect: true,
-    message: "password is not known at present: its function failed: no token for password=…",
+    message: "password is temporarily unavailable: its function failed: no token for password=…",
   });
 });
 

@@ -8,5 +8,5 @@ export const oddIdentityChecks: readonly (readonly [way: string, check: () => un
     "not that one",
   ],
   ["says why in a string", () => "not that one", "not that one"],
-  ["answers later", () => Promise.reject(new Error("not that one")), "at once"],
+  ["answers later", () => Promise.reject(new Error("not that one")), "synchronously"],
 ];
