@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
-import { dlock, folder, livingIn, sqlite, start } from "./dlock.js";
+import { dlock, folder, printLivePids, sqlite, start } from "./dlock.js";
 import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
 
 describe("dlock run", () => {
-  test("the command gets stdin, its arguments, the key and the token, and its status is that of dlock", async () => {
+  test("the command gets stdin, its arguments, the key and the token, and dlock exits with its status", async () => {
     const url = sqlite();
     const script = 'echo "$DLOCK_KEY $DLOCK_FENCING_TOKEN $1"; cat; echo said >&2; exit 7';
     const running = start(url, "run", "a b", ...sh(script), "sh", "--json");
@@ -18,7 +18,7 @@ describe("dlock run", () => {
     expect(await running.ended).toEqual({ status: 7, stdout, stderr: "said\n" });
   });
 
-  test("a lock that is not free gives 1, or the status of -E, and the command does not run", async () => {
+  test("if the lock is held, dlock exits with 1 or the status of -E without running the command", async () => {
     const url = sqlite();
     await using locks = await createLocks(url, { owner: "other" });
     await locks.acquire("k");
@@ -30,7 +30,7 @@ describe("dlock run", () => {
     expect(quiet).toEqual({ status: 0, stdout: "", stderr: "" });
   });
 
-  test("a signal reaches the command, and the lock is free after its end", async () => {
+  test("a signal reaches the command, and the lock is free after it exits", async () => {
     const url = sqlite();
     const running = start(url, "run", "k", ...sh("echo began; exec sleep 300"));
     await running.printed("began");
@@ -43,10 +43,10 @@ describe("dlock run", () => {
   test("a child that is left in the background ends with the command", async () => {
     const pids = `${folder()}/pids`;
     expect((await dlock(sqlite(), "run", "k", ...sh(`sleep 300 >&- 2>&- & echo $! > ${pids}`))).status).toBe(0);
-    expect(execFileSync("sh", ["-c", livingIn(pids)], { encoding: "utf8" })).toBe("");
+    expect(execFileSync("sh", ["-c", printLivePids(pids)], { encoding: "utf8" })).toBe("");
   });
 
-  test("a descriptor that a preloaded module has closed again is not passed on, whatever has its number now", async () => {
+  test("a descriptor that a preloaded module closed is not inherited, even if its number was reused", async () => {
     const files = {
       "preload.cjs": 'globalThis.early = require("node:fs").openSync(__filename);',
       "config.mjs": `import { closeSync, openSync } from "node:fs"; closeSync(early); openSync("private", "w");
@@ -83,11 +83,18 @@ describe("dlock run", () => {
     [125, /or dlock run KEY -c 'string'/, ["-c", "true", "--", "true"]],
     [125, /Write a time such as/, ["--ttl", "soon", "--", "true"]],
     [125, /a backend that other processes share/, ["--url", "memory:", "--", "true"]],
-  ])("a mistake gives %i and one line: %s", async (status, message, args) => {
+  ])("a usage error exits with %i and prints one line: %s", async (status, message, args) => {
     const ended = await dlock(sqlite(), "run", "k", ...args);
     expect(ended).toEqual({ status, stdout: "", stderr: expect.stringMatching(/^dlock: .*\n$/) });
     expect(ended.stderr).toMatch(message);
   });
+});
+
+test("an error with its own message keeps it, after the name of the configuration file", async () => {
+  const files = { "locks.json": JSON.stringify({ backends: { a: { migrate: { from: "a", to: "memory:" } } } }) };
+  expect(await shell("$DLOCK list --config locks.json", files)).toBe(
+    "dlock: locks.json: backends.a contains a circular reference (a → a). Remove one of these references.",
+  );
 });
 
 test("dlock once runs the command in the first process of a tick only", async () => {
@@ -97,7 +104,7 @@ test("dlock once runs the command in the first process of a tick only", async ()
   expect(await tick()).toEqual({ status: 0, stdout: "", stderr: "" });
 });
 
-test("dlock list shows the locks that fit, and a key cannot forge a line or steer the terminal", async () => {
+test("dlock list shows matching locks, and escapes newlines and control sequences in keys", async () => {
   const url = sqlite();
   await using locks = await createLocks(url, { owner: "web:1" });
   const { fencingToken } = await locks.acquire("order:\n\u001b[2J");
@@ -109,11 +116,11 @@ test("dlock list shows the locks that fit, and a key cannot forge a line or stee
   ]);
 });
 
-test("dlock doctor tries a lock, and says in one line what is wrong with a configuration", async () => {
-  const [sound, wrong] = await Promise.all([dlock(sqlite(), "doctor", "--json"), dlock("nosuch://host", "doctor")]);
-  expect(sound.status).toBe(0);
+test("dlock doctor tests a lock, and reports an invalid configuration in one line", async () => {
+  const [healthy, wrong] = await Promise.all([dlock(sqlite(), "doctor", "--json"), dlock("nosuch://host", "doctor")]);
+  expect(healthy.status).toBe(0);
   expect(
-    sound.stdout
+    healthy.stdout
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line)),

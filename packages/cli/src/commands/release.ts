@@ -7,55 +7,62 @@ import { print, report, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
-/** A longer lease is usually that of a job, whose process no longer listens. */
+/** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
 const maxAdvisedGraceMs = 600_000;
 
-/** The options of `dlock release`. Without a token, it ends all holds that it has shown. */
+/** The options of `dlock release`. Without a token, the command ends all the holds that it displays. */
 export interface ReleaseOptions extends BackendOptions {
   readonly token?: bigint | undefined;
   readonly yes?: boolean | undefined;
-  /** ms */
+  /** In milliseconds. */
   readonly grace: number;
 }
 
-/** Shows the holds that it would end, asks, and ends them. Resolves with the exit status. */
+/** Displays the matching holds, prompts for confirmation, and ends them. Resolves with the exit status. */
 export function release(key: string, options: ReleaseOptions): Promise<number> {
   const { token, yes, grace, json } = options;
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    if (holders.length === 0) return endNothing(status, options);
+    if (holders.length === 0) return reportNoMatch(status, options);
     if (!(yes && json)) {
-      const lines = [...statusLines({ ...status, holders, waiters: [] }), plan(holders, grace)];
+      const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
     }
     if (!yes && !(await confirm())) return exitStatus.no;
 
-    const results = await end(locks, key, holders, options);
+    const results = await endHolds(locks, key, holders, options);
     const ended = results.flatMap((result) => result.ended);
-    if (ended.length === 0) return endNothing({ ...status, holders: [] }, options);
+    if (ended.length === 0) return reportNoMatch({ ...status, holders: [] }, options);
     if (json) await print(toJson({ key, ended, certain: results.every(({ certain }) => certain) }));
-    else await print(results.flatMap((result) => outcome(key, result)).join("\n"));
+    else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
     return exitStatus.ok;
   });
 }
 
-/** Says that no hold fits, and names the holders that may have the token all the same. Resolves with the exit status. */
-async function endNothing({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
-  const doubts = holders
+/**
+ * Reports that no hold matches, and lists the holders whose real token may be the requested one although the backend
+ * shows a larger token. Resolves with the exit status.
+ */
+async function reportNoMatch({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
+  const candidates = holders
     .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
     .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
-  if (json) await print(toJson({ key, ended: [], certain: doubts.length === 0 }));
-  else if (doubts.length === 0) {
+  if (json) {
+    await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
+  } else if (candidates.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
-    report(`nothing was released, but token ${token} may be ${doubts.join(", or ")}: use that token, or --any`, json);
+    report(
+      `nothing was released, but token ${token} may be ${candidates.join(", or ")}: use that token, or --any`,
+      json,
+    );
   }
   return exitStatus.no;
 }
 
-/** Ends the holds by their tokens, because somebody else may have got the lock while the question was open. */
-async function end(
+/** Ends each hold by its token, because another client may have acquired the lock while the prompt was open. */
+async function endHolds(
   locks: Locks,
   key: string,
   holders: readonly HolderStatus[],
@@ -64,38 +71,40 @@ async function end(
   try {
     return await Promise.all(holders.map(({ fencingToken }) => locks.forceRelease(key, { fencingToken, grace })));
   } catch (error) {
-    // An adapter of a third party may be able to end all holds only.
+    // A third-party adapter may not support release by token. With `--any`, fall back to ending all holds.
     if (token !== undefined || !isLockError(error) || error.code !== "LOCK_CONFIG") throw error;
     return [await locks.forceRelease(key, { any: true, grace })];
   }
 }
 
-function plan(holders: readonly HolderStatus[], grace: number): string {
-  const asked = `The holder is told at its next renewal, and has ${formatDuration(grace)} to give the lock up.`;
-  const longest = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
-  if (longest <= grace || !Number.isFinite(longest)) return asked;
-  const safe = longest <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(longest / 1_000)}s is safe` : "";
+function describePlan(holders: readonly HolderStatus[], grace: number): string {
+  const notice = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
+  const maxExpiresInMs = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
+  if (maxExpiresInMs <= grace || !Number.isFinite(maxExpiresInMs)) return notice;
+  const safe = maxExpiresInMs <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(maxExpiresInMs / 1_000)}s is safe` : "";
   return [
-    `${asked} It may not hear of it in that time${safe}.`,
+    `${notice} Its next renewal may come later than that${safe}.`,
     "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
     "If the holder's process is dead, --grace 0 frees the lock immediately.",
   ].join("\n");
 }
 
-function outcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
+function describeOutcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
   const how = (owner: string): string =>
     certain
-      ? `the hold of ${owner} has ended: its holder was told, or it ran out`
-      : `the hold of ${owner} has ended without a word from its holder, which may still work`;
+      ? `the hold of ${owner} has ended: its holder was notified, or its lease expired`
+      : `the hold of ${owner} has ended without confirmation from its holder, which may still be running`;
   return ended.map(({ owner }) => printable(`${key}  ${how(owner)}`));
 }
 
 async function confirm(): Promise<boolean> {
-  if (!process.stdin.isTTY) throw new Error("nothing was released: without a terminal to ask in, add --yes");
+  if (!process.stdin.isTTY) {
+    throw new Error("nothing was released: there is no terminal to prompt for confirmation, so add --yes");
+  }
   process.stderr.write("Release it? [y/N] ");
-  for await (const answer of createInterface({ input: process.stdin })) {
+  for await (const reply of createInterface({ input: process.stdin })) {
     process.stdin.destroy();
-    return /^y(es)?$/i.test(answer.trim());
+    return /^y(es)?$/i.test(reply.trim());
   }
   return false;
 }

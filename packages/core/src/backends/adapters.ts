@@ -1,24 +1,26 @@
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { urlOfAddress } from "../config/bare-address.js";
+import { suggestUrl } from "../config/bare-address.js";
 import { membersOf, schemeOf } from "../config/check-config.js";
 import type { BackendRef, Config } from "../config/config.js";
-import { hasNoImports, importFrom } from "../connection/import-from.js";
+import { isImportUnsupported, importFrom } from "../connection/import-from.js";
 import { requireFrom } from "../connection/require-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { messageOf } from "../errors/masked.js";
-import { asWritten } from "../errors/variables.js";
+import { placeholderOf } from "../errors/variables.js";
 import { createProvider as createMemory } from "../memory/memory-factory.js";
 
 interface Adapter {
   readonly package: string;
-  /** The packages that npm has to install for it. */
+  /** The arguments of `npm install` for the adapter and its driver. */
   readonly install: string;
-  /** The call that makes its provider by hand, for programs that a bundler made into one file. */
+  /**
+   * The call that creates the provider directly. Suggested for bundled programs, which cannot load an adapter by URL.
+   */
   readonly provider: string;
-  /** The entry point to import it from, which brings the driver into the bundle. */
+  /** The entry point to import that function from. It imports the driver statically, so bundlers include the driver. */
   readonly entryPoint: string;
 }
 
@@ -41,7 +43,7 @@ const sql = (driver: string, server: string, provider = "sqlProvider({ url })"):
   entryPoint: `@dlock/sql/${server}`,
 });
 
-/** The adapters by URL scheme, the fastest first: `recommend` sorts by this order. */
+/** The built-in adapters by URL scheme, fastest first. `recommend` relies on this order. */
 const adapters: { readonly [scheme: string]: Adapter } = {
   redis,
   rediss: redis,
@@ -60,53 +62,56 @@ const adapters: { readonly [scheme: string]: Adapter } = {
 };
 
 /**
- * Returns a number that is larger for slower backends. A combination is as slow as its slowest member. Backends of
- * third parties come last.
+ * Ranks a backend by speed: a larger number means slower. A quorum or migration ranks as its slowest member, and
+ * third-party backends rank last.
  */
-export function costOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
+export function speedRankOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
   if (typeof ref === "object" && !("url" in ref)) {
-    return Math.max(...membersOf(ref).map((one) => costOf(one, backends)));
+    return Math.max(...membersOf(ref).map((member) => speedRankOf(member, backends)));
   }
   if (ref === undefined || (typeof ref === "object" && "adapter" in ref)) return Number.POSITIVE_INFINITY;
   const text = typeof ref === "string" ? ref : (ref.url as string);
   const scheme = schemeOf(text);
-  if (scheme === "") return costOf(backends[text], backends);
+  if (scheme === "") return speedRankOf(backends[text], backends);
   if (scheme === "memory") return -1;
   const index = Object.keys(adapters).indexOf(scheme);
   return index < 0 ? Number.POSITIVE_INFINITY : index;
 }
 
 /**
- * Loads the adapter that serves the scheme of a URL, and resolves with its factory. Rejects with a `LockConfigError`
- * that names the packages to install.
+ * Loads the adapter for a URL's scheme and resolves with its factory. If the adapter is not installed, rejects with a
+ * `LockConfigError` that names the packages to install.
  */
 export async function loadAdapter(url: string): Promise<ProviderFactory> {
   const scheme = schemeOf(url);
   if (scheme === "memory") return createMemory;
   const adapter = Object.hasOwn(adapters, scheme) ? adapters[scheme] : undefined;
   if (adapter === undefined) {
-    const meant = urlOfAddress(url);
-    if (meant !== undefined) throw new LockConfigError("url", url, meant);
+    const suggestedUrl = suggestUrl(url);
+    if (suggestedUrl !== undefined) throw new LockConfigError("url", url, suggestedUrl);
     const accepted = `a scheme out of memory:, ${Object.keys(adapters).join(":, ")}:, or an entry that names its package: { url, adapter }`;
-    throw new LockConfigError("url", asWritten(url) ?? `${scheme}:`, accepted);
+    throw new LockConfigError("url", placeholderOf(url) ?? `${scheme}:`, accepted);
   }
-  const loaded = (await importPackage(adapter.package)) ?? (await importFirst(startingFiles(), adapter.package));
+  const loaded = (await importPackage(adapter.package)) ?? (await importFirst(resolutionRoots(), adapter.package));
   if (loaded === undefined) {
-    const inBundle = `a bundle does not find it by a URL: createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
-    const accepted = `its adapter to be installed: npm install ${adapter.install}; ${inBundle}`;
-    throw new LockConfigError("url", `${scheme}:`, accepted);
+    const inBundle = `createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
+    const accepted = `its adapter to be installed: npm install ${adapter.install}; in a bundle, ${inBundle}`;
+    const message =
+      `No adapter found for ${scheme}: URLs. Run "npm install ${adapter.install}". ` +
+      `A bundled program cannot load an adapter by URL, and has to call ${inBundle}.`;
+    throw new LockConfigError("url", `${scheme}:`, accepted, undefined, undefined, message);
   }
   return factoryOf(loaded, "url", `${scheme}:`, adapter.package);
 }
 
 /**
- * Loads an adapter of a third party, and resolves with its factory. `name`: a package, or the path of a file, looked up
- * from `folder`. Rejects with `LockConfigError`.
+ * Loads a third-party adapter and resolves with its factory. `name` is a package name or a file path, and is resolved
+ * from `folder` first. Rejects with `LockConfigError`.
  */
-export async function loadForeignAdapter(name: string, folder: string): Promise<ProviderFactory> {
+export async function loadThirdPartyAdapter(name: string, folder: string): Promise<ProviderFactory> {
   let loaded: Module | undefined;
   try {
-    loaded = await importFirst([resolve(folder, "package.json"), ...startingFiles()], name);
+    loaded = await importFirst([resolve(folder, "package.json"), ...resolutionRoots()], name);
   } catch (error) {
     throw new LockConfigError("adapter", name, `a module that can be loaded: ${messageOf(error)}`, undefined, error);
   }
@@ -121,7 +126,7 @@ export async function loadForeignAdapter(name: string, folder: string): Promise<
 }
 
 function factoryOf(loaded: Module, field: string, value: string, name: string): ProviderFactory {
-  // Node finds not all exports of a CommonJS module, but shows all of them as its default.
+  // Node does not detect every named export of a CommonJS module, but `default` always has all of them.
   const create = loaded.createProvider ?? loaded.default?.createProvider;
   if (typeof create === "function") return create as ProviderFactory;
   throw new LockConfigError(field, value, `a ${name} that exports createProvider`);
@@ -133,21 +138,25 @@ async function importPackage(name: string, specifier: string = name): Promise<Mo
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ specifier)) as Module;
   } catch (error) {
-    if (isMissing(error, name) || hasNoImports(error)) return undefined;
+    if (isMissing(error, name) || isImportUnsupported(error)) return undefined;
     throw error;
   }
 }
 
 /**
- * Returns files of the application: an adapter is its dependency, and a strict package layout does not show that to this
- * package. In the CommonJS build this file comes first, because `import()`, which looks from here, may not work there.
+ * Returns the files from which to resolve an adapter. Adapters are dependencies of the application, so a strict package
+ * layout such as pnpm's hides them from core. The CommonJS build tries its own file first, because the `import()` that
+ * would normally resolve from here may be unavailable.
  */
-function startingFiles(): readonly string[] {
+function resolutionRoots(): readonly string[] {
   const folder = workingDirectory();
   return [ownFile(), process.argv[1], folder && join(folder, "package.json")].filter((from) => from !== undefined);
 }
 
-/** Returns the path of this file; `undefined` in an ES module, where webpack says that there is one. */
+/**
+ * Returns this file's path, or `undefined` in an ES module. A `typeof` check would not work, because webpack reports
+ * `__filename` as defined there.
+ */
 function ownFile(): string | undefined {
   try {
     return __filename;
@@ -163,7 +172,7 @@ async function importFirst(files: readonly string[], name: string): Promise<Modu
       const found = require.resolve(name);
       return (await importPackage(name, pathToFileURL(found).href)) ?? (require(found) as Module);
     } catch (error) {
-      // Some packages have exports for `import` only, which `require` does not find.
+      // Some packages export only an `import` condition, which `require.resolve` cannot resolve.
       if ((error as { code?: unknown }).code === "ERR_PACKAGE_PATH_NOT_EXPORTED") return importFrom(from, name);
       if (!isMissing(error, name)) throw error;
     }
@@ -173,6 +182,6 @@ async function importFirst(files: readonly string[], name: string): Promise<Modu
 
 function isMissing(error: unknown, name: string): boolean {
   const { code, message } = error as { code?: unknown; message?: unknown };
-  const missing = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
-  return missing && typeof message === "string" && message.includes(`'${name}'`);
+  const isNotFound = code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
+  return isNotFound && typeof message === "string" && message.includes(`'${name}'`);
 }

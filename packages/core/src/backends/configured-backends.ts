@@ -11,21 +11,21 @@ import type { LockProvider, ProviderContext, ProviderEntry, ProviderFactory } fr
 import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
-import { loadAdapter, loadForeignAdapter } from "./adapters.js";
-import { reportOptionsTwice } from "./option-twice.js";
-import { reportStrayText } from "./stray-text.js";
+import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
+import { warnOfConflictingOptions } from "./option-twice.js";
+import { warnOfStrayText } from "./stray-text.js";
 
-/** Opens the providers of one configuration. Opens each named backend once, however often it is named. */
+/** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
 export class ConfiguredBackends {
-  /** The provider of each URL. */
+  /** The providers created so far, one per URL. */
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
-  /** A single entry is the only backend, with the name `where`. */
+  /** The configuration. A single entry is wrapped in a configuration whose only backend is named `where`. */
   readonly config: Config;
   readonly #isSingle: boolean;
   readonly #folder: string;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
-  readonly #named = new Map<string, Promise<LockProvider>>();
+  readonly #namedProviders = new Map<string, Promise<LockProvider>>();
 
   constructor({ content, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
     this.#isSingle = !("backends" in content);
@@ -35,85 +35,99 @@ export class ConfiguredBackends {
     this.#isStrict = isStrict;
   }
 
-  /** Opens the backends of the default and of the routes. The package of any other backend need not even be installed. */
-  async routed(): Promise<LockProvider> {
+  /**
+   * Opens the default backend and the routes' backends. Other backends are not loaded, so their adapters need not be
+   * installed.
+   */
+  async openRouted(): Promise<LockProvider> {
     const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = this.config;
-    const provider = await this.named(fallback);
+    const provider = await this.openNamed(fallback);
     const table: [pattern: string, provider: LockProvider][] = [];
-    for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await this.named(name)]);
+    for (const [pattern, name] of Object.entries(routes)) table.push([pattern, await this.openNamed(name)]);
     return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
   }
 
-  /** Resolves with the provider of a named backend. */
-  named(name: string): Promise<LockProvider> {
-    let provider = this.#named.get(name);
+  /** Opens a named backend, or returns its cached provider. */
+  openNamed(name: string): Promise<LockProvider> {
+    let provider = this.#namedProviders.get(name);
     if (provider === undefined) {
-      provider = this.#member(
+      provider = this.#openMember(
         this.config.backends[name] as BackendRef,
         this.#isSingle ? "" : childPath("backends", name),
       );
-      this.#named.set(name, provider);
+      this.#namedProviders.set(name, provider);
     }
     return provider;
   }
 
-  /** Opens an entry. `path`: its place in the configuration, for errors; empty if it stands alone. */
-  #entry(entry: BackendConfig, path: string): Promise<LockProvider> {
+  /** Opens an entry. `path` locates it in the configuration for error messages, and is empty for a standalone entry. */
+  #openEntry(entry: BackendConfig, path: string): Promise<LockProvider> {
     return withPath(path, async () => {
       const { require = {}, ...rest } = entry;
-      const provider = await this.#provider(rest as BackendConfig);
+      const provider = await this.#openByKind(rest as BackendConfig);
       if (this.#isStrict) checkRequirements(provider.guarantees, require);
       return provider;
     });
   }
 
-  /** Closes all providers, also those after one that fails. Rejects with the first failure. */
+  /** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
   async close(): Promise<void> {
     const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.()));
-    for (const result of closed) if (result.status === "rejected") throw result.reason;
+    for (const result of closed) {
+      if (result.status === "rejected") throw result.reason;
+    }
   }
 
-  #provider(entry: BackendConfig): Promise<LockProvider> {
-    if ("quorum" in entry) return this.#quorum(entry as QuorumEntry);
-    if ("migrate" in entry) return this.#migrate(entry as MigrateEntry);
-    return this.#backend(entry as BackendEntry);
+  #openByKind(entry: BackendConfig): Promise<LockProvider> {
+    if ("quorum" in entry) return this.#openQuorum(entry as QuorumEntry);
+    if ("migrate" in entry) return this.#openMigration(entry as MigrateEntry);
+    return this.#openBackend(entry as BackendEntry);
   }
 
-  async #backend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
-    const create = await (adapter === undefined ? loadAdapter(entry.url) : loadForeignAdapter(adapter, this.#folder));
-    const provider = checkProvider("createProvider", await open(create, entry as ProviderEntry, this.#context));
+  async #openBackend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
+    const create = await (adapter === undefined
+      ? loadAdapter(entry.url)
+      : loadThirdPartyAdapter(adapter, this.#folder));
+    const provider = checkProvider("createProvider", await createMasked(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
-    reportOptionsTwice(entry as ProviderEntry, this.#context);
-    reportStrayText(entry as ProviderEntry, this.#context);
+    warnOfConflictingOptions(entry as ProviderEntry, this.#context);
+    warnOfStrayText(entry as ProviderEntry, this.#context);
     return provider;
   }
 
-  async #quorum({ quorum: members, ...options }: QuorumEntry): Promise<LockProvider> {
+  async #openQuorum({ quorum: members, ...options }: QuorumEntry): Promise<LockProvider> {
     checkFields("quorum", options, ["memberTimeout"]);
     const providers: LockProvider[] = [];
     for (const [index, member] of members.entries()) {
-      providers.push(await this.#member(member, childPath("quorum", index)));
+      providers.push(await this.#openMember(member, childPath("quorum", index)));
     }
     return quorum(providers, { ...options, names: members.map(nameOf) });
   }
 
-  async #migrate({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
+  async #openMigration({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
     checkFields("migrate", options, ["require"]);
     return migrate({
       names: { from: nameOf(from), to: nameOf(to) },
-      from: await this.#member(from, "migrate.from"),
-      to: await this.#member(to, "migrate.to"),
+      from: await this.#openMember(from, "migrate.from"),
+      to: await this.#openMember(to, "migrate.to"),
     });
   }
 
-  #member(member: BackendRef, path: string): Promise<LockProvider> {
-    if (typeof member === "object") return this.#entry(member, path);
-    return urlScheme.test(member) ? this.#entry({ url: member }, path) : this.named(member);
+  #openMember(member: BackendRef, path: string): Promise<LockProvider> {
+    if (typeof member === "object") return this.#openEntry(member, path);
+    return urlScheme.test(member) ? this.#openEntry({ url: member }, path) : this.openNamed(member);
   }
 }
 
-/** Hides credentials in errors: an adapter of a third party may throw its whole configuration. */
-async function open(create: ProviderFactory, entry: ProviderEntry, context: ProviderContext): Promise<LockProvider> {
+/**
+ * Calls an adapter's factory and masks credentials in its errors: a third-party adapter may put its whole configuration
+ * in an error.
+ */
+async function createMasked(
+  create: ProviderFactory,
+  entry: ProviderEntry,
+  context: ProviderContext,
+): Promise<LockProvider> {
   try {
     return await create(entry, context);
   } catch (error) {
@@ -122,8 +136,8 @@ async function open(create: ProviderFactory, entry: ProviderEntry, context: Prov
 }
 
 /**
- * Returns the name of a backend: its name in the configuration, or its URL without user, password and query. Errors
- * show it, and a migration sorts by it, so it has to be the same in every process.
+ * Returns a backend's name in the configuration, or its URL without credentials and query. The name appears in errors.
+ * It also determines the locking order in a migration, so it must be the same in every process.
  */
 function nameOf(member: BackendRef): string {
   if (typeof member !== "string") {
@@ -133,6 +147,7 @@ function nameOf(member: BackendRef): string {
     .trim()
     .replace(/\/\/.*@/s, "//")
     .replace(/[?#].*/s, "");
-  // The rest of `memory:name` is a name, and has to stay different from others.
+  // Do not mask `memory:name`: the name would be hidden as a possible password, and different stores would compare
+  // equal.
   return /\/\/|@/.test(name) ? maskedValue(name, "url") : name;
 }

@@ -1,53 +1,64 @@
 import type { Guarantees } from "../contract/guarantees.js";
 import { type Requirements, type Shortfall, shortfalls } from "../contract/requirements.js";
-import { costOf } from "./adapters.js";
+import { speedRankOf } from "./adapters.js";
 import { type BackendSource, isProvider, withBackends } from "./backend.js";
 import { knownBackends } from "./known-backends.js";
 
 /** One backend and its guarantees. */
 export interface Candidate {
-  /** The name in the configuration, or the name of a kind of backend. */
+  /** The backend's name in the configuration, or a kind of backend such as `redis+quorum`. */
   readonly name: string;
   readonly guarantees: Guarantees;
 }
 
 /** The backends that `recommend` compared. */
 export interface Recommendation {
-  /** The backends that give the required guarantees, the fastest first. */
+  /** The backends that provide the required guarantees, fastest first. */
   readonly fitting: readonly Candidate[];
-  /** The backends that do not, and where they fall short. */
+  /** The remaining backends, each with the requirements that it does not meet. */
   readonly others: readonly (Candidate & { readonly shortfalls: readonly Shortfall[] })[];
 }
 
 /**
- * Compares the backends of a configuration with the required guarantees; without a configuration all kinds of backends
- * that dlock knows. Connects to none of them. Rejects with `LockConfigError`.
+ * Finds the backends that provide the required guarantees, without connecting to any. Compares the backends that
+ * `where` configures or, without `where`, every kind of backend that dlock supports. Rejects with `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { recommend } from "@dlock/core";
+ *
+ * const { fitting } = await recommend({ order: "fifo" });
+ * console.log(fitting.map(({ name }) => name));
+ * ```
  */
 export async function recommend(requirements: Requirements, where?: BackendSource): Promise<Recommendation> {
   const candidates = where === undefined ? knownBackends : await guaranteesOf(where);
-  const judged = candidates.map((candidate) => ({
+  const evaluated = candidates.map((candidate) => ({
     ...candidate,
     shortfalls: shortfalls(candidate.guarantees, requirements),
   }));
   return {
-    fitting: judged
-      .filter((each) => each.shortfalls.length === 0)
+    fitting: evaluated
+      .filter((candidate) => candidate.shortfalls.length === 0)
       .map(({ name, guarantees }) => ({ name, guarantees })),
-    others: judged.filter((each) => each.shortfalls.length > 0),
+    others: evaluated.filter((candidate) => candidate.shortfalls.length > 0),
   };
 }
 
-/** Looks at every backend that `where` names, also those without a route or that fall short of their own requirements. */
+/**
+ * Collects the guarantees of every backend in `where`, including those that no route uses or that fail their own
+ * `require` option.
+ */
 async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]> {
   if (isProvider(where)) return [{ name: "where", guarantees: where.guarantees }];
   return withBackends(where, { emit: () => {} }, false, async (configured) => {
     const { backends } = configured.config;
     const found: Candidate[] = [];
     for (const name of Object.keys(backends)) {
-      found.push({ name, guarantees: (await configured.named(name)).guarantees });
+      found.push({ name, guarantees: (await configured.openNamed(name)).guarantees });
     }
     await configured.close();
-    // `Infinity - Infinity` is no number, which counts as equal here.
-    return found.toSorted((one, other) => costOf(one.name, backends) - costOf(other.name, backends));
+    // For two third-party backends this is `Infinity - Infinity`, or NaN, which `toSorted` treats as equal.
+    return found.toSorted((a, b) => speedRankOf(a.name, backends) - speedRankOf(b.name, backends));
   });
 }

@@ -4,65 +4,71 @@ import { LockConfigError } from "../errors/errors.js";
 
 const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
 
-/** Returns the guarantees that all of them give: the weakest value of each entry, and the modes that all have. */
+/**
+ * Returns the guarantees that hold for all inputs: the weakest value of each field, and the modes that all of them
+ * support.
+ */
 export function combinedGuarantees(all: readonly Guarantees[]): Guarantees {
-  const least = <Entry extends Exclude<keyof Guarantees, "modes">>(entry: Entry): Guarantees[Entry] => {
+  const weakest = <Entry extends Exclude<keyof Guarantees, "modes">>(entry: Entry): Guarantees[Entry] => {
     const order: readonly unknown[] = guaranteeValues[entry];
-    const last = Math.max(...all.map((one) => order.indexOf(one[entry])));
-    return guaranteeValues[entry][last] as Guarantees[Entry]; // each value is in its order
+    const last = Math.max(...all.map((guarantees) => order.indexOf(guarantees[entry])));
+    return guaranteeValues[entry][last] as Guarantees[Entry]; // Every value is listed, so the index is valid.
   };
   return {
-    exclusion: least("exclusion"),
-    failover: least("failover"),
-    fencing: least("fencing"),
-    alive: least("alive"),
-    order: least("order"),
-    waiting: least("waiting"),
+    exclusion: weakest("exclusion"),
+    failover: weakest("failover"),
+    fencing: weakest("fencing"),
+    alive: weakest("alive"),
+    order: weakest("order"),
+    waiting: weakest("waiting"),
     modes: guaranteeValues.modes.filter((mode) => all.every(({ modes }) => modes.includes(mode))),
   };
 }
 
 /**
- * Returns the limit on locks of this process for a key of several providers together, of which `needed` are enough: the
- * smallest limit among the `needed` providers with the largest limits. `undefined`: no limit.
+ * Returns how many locks this process can hold when each lock needs `needed` of the providers. That is the `needed`-th
+ * largest of their limits for the key, or `undefined` if there is no limit.
  */
 export function smallestCapacity(
   all: readonly LockProvider[],
   key: string,
   needed: number = all.length,
 ): HoldCapacity | undefined {
-  const found = all.map((provider) => provider.capacityFor?.(key) ?? unlimited);
-  const capacity = found.toSorted((one, other) => (one.most > other.most ? -1 : 1))[needed - 1];
+  const capacities = all.map((provider) => provider.capacityFor?.(key) ?? unlimited);
+  const capacity = capacities.toSorted((a, b) => (a.most > b.most ? -1 : 1))[needed - 1];
   return capacity === unlimited ? undefined : capacity;
 }
 
-/** The providers that another one passes its calls on to. */
-const choices = new WeakMap<LockProvider, readonly LockProvider[]>();
+/** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
+const delegates = new WeakMap<LockProvider, readonly LockProvider[]>();
 
-/** Lets `canRaise` look at the members of a provider that may refuse some keys. Returns the provider. */
-export function choosing(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
-  choices.set(provider, members);
+/**
+ * Records the providers that a wrapper delegates to, and returns the wrapper. `canRaise` then probes those providers
+ * directly, because the wrapper may reject the probe's key.
+ */
+export function registerDelegates(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
+  delegates.set(provider, members);
   return provider;
 }
 
-/** Returns the members that `choosing` was given for the provider. */
-export function choicesOf(provider: LockProvider): readonly LockProvider[] {
-  return choices.get(provider) ?? [];
+/** Returns the providers recorded by `registerDelegates`. */
+export function delegatesOf(provider: LockProvider): readonly LockProvider[] {
+  return delegates.get(provider) ?? [];
 }
 
 /**
- * True if the claims of the provider can raise later tokens. Finds out by a claim, which has no effect until it is
- * used.
+ * Returns true if the provider's claims support `raise`. It creates a throwaway claim to find out, which sends nothing
+ * to the backend.
  */
 export function canRaise(provider: LockProvider): boolean {
-  const members = choices.get(provider);
+  const members = delegates.get(provider);
   if (members !== undefined) return members.every(canRaise);
   const [mode = "exclusive"] = provider.guarantees.modes.filter((offered) => offered !== "semaphore");
   try {
     const claim = provider.claim({ key: "-", id: "-", owner: "-", ttl: 30_000, mode, limit: 1, join: false });
     return claim.raise !== undefined;
   } catch {
-    // The provider may refuse this key.
+    // The provider may reject the probe's key.
     return false;
   }
 }

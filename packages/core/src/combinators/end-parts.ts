@@ -2,39 +2,49 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
-/** What one member shows of a lock. */
+/** The status of a lock on one member. */
 export interface MemberStatus {
   readonly provider: LockProvider;
   readonly status: LockStatus | undefined;
 }
 
-/** Returns the methods `revoke` and `evict` of a lock that consists of a part at each member, as far as all members have them. */
-export function endingMethods(
+/**
+ * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included
+ * only if every member supports it, and it rejects if more than `maxFailures` members fail.
+ */
+export function forcedReleaseMethods(
   members: readonly LockProvider[],
   inspect: (key: string) => Promise<readonly MemberStatus[]>,
-  mayFail = 0,
+  maxFailures = 0,
 ): Pick<LockProvider, "revoke" | "evict"> {
   const method = (name: "revoke" | "evict") => async (key: string, fencingToken: FencingToken) => {
     const statuses = await inspect(key);
-    const parts = partsOf(statuses, fencingToken);
+    const parts = memberTokensOf(statuses, fencingToken);
     const calls = await Promise.allSettled(parts.map(async ([provider, token]) => provider[name]?.(key, token)));
     const failures = calls.filter((call) => call.status === "rejected");
-    if (failures.length + members.length - statuses.length > mayFail) throw failures[0]?.reason;
+    if (failures.length + members.length - statuses.length > maxFailures) throw failures[0]?.reason;
   };
-  const offers = (name: "revoke" | "evict"): boolean => members.every((one) => one.inspect && one[name]);
-  return { ...(offers("revoke") && { revoke: method("revoke") }), ...(offers("evict") && { evict: method("evict") }) };
+  const supports = (name: "revoke" | "evict"): boolean => members.every((member) => member.inspect && member[name]);
+  return {
+    ...(supports("revoke") && { revoke: method("revoke") }),
+    ...(supports("evict") && { evict: method("evict") }),
+  };
 }
 
 /**
- * Returns the token that each member has for the hold. That of the whole is the largest of them, and the others are known by their owner: several holds
- * of one owner have the same order at all members.
+ * Finds each member's own token for the composite hold with `token`. The composite token is the largest of the members'
+ * tokens, so it identifies the owner. On each member, the matching hold is that owner's hold with the largest token not
+ * above `token`, because one owner's holds have the same order on all members.
  */
-function partsOf(statuses: readonly MemberStatus[], token: FencingToken): readonly [LockProvider, FencingToken][] {
+function memberTokensOf(
+  statuses: readonly MemberStatus[],
+  token: FencingToken,
+): readonly [LockProvider, FencingToken][] {
   const holders = ({ status }: MemberStatus): readonly HolderStatus[] => status?.holders ?? [];
   const owner = statuses.flatMap(holders).find(({ fencingToken }) => fencingToken === token)?.owner;
   return statuses.flatMap((member) => {
-    const tokens = holders(member).flatMap((one) => (one.owner === owner ? one.fencingToken : []));
-    const part = tokens.reduce((most, one) => (one <= token && one > most ? one : most), -1n);
+    const tokens = holders(member).flatMap((holder) => (holder.owner === owner ? holder.fencingToken : []));
+    const part = tokens.reduce((max, candidate) => (candidate <= token && candidate > max ? candidate : max), -1n);
     return part < 0n ? [] : [[member.provider, part]];
   });
 }

@@ -5,17 +5,17 @@ import type { Claim } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
-import { checkProvider, choosing } from "./combined-guarantees.js";
+import { checkProvider, registerDelegates } from "./combined-guarantees.js";
 
-/** A call to a provider or to one of its claims that has ended. */
+/** A completed call to a provider or to one of its claims. */
 export interface ProviderCall {
-  /** `tryAcquire`, `waitTurn`, `renew`, `release`, `raise`, `inspect` … */
+  /** The name of the method, such as `tryAcquire`, `waitTurn`, `renew`, `release`, `raise` or `inspect`. */
   readonly call: string;
-  /** Left out for calls about no key. */
+  /** The lock's key. `undefined` for calls that have no key, such as `connect`. */
   readonly key?: string | undefined;
-  /** The label of the claim, if a claim was called. */
+  /** The claim's owner label. Set only for calls to a claim. */
   readonly owner?: string | undefined;
-  /** ms from the call to its end. */
+  /** The duration of the call in milliseconds. */
   readonly took: number;
   /** The value that the call resolved with. */
   readonly result?: unknown;
@@ -23,13 +23,15 @@ export interface ProviderCall {
   readonly error?: unknown;
 }
 
-/** Hears every call that has ended. */
+/** Called after each observed call has resolved or rejected. */
 export type ProviderListener = (call: ProviderCall) => void;
 
-/** The claim behind each that is observed. A provider that hands a lock over needs its own claim. */
-const observed = new WeakMap<Claim, Claim>();
+/**
+ * Maps each proxy to its real claim. A provider's `handOver` has to receive the provider's own claim, not the proxy.
+ */
+const realClaims = new WeakMap<Claim, Claim>();
 
-const ofProvider: readonly PropertyKey[] = [
+const observedProviderMethods: readonly PropertyKey[] = [
   "inspect",
   "forceRelease",
   "revoke",
@@ -38,24 +40,32 @@ const ofProvider: readonly PropertyKey[] = [
 ] satisfies (keyof LockProvider)[];
 
 /**
- * Returns a provider that passes every call on, and reports it to the listener when it has ended: for metrics, traces
- * and logs. Closing it does not close the given provider. Throws `LockConfigError`.
+ * Wraps a provider and reports each completed call to the listener, for metrics, traces and logs. Closing the wrapper
+ * does not close `provider`. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { observe } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(observe(redis, ({ call, key, took }) => console.log(call, key, took)));
+ * ```
  */
 export function observe(provider: LockProvider, listener: ProviderListener): LockProvider {
   checkProvider("provider", provider);
   if (typeof listener !== "function") throw new LockConfigError("listener", listener, "a function");
-  const watched = new Proxy(provider, {
+  const proxy = new Proxy(provider, {
     get(target, name) {
       if (name === "close") return undefined;
       if (name === "claim") return (request: ClaimRequest) => observeClaim(target.claim(request), request, listener);
       const member: unknown = Reflect.get(target, name, target);
       if (typeof member !== "function") return member;
-      if (!ofProvider.includes(name)) return member.bind(target) as unknown;
-      return report(target, member, listener, (key) => ({ call: String(name), key: key as string | undefined }));
+      if (!observedProviderMethods.includes(name)) return member.bind(target) as unknown;
+      return withReporting(target, member, listener, (key) => ({ call: String(name), key: key as string | undefined }));
     },
     has: (target, name) => name !== "close" && Reflect.has(target, name),
   });
-  return choosing(watched, [provider]);
+  return registerDelegates(proxy, [provider]);
 }
 
 function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: ProviderListener): Claim {
@@ -63,27 +73,27 @@ function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: Prov
     get(target, name) {
       const member: unknown = Reflect.get(target, name, target);
       if (typeof member !== "function") return member;
-      // Core calls it all the time, and it does not reach the backend.
+      // `certainUntil` is not reported: core calls it constantly, and it sends no request.
       if (name === "certainUntil") return member.bind(target) as unknown;
-      const call = report(target, member, listener, () => ({ call: String(name), key, owner }));
+      const call = withReporting(target, member, listener, () => ({ call: String(name), key, owner }));
       if (name !== "handOver") return call;
-      return (next: Claim, deadline: number) => call(observed.get(next) ?? next, deadline);
+      return (next: Claim, deadline: number) => call(realClaims.get(next) ?? next, deadline);
     },
   });
-  observed.set(proxy, claim);
+  realClaims.set(proxy, claim);
   return proxy;
 }
 
-function report(
+function withReporting(
   target: object,
   method: Function,
   listener: ProviderListener,
-  about: (first: unknown) => Pick<ProviderCall, "call" | "key" | "owner">,
+  describeCall: (first: unknown) => Pick<ProviderCall, "call" | "key" | "owner">,
 ): (...args: unknown[]) => Promise<unknown> {
   return async (...args) => {
-    const since = monotonicNow();
+    const startedAt = monotonicNow();
     const end = (outcome: Pick<ProviderCall, "result" | "error">): void =>
-      tell(listener, withJson({ ...about(args[0]), took: monotonicNow() - since, ...outcome }));
+      tell(listener, withJson({ ...describeCall(args[0]), took: monotonicNow() - startedAt, ...outcome }));
     try {
       const result: unknown = await Reflect.apply(method, target, args);
       end({ result });

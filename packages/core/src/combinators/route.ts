@@ -4,27 +4,36 @@ import type { LockProvider } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { checkProvider, choosing, combinedGuarantees } from "./combined-guarantees.js";
+import { checkProvider, registerDelegates, combinedGuarantees } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
 import { RouteSpelling } from "./route-spelling.js";
 
-export const mostRoutes = 100_000;
+export const maxRoutes = 100_000;
 
-/** The providers among which `route` chooses. */
+/** The argument of `route`. */
 export interface RouteTable {
-  /** Providers by key pattern. `*` stands for any number of characters, also none. */
+  /** Maps key patterns to providers. `*` matches zero or more characters. */
   readonly routes: { readonly [pattern: string]: LockProvider };
-  /** The provider of all keys that fit no pattern. Without it such a key is refused with `LockConfigError`. */
+  /** The provider for keys that match no pattern. Without it, such keys are rejected with `LockConfigError`. */
   readonly default?: LockProvider | undefined;
 }
 
 /**
- * Returns a provider that sends each key to one of several providers: the one with the most specific pattern that fits.
- * All processes need the same routes, otherwise two of them can hold the same lock at two backends. Closing it closes
- * none of the given providers. Throws `LockConfigError`.
+ * Returns a provider that sends each key to the provider with the most specific matching pattern. All processes must
+ * use the same routes, or two of them can hold the same lock on different backends.
+ *
+ * Closing the returned provider closes none of the providers in the table. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { route } from "@dlock/core/combinators";
+ *
+ * const locks = await createLocks(route({ routes: { "payment:*": zookeeper }, default: redis }));
+ * ```
  */
 export function route({ routes, default: fallback }: RouteTable): LockProvider {
-  checkCount("routes", Object.keys(routes).length, mostRoutes);
+  checkCount("routes", Object.keys(routes).length, maxRoutes);
   const table = new Map(
     Object.entries(routes).map(([pattern, provider]) => [checkPattern(pattern), checkProvider(pattern, provider)]),
   );
@@ -39,30 +48,32 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
   };
-  const ask = <Name extends "inspect" | "forceRelease" | "revoke" | "evict">(
+  const methodFor = <Name extends "inspect" | "forceRelease" | "revoke" | "evict">(
     name: Name,
     key: string,
   ): NonNullable<LockProvider[Name]> => {
     const provider = find(key);
     const method = provider[name];
-    if (!method) throw new LockConfigError(name, key, "a key whose backend can do that", key);
-    return method.bind(provider) as NonNullable<LockProvider[Name]>; // the same function
+    if (!method) throw new LockConfigError(name, key, "a key whose backend supports this method", key);
+    return method.bind(provider) as NonNullable<LockProvider[Name]>; // Binding does not change the signature.
   };
-  const offers = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);
+  const supports = (member: keyof LockProvider): boolean => all.some((provider) => provider[member] !== undefined);
   const provider: LockProvider = {
     guarantees: combinedGuarantees(all.map(({ guarantees }) => guarantees)),
     capacityFor: (key) => find(key).capacityFor?.(key),
     claim: (request) => find(request.key).claim(request),
-    ...(offers("inspect") && { inspect: async (key, options) => ask("inspect", key)(key, options) }),
-    ...(offers("forceRelease") && { forceRelease: async (key: string) => ask("forceRelease", key)(key) }),
-    ...(offers("revoke") && { revoke: async (key, token) => ask("revoke", key)(key, token) }),
-    ...(offers("evict") && { evict: async (key, token) => ask("evict", key)(key, token) }),
-    ...(offers("list") && {
+    ...(supports("inspect") && { inspect: async (key, options) => methodFor("inspect", key)(key, options) }),
+    ...(supports("forceRelease") && { forceRelease: async (key: string) => methodFor("forceRelease", key)(key) }),
+    ...(supports("revoke") && { revoke: async (key, token) => methodFor("revoke", key)(key, token) }),
+    ...(supports("evict") && { evict: async (key, token) => methodFor("evict", key)(key, token) }),
+    ...(supports("list") && {
       async *list(pattern: string) {
         for (const provider of all) {
-          // A backend may also have locks under keys that are sent to another one.
+          // A backend may also contain keys that are routed elsewhere. Those are not this provider's locks.
           const isOurs = ({ key }: LockStatus) => (table.get(index.mostSpecific(key) ?? "") ?? fallback) === provider;
-          for await (const status of provider.list?.(pattern) ?? []) if (isOurs(status)) yield status;
+          for await (const status of provider.list?.(pattern) ?? []) {
+            if (isOurs(status)) yield status;
+          }
         }
       },
     }),
@@ -71,10 +82,10 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     },
   };
   spelling.attachTo(provider);
-  return choosing(provider, all);
+  return registerDelegates(provider, all);
 }
 
-/** Throws `LockConfigError` if the text is not a pattern. */
+/** Throws `LockConfigError` if the string is not a valid pattern. */
 function checkPattern(pattern: string): string {
   if (pattern !== "" && !pattern.includes("**")) return checkText("routes", pattern);
   throw new LockConfigError("routes", pattern, "a key, in which each * stands for any run of characters");

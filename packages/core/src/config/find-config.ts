@@ -1,52 +1,59 @@
 import { lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { wholePath } from "../connection/working-directory.js";
+import { absolutePath } from "../connection/working-directory.js";
 import { LockConfigError } from "../errors/errors.js";
-import { changeableByOthers } from "./changeable-by-others.js";
+import { firstWritableByOthers } from "./changeable-by-others.js";
 
 const names = ["dlock.config.json", "dlock.config.jsonc", "dlock.config.js", "dlock.config.mjs", "dlock.config.ts"];
 
 const otherFormats = ["dlock.config.yml", "dlock.config.yaml", "dlock.config.toml"];
-/** The answer to a file in a format that dlock does not read. */
-export const sameAsJson = "the same as JSON, for example in dlock.config.json";
+/** The `accepted` text of the error for a configuration file in an unsupported format. */
+export const useJsonInstead = "the same as JSON, for example in dlock.config.json";
 
 /** The result of the search for a configuration file. */
 export interface FoundConfig {
   readonly file?: string | undefined;
-  /** The last folder of the search, if the file lies above it. */
+  /** The project root, if the file was found above it. */
   readonly above?: string | undefined;
-  /** The file, or a folder between it and the program, that others may change. Then the file is not taken. */
+  /**
+   * A path that other users can modify: the file itself, or a directory between it and the working directory. If this
+   * is set, the file must not be used.
+   */
   readonly unsafe?: string | undefined;
 }
 
 /**
- * Finds the nearest configuration file, from the working directory up to the nearest folder with a `package.json`.
- * Without such a folder it looks in the working directory only. A file further up may belong to anybody, and it names code to run: it is taken only if
- * nobody else can have put it there. Throws `LockConfigError` for two files in one folder.
+ * Finds the nearest configuration file in the working directory or its ancestors.
+ *
+ * The project root is the nearest directory with a `package.json`, or the working directory if there is none. A file
+ * above it could belong to any user and can name code to run, so it is marked `unsafe` if another user could have put
+ * it there. Throws `LockConfigError` if one directory contains two configuration files.
  */
 export function findConfig(): FoundConfig {
-  const start = wholePath("");
-  const folders = foldersFrom(start);
-  const border = folders.find((folder) => isThere(join(folder, "package.json"))) ?? start;
-  const last = folders.indexOf(border);
+  const start = absolutePath("");
+  const folders = ancestorsOf(start);
+  const projectRoot = folders.find((folder) => exists(join(folder, "package.json"))) ?? start;
+  const last = folders.indexOf(projectRoot);
   for (const [index, folder] of folders.entries()) {
-    const found = names.filter((name) => isThere(join(folder, name)));
+    const found = names.filter((name) => exists(join(folder, name)));
     if (found[0] === undefined) continue;
     const file = join(folder, found[0]);
-    const above = index > last ? border : undefined;
-    const unsafe = above && changeableByOthers([file, ...folders.slice(0, index + 1)]);
+    const above = index > last ? projectRoot : undefined;
+    const unsafe = above && firstWritableByOthers([file, ...folders.slice(0, index + 1)]);
     if (found.length > 1 && unsafe === undefined) {
-      throw new LockConfigError("configuration file", found.join(" and "), "one of them");
+      const files = found.join(" and ");
+      const message = `Found more than one configuration file in ${folder}: ${files}. Keep only one of them.`;
+      throw new LockConfigError("configuration file", files, "one of them", undefined, undefined, message);
     }
     return { file, above, unsafe };
   }
-  const other = otherFormats.find((name) => isThere(join(start, name)));
-  if (other !== undefined) throw new LockConfigError("configuration file", other, sameAsJson);
+  const other = otherFormats.find((name) => exists(join(start, name)));
+  if (other !== undefined) throw new LockConfigError("configuration file", other, useJsonInstead);
   return {};
 }
 
-/** True also for a broken link: reading it gives an error, which is better than to take another file further up. */
-function isThere(file: string): boolean {
+/** A broken symbolic link counts as existing: failing to read it is better than silently using a file further up. */
+function exists(file: string): boolean {
   try {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
@@ -55,8 +62,8 @@ function isThere(file: string): boolean {
   }
 }
 
-/** Returns the folder and all above it, the nearest first. */
-function foldersFrom(folder: string): readonly string[] {
+/** Returns the directory and all its ancestors, nearest first. */
+function ancestorsOf(folder: string): readonly string[] {
   const parent = dirname(folder);
-  return parent === folder ? [folder] : [folder, ...foldersFrom(parent)];
+  return parent === folder ? [folder] : [folder, ...ancestorsOf(parent)];
 }

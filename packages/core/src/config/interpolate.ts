@@ -1,24 +1,27 @@
 import { secretFile } from "../connection/secret.js";
 import { LockConfigError } from "../errors/errors.js";
-import { showAsWritten } from "../errors/variables.js";
+import { recordPlaceholder } from "../errors/variables.js";
 import { childPath } from "./config-path.js";
-import { variable } from "./environment.js";
+import { readEnv } from "./environment.js";
 
 const reference = /\$(\$\{)|\$\{([^}]*)(\}?)/g;
 
-const wholeFile = /^\$\{file:([^{}]+)\}$/;
-/** A URL with a file in place of its password, which is read at each connect. */
+const fileReference = /^\$\{file:([^{}]+)\}$/;
+/**
+ * Matches a URL whose password is a `${file:…}` reference. That reference is kept, and resolved on each connection
+ * attempt.
+ */
 const passwordFile = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:\$\{file:[^{}?#]+\}@/i;
 
 /**
- * Returns a copy in which the variables of the environment are filled into the strings, but not into the names of
- * fields. A string `${file:…}` becomes a function that reads the file. Throws `LockConfigError` for a variable that is
- * not set.
+ * Returns a deep copy with environment variables substituted in string values, but not in field names. A value that is
+ * entirely `${file:…}` becomes a function that reads the file. Throws `LockConfigError` if a variable is unset and has
+ * no default.
  */
 export function interpolate(value: unknown, path: string): unknown {
   if (typeof value === "string") {
-    const [, file] = wholeFile.exec(value) ?? [];
-    return file === undefined ? fill(value, path) : secretFile(path, file);
+    const [, file] = fileReference.exec(value) ?? [];
+    return file === undefined ? substitute(value, path) : secretFile(path, file);
   }
   if (Array.isArray(value)) return value.map((item, index) => interpolate(item, childPath(path, index)));
   if (!isPlain(value)) return value;
@@ -27,7 +30,7 @@ export function interpolate(value: unknown, path: string): unknown {
   );
 }
 
-function fill(text: string, path: string): string {
+function substitute(text: string, path: string): string {
   const withPasswordFile = passwordFile.test(text.replace(/\$\{(?!file:)[^{}]*\}/g, "x"));
   return text.replace(reference, (found, literal: string | undefined, inside: string, end: string) => {
     if (literal !== undefined) return literal;
@@ -37,22 +40,22 @@ function fill(text: string, path: string): string {
     }
     const [, name, fallback] = /^(\w+)(?::-(.*))?$/s.exec(inside) ?? [];
     if (name === undefined || end === "" || fallback?.includes("${")) {
-      // The rest may be a default, or a password with a plain ${ in it.
+      // Show only the variable's name. The rest may be a secret default, or a password that contains a literal `${`.
       const [known = ""] = /^\w*/.exec(inside) ?? [];
       const shown = `\${${known}${known === inside ? "" : "…"}${end}`;
       throw new LockConfigError(path, shown, "${NAME}, ${NAME:-default} with a plain default, or $${ for a plain ${");
     }
-    const value = variable(name) ?? fallback;
-    if (value !== undefined && found === text) showAsWritten(value, text);
+    const value = readEnv(name) ?? fallback;
+    if (value !== undefined && found === text) recordPlaceholder(value, text);
     if (value !== undefined) return value;
     throw new LockConfigError(path, found, `the environment variable ${name} to be set, or a default: \${${name}:-…}`);
   });
 }
 
-/** True for plain objects. Clients and certificates are passed on as they are. */
+/** True for plain objects. Class instances, such as clients and certificate buffers, are passed through unchanged. */
 function isPlain(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // Not by comparing with `Object.prototype`: tests of Jest have one of their own.
+  // Do not compare with `Object.prototype`: Jest runs tests in a separate realm, which has its own.
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

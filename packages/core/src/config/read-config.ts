@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { hasNoImports, importFrom } from "../connection/import-from.js";
+import { isImportUnsupported, importFrom } from "../connection/import-from.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isLockError, LockConfigError } from "../errors/errors.js";
@@ -9,21 +9,21 @@ import { fieldOf } from "../errors/field-of.js";
 import { messageOf } from "../errors/masked.js";
 import { decode } from "../connection/decode.js";
 import { interpolate } from "./interpolate.js";
-import { JsonMistake, parseJson } from "./parse-json.js";
+import { JsonSyntaxError, parseJson } from "./parse-json.js";
 
 const jsonFile = /\.jsonc?$/i;
-/** Matches the path of a configuration file. */
+/** Matches the file extensions that a configuration file may have. */
 export const configFile: RegExp = /\.(jsonc?|[cm]?[jt]s)$/i;
 
-/** Returns the path for errors: from the working directory, if the file is inside it. */
-export function shownPath(file: string): string {
+/** Formats a path for error messages: relative if the file is inside the working directory, otherwise unchanged. */
+export function displayPath(file: string): string {
   const folder = workingDirectory();
-  const near = folder === undefined ? ".." : relative(folder, file);
-  return near.startsWith("..") ? file : near;
+  const relativePath = folder === undefined ? ".." : relative(folder, file);
+  return relativePath.startsWith("..") ? file : relativePath;
 }
 
 /**
- * Reads a configuration file, and fills in the variables of the environment. Does not check the content. Rejects with
+ * Reads a configuration file and substitutes environment variables, but does not validate the result. Rejects with
  * `LockConfigError`.
  */
 export async function readConfig(file: string, context: ProviderContext): Promise<unknown> {
@@ -35,10 +35,10 @@ export async function readConfig(file: string, context: ProviderContext): Promis
   }
   const loaded = await importFile(pathToFileURL(resolve(file)).href).catch((error: unknown) => refuse(file, error));
   if (!("default" in loaded)) {
-    throw new LockConfigError(shownPath(file), Object.keys(loaded), "the configuration as its default export");
+    throw new LockConfigError(displayPath(file), Object.keys(loaded), "the configuration as its default export");
   }
   try {
-    // The export may be a promise, and may have getters.
+    // The export may be a promise that rejects, or have getters that throw.
     return interpolate(await defaultOf(loaded), "");
   } catch (error) {
     if (isLockError(error)) throw error;
@@ -46,7 +46,10 @@ export async function readConfig(file: string, context: ProviderContext): Promis
   }
 }
 
-/** Returns the default export. Of a CommonJS module that was an ES module before it was compiled, Node shows all exports as the default. */
+/**
+ * Returns the default export. For an ES module compiled to CommonJS, Node's `default` is the whole `exports` object, so
+ * it has to be unwrapped.
+ */
 function defaultOf({ default: found }: { readonly default: unknown }): unknown {
   const wasCompiled = typeof found === "object" && found !== null && "__esModule" in found && "default" in found;
   return wasCompiled ? found.default : found;
@@ -55,13 +58,13 @@ function defaultOf({ default: found }: { readonly default: unknown }): unknown {
 function parse(file: string, text: string, context: ProviderContext): unknown {
   try {
     return parseJson(text, ({ name, lines: [first, second] }) => {
-      const message = `${shownPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}, which counts`;
-      context.emit({ code: "CONFIG_REPEATED", message: `${message}: remove one of them` });
+      const message = `${displayPath(file)} has ${JSON.stringify(name)} in line ${first} and again in line ${second}`;
+      context.emit({ code: "CONFIG_REPEATED", message: `${message}. The second value wins. Remove one of them.` });
     });
   } catch (error) {
-    if (!(error instanceof JsonMistake)) throw error;
+    if (!(error instanceof JsonSyntaxError)) throw error;
     const accepted = `JSON: line ${error.line} needs ${error.accepted}`;
-    throw new LockConfigError("configuration file", shownPath(file), accepted);
+    throw new LockConfigError("configuration file", displayPath(file), accepted);
   }
 }
 
@@ -69,7 +72,7 @@ async function importFile(url: string): Promise<object> {
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as object;
   } catch (error) {
-    if (hasNoImports(error)) return importFrom(url, url);
+    if (isImportUnsupported(error)) return importFrom(url, url);
     throw error;
   }
 }
@@ -79,5 +82,5 @@ function refuse(file: string, error: unknown): never {
     fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION"
       ? `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`
       : `a file that can be read: ${messageOf(error)}`;
-  throw new LockConfigError("configuration file", shownPath(file), accepted, undefined, error);
+  throw new LockConfigError("configuration file", displayPath(file), accepted, undefined, error);
 }

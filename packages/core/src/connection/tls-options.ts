@@ -5,8 +5,8 @@ import { checkPem } from "./pem.js";
 import { readRenewable, secretOf } from "./secret.js";
 
 /**
- * The options of `node:tls` that say how to connect, not to which server. Without any, the certificate is verified as
- * browsers do it.
+ * The `node:tls` options that control how to connect, excluding those that choose the server. With no options, the
+ * server's certificate is verified as a browser would verify it.
  */
 export type Tls = Pick<ConnectionOptions, (typeof tlsFields)[number]>;
 
@@ -33,21 +33,21 @@ export const tlsFields = [
 ] as const;
 
 /**
- * The options that may be functions. Those are called before each connect, because certificates are renewed while a
- * process runs.
+ * The options that may be functions. They are called before each connection attempt, so that certificates can be
+ * rotated without a restart.
  */
-const readable = ["ca", "cert", "key", "passphrase", "crl"] as const;
+const rotatableFields = ["ca", "cert", "key", "passphrase", "crl"] as const;
 
 /**
- * Calls the options that are functions, and resolves with their present values. Rejects as `readRenewable` does: for a
- * moment, key and certificate may not belong together.
+ * Calls the options that are functions, and resolves with the options' current values. Rejects like `readRenewable`,
+ * because the key and the certificate may briefly not match during a rotation.
  */
 export async function currentTls<Options extends ConnectionOptions>(tls: Options): Promise<Options> {
-  const names = readable.filter((name) => isReadAnew(tls[name]));
+  const names = rotatableFields.filter((name) => hasFunction(tls[name]));
   if (names.length === 0) return tls;
-  const read = async (name: (typeof readable)[number]) => {
+  const read = async (name: (typeof rotatableFields)[number]) => {
     const all: readonly unknown[] = [tls[name]].flat();
-    const texts = await Promise.all(all.map((one) => secretOf(`tls.${name}`, () => presentText(one))()));
+    const texts = await Promise.all(all.map((item) => secretOf(`tls.${name}`, () => resolveValue(item))()));
     return [name, texts.length > 1 ? texts : texts[0]] as const;
   };
   return readRenewable(tls, async () =>
@@ -55,19 +55,22 @@ export async function currentTls<Options extends ConnectionOptions>(tls: Options
   );
 }
 
-/** True for a function, and for a list with one in it. */
-function isReadAnew(value: unknown): boolean {
-  return [value].flat().some((one) => typeof one === "function");
-}
-
-/** Resolves with a text, or with what a function returns. Many users read their files without an encoding. */
-async function presentText(value: unknown): Promise<unknown> {
-  const said = typeof value === "function" ? await (value as () => unknown)() : value;
-  return said instanceof Uint8Array ? Buffer.from(said).toString() : said;
+/** True for a function, or an array that contains one. */
+function hasFunction(value: unknown): boolean {
+  return [value].flat().some((item) => typeof item === "function");
 }
 
 /**
- * Checks the option `tls` of an entry, also its keys and certificates. Throws a `LockConfigError` that shows none of
+ * Resolves with the value, or with its result if it is a function. Buffers are converted to strings, because users
+ * often call `readFile` without an encoding.
+ */
+async function resolveValue(value: unknown): Promise<unknown> {
+  const result = typeof value === "function" ? await (value as () => unknown)() : value;
+  return result instanceof Uint8Array ? Buffer.from(result).toString() : result;
+}
+
+/**
+ * Validates an entry's `tls` option, including its keys and certificates. Throws a `LockConfigError` that never reveals
  * them.
  */
 export function checkTls(tls: unknown): Tls {
@@ -79,11 +82,11 @@ export function checkTls(tls: unknown): Tls {
     );
   }
   checkFields("tls", tls, tlsFields);
-  // An option that is there and undefined would replace the default, which verifies the server.
-  const given: Tls = Object.fromEntries(
+  // Drop `undefined` and `null` values: they would override Node's defaults, and could turn off server verification.
+  const options: Tls = Object.fromEntries(
     Object.entries(tls).filter(([, value]) => value !== undefined && value !== null),
   );
-  const { rejectUnauthorized = true, servername = "", checkServerIdentity = () => undefined } = given;
+  const { rejectUnauthorized = true, servername = "", checkServerIdentity = () => undefined } = options;
   if (typeof rejectUnauthorized !== "boolean") {
     throw new LockConfigError("tls.rejectUnauthorized", typeof rejectUnauthorized, "true or false");
   }
@@ -91,30 +94,35 @@ export function checkTls(tls: unknown): Tls {
   if (typeof checkServerIdentity !== "function") {
     throw new LockConfigError("tls.checkServerIdentity", typeof checkServerIdentity, "a function");
   }
-  if (typeof given.pfx === "function") {
+  if (typeof options.pfx === "function") {
     throw new LockConfigError("tls.pfx", "function", "bytes; cert and key may be functions");
   }
-  return readable.some((name) => isReadAnew(given[name])) ? given : withSecureContext("tls", given);
+  return rotatableFields.some((name) => hasFunction(options[name])) ? options : withSecureContext("tls", options);
 }
 
 /**
- * Combines `?tls=` of a URL with the option `tls` beside it. Returns `undefined` for a connection without TLS.
- * `already`: the scheme of the URL asks for TLS. Throws `LockConfigError`.
+ * Combines the URL's `?tls=` parameter with the entry's `tls` option. `isSchemeSecure` is true if the URL's scheme
+ * requires TLS. Returns `undefined` for a plaintext connection. Throws `LockConfigError`.
  */
-export function requestedTls(url: unknown, said: string | undefined, tls: unknown, already = false): Tls | undefined {
-  const asked = already || tls !== undefined;
-  if (said !== undefined && said !== "true" && said !== "false") {
+export function requestedTls(
+  url: unknown,
+  tlsParameter: string | undefined,
+  tls: unknown,
+  isSchemeSecure = false,
+): Tls | undefined {
+  const isRequired = isSchemeSecure || tls !== undefined;
+  if (tlsParameter !== undefined && tlsParameter !== "true" && tlsParameter !== "false") {
     throw new LockConfigError("url", url, "tls=true or tls=false in its query");
   }
-  if (said === "false" && asked) {
-    throw new LockConfigError("url", url, "no tls=false where its scheme or options beside it ask for TLS");
+  if (tlsParameter === "false" && isRequired) {
+    throw new LockConfigError("url", url, "no tls=false, because the scheme or the tls option requires TLS");
   }
-  return asked || said === "true" ? checkTls(tls === undefined ? {} : tls) : undefined;
+  return isRequired || tlsParameter === "true" ? checkTls(tls === undefined ? {} : tls) : undefined;
 }
 
 /**
- * Reads the keys and certificates into a secure context, before anything is sent. Throws `LockConfigError` for options
- * that cannot be used. `files`: the files that they are from, for the error.
+ * Loads the keys and certificates into a secure context, so that invalid options throw `LockConfigError` before
+ * anything is sent. `files` names the files that they were read from, for the error message.
  */
 export function withSecureContext<Options extends ConnectionOptions>(
   field: string,
@@ -123,24 +131,20 @@ export function withSecureContext<Options extends ConnectionOptions>(
 ): Options {
   for (const kind of ["ca", "cert", "key"] as const) {
     if (options[kind] === undefined) continue;
-    const given: readonly unknown[] = [options[kind]].flat();
-    for (const each of given.length === 0 ? [""] : given) checkPem(kind, each, `${field}.${kind}`);
+    const items: readonly unknown[] = [options[kind]].flat();
+    for (const item of items.length === 0 ? [""] : items) checkPem(kind, item, `${field}.${kind}`);
   }
   try {
     return { ...options, secureContext: options.secureContext ?? createSecureContext(options) };
   } catch (error) {
     const { reason, message }: { readonly reason?: string; readonly message: string } = error as Error;
-    // Leaves out the value that was received: it may be a secret.
-    const [said] = message.split(" Received ");
-    const accepted = `certificates, keys and options that node:tls takes; it says: ${reason ?? said}`;
-    // An error of OpenSSL quotes no secret; one of Node may.
+    // Cut off the value that Node quotes after "Received", because it may be a secret.
+    const [summary] = message.split(" Received ");
+    const problem = files === "" ? (reason ?? summary) : `${reason ?? summary} (${files})`;
+    const accepted = `certificates, keys and options that node:tls accepts; it reported: ${problem}`;
+    // Keep only OpenSSL errors as the cause. They never quote a secret, but Node's own errors may.
     const cause = reason === undefined ? undefined : error;
-    throw new LockConfigError(
-      field,
-      "these options",
-      files === "" ? accepted : `${accepted} (${files})`,
-      undefined,
-      cause,
-    );
+    const text = `Cannot use the ${field} options, because node:tls reported: ${problem}. Check the certificates and keys.`;
+    throw new LockConfigError(field, "these options", accepted, undefined, cause, text);
   }
 }

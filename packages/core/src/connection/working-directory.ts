@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from "node:path";
 import { LockConfigError } from "../errors/errors.js";
 
-/** Returns the working directory, or `undefined` if it was deleted: Node throws then. */
+/** Returns the working directory, or `undefined` if it has been deleted, in which case `process.cwd()` throws. */
 export function workingDirectory(): string | undefined {
   try {
     return process.cwd();
@@ -11,13 +11,14 @@ export function workingDirectory(): string | undefined {
 }
 
 /**
- * Returns the absolute path of a file that is named from the working directory. Throws `LockConfigError` if that
- * directory was deleted.
+ * Resolves a path against the working directory. Throws `LockConfigError` if the path is relative and that directory
+ * has been deleted.
  */
-export function wholePath(path: string): string {
+export function absolutePath(path: string): string {
   const folder = isAbsolute(path) ? "" : workingDirectory();
   if (folder !== undefined) return resolve(folder, path);
-  const accepted =
-    "one that exists: it was deleted; DLOCK_URL, or DLOCK_CONFIG with the whole path of a file, needs none";
-  throw new LockConfigError("working directory", undefined, accepted);
+  const message =
+    "The working directory has been deleted, so a relative path cannot be resolved. " +
+    "Use an absolute path, or set DLOCK_URL, or set DLOCK_CONFIG to an absolute path.";
+  throw new LockConfigError("working directory", undefined, "a directory that exists", undefined, undefined, message);
 }

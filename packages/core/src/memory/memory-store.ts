@@ -5,93 +5,102 @@ import type { LockStatus } from "../contract/lock-status.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { admitted, checkLimit, type KeyState, mayEnter, nextExpiry, notCalled, removeExpired } from "./key-state.js";
+import { admitted, checkLimit, type KeyState, canAcquire, nextExpiry, notWoken, removeExpired } from "./key-state.js";
 import { TokenCounter } from "./token-counter.js";
 
-// ms in which a claim that was woken has to take the lock. One that does not is stopped or gone: the next one is woken.
-const claimWindow = 1_000;
-/** ms between two searches for dead holders, at least. */
-const shortestSweep = 100;
+/**
+ * How long a woken claim has to acquire the lock. After that it is considered stalled or gone, and the next claim is
+ * woken.
+ */
+const claimWindowMs = 1_000;
+/** The minimum delay before a sweep for expired holds. */
+const minSweepDelayMs = 100;
 
-/** The state that memory providers share, as a server would keep it: every method is one atomic step. */
+/** The lock state that memory providers share. It plays the role of the server: each method is one atomic operation. */
 export class MemoryStore {
   readonly #keys = new TransientMap<string, KeyState>();
   readonly #now: () => number;
   readonly #tokens = new TokenCounter();
-  /** One for all keys that nobody waits for: most holds are over long before their time. */
+  /** One timer serves all keys without waiters, because most holds are released long before they expire. */
   readonly #sweeper = new DeadlineTimer(() => this.#sweep(), { background: true });
-  /** ms since 1970 */
-  #nextSweep = Number.POSITIVE_INFINITY;
+  /** Unix time in milliseconds. */
+  #nextSweepTime = Number.POSITIVE_INFINITY;
 
-  /** `now` returns ms since 1970: the clock of leases and tokens. */
+  /** `now` is the clock for leases and fencing tokens, and returns Unix time in milliseconds. */
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  /** Takes the lock, or starts the lease anew for a claim that holds it. Returns `undefined` when it is not free. */
+  /**
+   * Acquires the lock, or restarts the lease if the claim already holds it. Returns `undefined` if the lock is not
+   * available.
+   */
   tryAcquire(request: ClaimRequest): FencingToken | undefined {
     const { key, id } = request;
     const now = this.#now();
     const state = this.#state(key);
-    const place = state.queue.get(id);
-    // A claim that was woken has come, however late.
-    if (place !== undefined && place.calledUntil !== notCalled) place.calledUntil = now + claimWindow;
+    const queueEntry = state.queue.get(id);
+    // A woken claim that arrives late keeps its turn, as long as its entry has not been removed yet.
+    if (queueEntry !== undefined && queueEntry.expires !== notWoken) queueEntry.expires = now + claimWindowMs;
     removeExpired(state, now);
     checkLimit(state, request);
-    let mine = state.holds.get(id);
-    if (mine === undefined && mayEnter(state, id, request)) {
+    let hold = state.holds.get(id);
+    if (hold === undefined && canAcquire(state, id, request)) {
       state.queue.delete(id);
-      mine = { request, token: this.#tokens.next(key, now), since: now, expires: 0, revoked: false };
-      state.holds.set(id, mine);
+      hold = { request, token: this.#tokens.next(key, now), since: now, expires: 0, revoked: false };
+      state.holds.set(id, hold);
     }
-    if (mine !== undefined) mine.expires = now + request.ttl;
-    else if (request.join && place === undefined) {
-      state.queue.set(id, { request, wake: () => {}, calledUntil: notCalled });
+    if (hold !== undefined) {
+      hold.expires = now + request.ttl;
+    } else if (request.join && queueEntry === undefined) {
+      state.queue.set(id, { request, wake: () => {}, expires: notWoken });
     }
     this.#wakeNext(key, state, now);
-    return mine?.token;
+    return hold?.token;
   }
 
-  /** Returns the label of the first holder. */
+  /** Returns the owner of the oldest hold. */
   holderOf(key: string): string | undefined {
     const [first] = this.#keys.get(key)?.holds.values() ?? [];
     return first?.request.owner;
   }
 
   /**
-   * Calls `wake` when the claim may take the lock, at once if it may now or has no place. Returns a function that
-   * cancels this.
+   * Calls `wake` when the claim can acquire the lock. Calls it immediately if it already can, or if the claim is not
+   * queued. Returns a function that cancels the wait.
    */
   awaitTurn({ key, id }: ClaimRequest, wake: () => void): () => void {
     const state = this.#keys.get(key);
-    const place = state?.queue.get(id);
-    if (state === undefined || place === undefined || mayEnter(state, id, place.request)) wake();
-    else place.wake = wake;
+    const queueEntry = state?.queue.get(id);
+    if (state === undefined || queueEntry === undefined || canAcquire(state, id, queueEntry.request)) wake();
+    else queueEntry.wake = wake;
     return () => {
-      if (place?.wake === wake) place.wake = () => {};
+      if (queueEntry?.wake === wake) queueEntry.wake = () => {};
     };
   }
 
-  /** Restarts the lease at `ttl` ms. This method and the next two return false for a claim that does not hold the lock. */
+  /** Restarts the lease at `ttl` ms. Returns false if the claim does not hold the lock, or its hold was revoked. */
   renew({ key, id }: ClaimRequest, ttl: number): boolean {
-    return this.#change(key, ({ holds }, now) => {
-      const mine = holds.get(id);
-      if (mine === undefined || mine.revoked) return false;
-      mine.expires = now + ttl;
+    return this.#update(key, ({ holds }, now) => {
+      const hold = holds.get(id);
+      if (hold === undefined || hold.revoked) return false;
+      hold.expires = now + ttl;
       return true;
     });
   }
 
+  /** Turns the claim's hold into a shared hold. Returns false if the claim does not hold the lock. */
   downgrade({ key, id }: ClaimRequest): boolean {
-    return this.#change(key, ({ holds }) => {
-      const mine = holds.get(id);
-      if (mine !== undefined) mine.request = { ...mine.request, mode: "shared" };
-      return mine !== undefined;
+    return this.#update(key, ({ holds }) => {
+      const hold = holds.get(id);
+      if (hold !== undefined) hold.request = { ...hold.request, mode: "shared" };
+      return hold !== undefined;
     });
   }
 
+  /** Makes all later tokens of the key larger than `floor`. Returns false if the claim does not hold the lock. */
   raise({ key, id }: ClaimRequest, floor: FencingToken): boolean {
-    return this.#change(key, ({ holds }, now) => {
+    return this.#update(key, ({ holds }, now) => {
       const held = holds.has(id);
       if (held) this.#tokens.raise(key, floor, now);
       return held;
@@ -102,7 +111,7 @@ export class MemoryStore {
   transfer(request: ClaimRequest, { fromTicket, toTicket, owner, ttl }: Transfer): FencingToken | undefined {
     const sourceId = fromTicket === undefined ? request.id : `ticket/${fromTicket}`;
     const targetId = toTicket === undefined ? request.id : `ticket/${toTicket}`;
-    return this.#change(request.key, ({ holds }, now) => {
+    return this.#update(request.key, ({ holds }, now) => {
       const current = holds.get(targetId) ?? holds.get(sourceId);
       if (current === undefined || current.revoked) return undefined;
       if (holds.has(targetId)) {
@@ -117,39 +126,43 @@ export class MemoryStore {
     });
   }
 
-  /** Removes the hold or the place of the claim. */
+  /** Removes the claim's hold or queue entry. */
   release({ key, id }: ClaimRequest): void {
-    this.#change(key, ({ holds, queue }) => {
+    this.#update(key, ({ holds, queue }) => {
       holds.delete(id);
       queue.delete(id);
     });
   }
 
-  /** Removes all holds of the key. Returns false when there was none. */
+  /** Removes all holds of the key. Returns false if it had none. */
   forceRelease(key: string): boolean {
-    return this.#change(key, ({ holds }) => {
+    return this.#update(key, ({ holds }) => {
       const held = holds.size > 0;
       holds.clear();
       return held;
     });
   }
 
-  /** Lets the hold with this token be renewed no more. */
+  /** Marks the hold with this token as revoked, so that its next renewal fails. */
   revoke(key: string, token: FencingToken): void {
     for (const hold of this.#keys.get(key)?.holds.values() ?? []) hold.revoked ||= hold.token === token;
   }
 
+  /** True if the claim holds the lock and its hold has been revoked. */
   isRevoked({ key, id }: ClaimRequest): boolean {
     return this.#keys.get(key)?.holds.get(id)?.revoked === true;
   }
 
   /** Removes the hold with this token. */
   evict(key: string, token: FencingToken): void {
-    this.#change(key, ({ holds }) => {
-      for (const [id, hold] of holds) if (hold.token === token) holds.delete(id);
+    this.#update(key, ({ holds }) => {
+      for (const [id, hold] of holds) {
+        if (hold.token === token) holds.delete(id);
+      }
     });
   }
 
+  /** Returns the key's current holders and waiters. */
   inspect(key: string): LockStatus {
     const state = this.#keys.get(key);
     if (state === undefined) return { key, holders: [], waiters: [] };
@@ -168,7 +181,7 @@ export class MemoryStore {
     return this.#keys.entries().map(([key]) => key);
   }
 
-  /** The number of those keys. */
+  /** The number of keys that have a holder or a waiter. */
   get size(): number {
     return this.#keys.size;
   }
@@ -176,12 +189,12 @@ export class MemoryStore {
   #state(key: string): KeyState {
     const found = this.#keys.get(key);
     if (found) return found;
-    const state: KeyState = { holds: new Map(), queue: new Map(), watch: undefined };
+    const state: KeyState = { holds: new Map(), queue: new Map(), expiryTimer: undefined };
     this.#keys.set(key, state);
     return state;
   }
 
-  #change<Result>(key: string, change: (state: KeyState, now: number) => Result): Result {
+  #update<Result>(key: string, change: (state: KeyState, now: number) => Result): Result {
     const state = this.#state(key);
     const now = this.#now();
     removeExpired(state, now);
@@ -190,44 +203,44 @@ export class MemoryStore {
     return result;
   }
 
-  /**
-   * Wakes all at the head of the queue that may take the lock now, and sets a timer for the next time at which that may
-   * change.
-   */
+  /** Wakes the waiters at the head of the queue that can acquire the lock now, and sets a timer for the next expiry. */
   #wakeNext(key: string, state: KeyState, now: number): void {
     const { holds, queue } = state;
     if (queue.size === 0) {
-      state.watch?.clear();
+      state.expiryTimer?.clear();
       if (holds.size === 0) this.#forget(key);
-      else this.#sweepAt(nextExpiry(state), now);
+      else this.#scheduleSweep(nextExpiry(state), now);
       return;
     }
-    for (const [, place] of admitted(state)) {
-      if (place.calledUntil !== notCalled) continue;
-      place.calledUntil = now + claimWindow;
-      place.wake();
+    for (const [, queueEntry] of admitted(state)) {
+      if (queueEntry.expires !== notWoken) continue;
+      queueEntry.expires = now + claimWindowMs;
+      queueEntry.wake();
     }
-    state.watch ??= new DeadlineTimer(() => this.#change(key, () => {}), { background: false });
-    state.watch.set(monotonicNow() + nextExpiry(state) - now);
+    state.expiryTimer ??= new DeadlineTimer(() => this.#update(key, () => {}), { background: false });
+    state.expiryTimer.set(monotonicNow() + nextExpiry(state) - now);
   }
 
   #forget(key: string): void {
     this.#keys.delete(key);
     if (this.#keys.size > 0) return;
     this.#sweeper.clear();
-    this.#nextSweep = Number.POSITIVE_INFINITY;
+    this.#nextSweepTime = Number.POSITIVE_INFINITY;
   }
 
-  /** Plans to look for dead holders at `end` (ms since 1970): keys that nobody asks for again must not stay in memory. */
-  #sweepAt(end: number, now: number): void {
-    if (end >= this.#nextSweep) return;
-    this.#nextSweep = end;
-    this.#sweeper.set(monotonicNow() + Math.max(end - now, shortestSweep));
+  /**
+   * Schedules a sweep for the Unix time `expiry`. Without it, an expired hold whose key is never used again would leak
+   * memory.
+   */
+  #scheduleSweep(expiry: number, now: number): void {
+    if (expiry >= this.#nextSweepTime) return;
+    this.#nextSweepTime = expiry;
+    this.#sweeper.set(monotonicNow() + Math.max(expiry - now, minSweepDelayMs));
   }
 
   #sweep(): void {
-    this.#nextSweep = Number.POSITIVE_INFINITY;
-    for (const key of this.keys) this.#change(key, () => {});
+    this.#nextSweepTime = Number.POSITIVE_INFINITY;
+    for (const key of this.keys) this.#update(key, () => {});
   }
 }
 

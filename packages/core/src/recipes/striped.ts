@@ -19,34 +19,36 @@ import { LatencyEstimate } from "../time/latency-estimate.js";
 import { onAbort } from "../time/on-abort.js";
 import { withFirstOf } from "./first-of.js";
 
-/** `withAnyStripe` keeps the key of each stripe in memory, and may try them all. */
+/** `withAnyStripe` keeps every stripe's key in memory, and may try all of them. */
 const maxSearchedStripes = 1_000_000;
 
-/** The value that a task of `withAnyStripe` returns to run again under another stripe. */
+/** Return this from a `withAnyStripe` task to run the task again under another stripe. */
 export const nextStripe: unique symbol = Symbol("the next stripe");
 
-/** The work that is done under one of the stripes. `stripe`: its number, from 0. */
+/** A task that runs under the lock of one stripe. `stripe` is the stripe's zero-based index. */
 export type StripeTask<Result> = (lock: Lock, stripe: number) => Result | PromiseLike<Result>;
 
 /**
- * One lock that many calls want, split into `stripes` locks. Each guards a part of the resource, as in a striped map,
- * so fewer calls wait for each.
+ * A contended lock that is split into several locks, known as lock striping. Each stripe guards part of the resource,
+ * so fewer callers wait for each lock.
  */
 export interface Striped {
   /** The number of stripes. */
   readonly stripes: number;
-  /** Returns the number of the stripe of a key, from 0. It is the same in every process. */
+  /** Returns the zero-based index of the stripe that a key hashes to. It is the same in every process. */
   stripeOf(key: string): number;
-  /** Returns the key of the lock of a stripe, without the prefix of the locks. */
+  /** Returns a stripe's lock key, without the prefix of the `Locks` instance. */
   keyOf(stripe: number): string;
-  /** Runs the task under the stripe of the key, as `Locks.withLock` does. */
+  /** Runs the task under the lock of the key's stripe, like `Locks.withLock`. */
   withLock<Result>(key: string, task: Task<Result>): Promise<Result>;
   withLock<Result>(key: string, options: AcquireOptions | undefined, task: Task<Result>): Promise<Result>;
   /**
-   * Runs the task under any stripe: under a free one if there is one, otherwise under the first that is to be had. A
-   * task that returns `nextStripe` runs again under the next stripe. Resolves with `undefined` when it returned that
-   * for every stripe. `waitTimeout` is the limit for all of them together; a default of `createLocks` counts for each wait.
-   * Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
+   * Runs the task under any stripe: a free one if possible, otherwise the first that becomes free. If the task returns
+   * `nextStripe`, it runs again under another stripe; if it does so for every stripe, the call resolves with
+   * `undefined`.
+   *
+   * `waitTimeout` limits the total waiting time, whereas a default set in `createLocks` applies to each wait
+   * separately. Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
    */
   withAnyStripe<Result>(task: StripeTask<Result>): Promise<Exclude<Result, typeof nextStripe> | undefined>;
   withAnyStripe<Result>(
@@ -55,15 +57,26 @@ export interface Striped {
   ): Promise<Exclude<Result, typeof nextStripe> | undefined>;
 }
 
-/** Splits the lock `name` into stripes. Every process has to use the same number of them. Throws `LockConfigError`. */
+/**
+ * Splits the lock `name` into `stripes` locks, to reduce contention. Every process must use the same number of stripes.
+ * Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { striped } from "@dlock/core/recipes";
+ *
+ * const accounts = striped(locks, "accounts", 16);
+ * await accounts.withLock("customer:42", () => console.log("Updating customer 42"));
+ * ```
+ */
 export function striped(locks: Locks, name: string, stripes: number): Striped {
   if (!Number.isSafeInteger(stripes) || stripes < 1) {
     throw new LockConfigError("stripes", stripes, "a whole number from 1", name);
   }
-  const endOf = (stripe: number) => `#${stripe}/${stripes}`;
-  checkTextBefore(endOf(stripes - 1), "name", name);
-  const keyOf = (stripe: number) => name + endOf(stripe);
-  checkRoom(locks, keyOf(stripes - 1));
+  const suffixOf = (stripe: number) => `#${stripe}/${stripes}`;
+  checkTextBefore(suffixOf(stripes - 1), "name", name);
+  const keyOf = (stripe: number) => name + suffixOf(stripe);
+  checkPrefixedLength(locks, keyOf(stripes - 1));
   const stripeOf = (key: string) => hash(checkKey(key)) % stripes;
   return {
     stripes,
@@ -89,17 +102,23 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
   };
 }
 
-/** Throws `LockConfigError` if the longest key is too long with the prefix of the locks, which only they know. */
-function checkRoom(locks: Locks, longest: string): void {
+/**
+ * Throws `LockConfigError` if the longest key exceeds the length limit once it is prefixed. Only `locks` knows its
+ * prefix, so the check goes through `prefixed`.
+ */
+function checkPrefixedLength(locks: Locks, longestKey: string): void {
   try {
-    locks.prefixed(longest);
+    locks.prefixed(longestKey);
   } catch (error) {
     if (!hasCode(error, "LOCK_CONFIG")) throw error;
-    throw new LockConfigError("name", longest, error.accepted, error.key);
+    throw new LockConfigError("name", longestKey, error.accepted, error.key);
   }
 }
 
-/** Runs the task as `withAnyStripe` does. `keys`: the locks of the stripes. */
+/**
+ * Implements `withAnyStripe`: tries each stripe without waiting, and then waits for the busy ones. `keys` has one lock
+ * key per stripe.
+ */
 async function anyStripe(
   locks: Locks,
   name: string,
@@ -107,43 +126,51 @@ async function anyStripe(
   { waitTimeout, ...options }: AcquireOptions,
   task: StripeTask<unknown>,
 ): Promise<unknown> {
-  let end = endOf(name, waitTimeout);
+  let deadline = deadlineOf(name, waitTimeout);
   const latency = new LatencyEstimate();
-  let askedAt = monotonicNow();
-  let answered = false;
+  let sentAt = monotonicNow();
+  let hasResponse = false;
   let isTrying = true;
-  // The time is for waiting, not for the task.
+  // `waitTimeout` covers only waiting, so the deadline is postponed by the task's duration.
   const run = (stripe: number) => async (lock: Lock) => {
-    answered = true;
+    hasResponse = true;
     timer.clear();
-    const since = monotonicNow();
+    const startedAt = monotonicNow();
     try {
       return await task(lock, stripe);
     } finally {
-      end += monotonicNow() - since;
-      if (isTrying) timer.set(end);
+      deadline += monotonicNow() - startedAt;
+      if (isTrying) timer.set(deadline);
     }
   };
-  const over = new AbortController();
-  const isAnswering = () => answered || !latency.isOverdue(monotonicNow() - askedAt);
-  const timer = new DeadlineTimer(() => over.abort(timeOut(name, waitTimeout, isAnswering())), { background: false });
-  timer.set(end);
-  const stop = options.signal && onAbort(options.signal, () => over.abort(options.signal?.reason));
-  // Starts with a random stripe: if all calls began with the same one, they would wait for that one.
+  const cancel = new AbortController();
+  const isResponsive = () => hasResponse || !latency.isOverdue(monotonicNow() - sentAt);
+  const timer = new DeadlineTimer(() => cancel.abort(timeoutError(name, waitTimeout, isResponsive())), {
+    background: false,
+  });
+  timer.set(deadline);
+  const stop = options.signal && onAbort(options.signal, () => cancel.abort(options.signal?.reason));
+  // Start at a random stripe, or all calls would contend for the same one.
   const start = Math.floor(Math.random() * keys.length);
   let busy: number[] = [];
   try {
     const order = keys.map((_key, index) => (start + index) % keys.length);
     for (const [index, stripe] of order.entries()) {
-      [askedAt, answered] = [monotonicNow(), false];
+      sentAt = monotonicNow();
+      hasResponse = false;
       try {
-        const done = await locks.tryWithLock(keys[stripe] as string, { ...options, signal: over.signal }, run(stripe));
+        const done = await locks.tryWithLock(
+          keys[stripe] as string,
+          { ...options, signal: cancel.signal },
+          run(stripe),
+        );
         if (done !== undefined && done.result !== nextStripe) return done.result;
         if (done !== undefined) continue;
-        latency.answered(monotonicNow() - askedAt);
+        latency.answered(monotonicNow() - sentAt);
       } catch (error) {
-        // Those who wait survive a short outage. A silent backend is not asked about the other stripes.
-        if (answered || over.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
+        // On a transient failure, stop trying stripes and start waiting for them, because a wait survives a short
+        // outage.
+        if (hasResponse || cancel.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;
         busy = busy.concat(order.slice(index));
         break;
       }
@@ -155,51 +182,55 @@ async function anyStripe(
     stop?.();
   }
   while (busy.length > 0) {
-    const left = end === Number.POSITIVE_INFINITY ? waitTimeout : end - monotonicNow();
-    if (left !== undefined && left < 0) throw timeOut(name, waitTimeout, true);
-    answered = false;
+    const remainingMs = deadline === Number.POSITIVE_INFINITY ? waitTimeout : deadline - monotonicNow();
+    if (remainingMs !== undefined && remainingMs < 0) throw timeoutError(name, waitTimeout, true);
+    hasResponse = false;
     try {
       const [next, ...others] = busy as [number];
-      busy = [next, ...others.toSorted((one, other) => rankOf(one, keys.length) - rankOf(other, keys.length))];
-      const wanted = busy.map((stripe) => keys[stripe] as string);
-      const terms = { ...options, waitTimeout: left };
-      const { place, result } = await withFirstOf(locks, wanted, terms, (lock, index) =>
+      busy = [next, ...others.toSorted((a, b) => rankOf(a, keys.length) - rankOf(b, keys.length))];
+      const busyKeys = busy.map((stripe) => keys[stripe] as string);
+      const waitOptions = { ...options, waitTimeout: remainingMs };
+      const { index: winner, result } = await withFirstOf(locks, busyKeys, waitOptions, (lock, index) =>
         run(busy[index] as number)(lock),
       );
       if (result !== nextStripe) return result;
-      // Not with the first one again, which took longer.
-      busy.push(...busy.splice(0, place + 1).slice(0, place));
+      // Drop the stripe that was just used, and move the stripes before it to the back: they were slower to become
+      // free.
+      busy = [...busy.slice(winner + 1), ...busy.slice(0, winner)];
     } catch (error) {
-      // What the task threw is passed on as it is.
-      if (answered || !hasCode(error, "LOCK_TIMEOUT")) throw error;
-      throw timeOut(name, waitTimeout ?? error.waitTimeout, true, error.holder);
+      // Errors thrown by the task are passed on unchanged.
+      if (hasResponse || !hasCode(error, "LOCK_TIMEOUT")) throw error;
+      throw timeoutError(name, waitTimeout ?? error.waitTimeout, true, error.holder);
     }
   }
   return undefined;
 }
 
-/** A part of all stripes. */
-const ownPart = Math.random();
+/** This process's random offset into the stripes, as a fraction of their number. */
+const processOffset = Math.random();
 
-/** All calls of a process wait for the same stripes, after the first one of each: they share the place in the queue, and the connection. */
+/**
+ * Defines the order in which this process waits for further stripes. All its calls use the same order after their first
+ * stripe, so they can share queue entries and connections.
+ */
 function rankOf(stripe: number, stripes: number): number {
-  return (stripe + Math.floor(ownPart * stripes)) % stripes;
+  return (stripe + Math.floor(processOffset * stripes)) % stripes;
 }
 
-/** Returns the deadline in monotonic ms; `Infinity` for a call that has the default of the locks, or does not wait. */
-function endOf(name: string, waitTimeout = 0): number {
+/** Returns the monotonic deadline, or `Infinity` if the call does not wait or uses the default from `createLocks`. */
+function deadlineOf(name: string, waitTimeout = 0): number {
   return checkDuration("waitTimeout", waitTimeout, 0, name) === 0
     ? Number.POSITIVE_INFINITY
     : monotonicNow() + waitTimeout;
 }
 
-function timeOut(name: string, waitTimeout = 0, answered: boolean, holder?: string): LockError {
-  if (answered) return new LockTimeoutError(name, waitTimeout, undefined, holder);
+function timeoutError(name: string, waitTimeout = 0, isResponsive: boolean, holder?: string): LockError {
+  if (isResponsive) return new LockTimeoutError(name, waitTimeout, undefined, holder);
   const message = `the backend gave no answer about "${name}" for ${waitTimeout} ms`;
   return new LockBackendError(message, { key: name, retryable: true });
 }
 
-/** FNV-1a, 32 bits, over code units. */
+/** The 32-bit FNV-1a hash of a string's UTF-16 code units. */
 function hash(text: string): number {
   let sum = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);

@@ -5,51 +5,55 @@ import type { ProviderNotice } from "../contract/provider.js";
 import { holdsOfProcess, isOfProcess } from "../holds/process-holds.js";
 import { delay } from "../time/delay.js";
 import type { StatusLookup } from "./status-lookup.js";
-import { silentThread } from "./threads.js";
+import { unresponsiveThread } from "./threads.js";
 
-/** ms after which a new hold of this process is known to it. */
-const answerTime = 250;
+/** Time for an in-flight grant to arrive, so that a new hold of this process is not mistaken for a dead one. */
+const responseTimeoutMs = 250;
 
-/** Resolves with a warning if a holder of the lock has ended: then others wait until its lease is over. */
-export async function deadHolder(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
+/**
+ * Resolves with a warning if a holder of the lock seems to have exited, which blocks the waiters until its lease
+ * expires.
+ */
+export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
   const { key, holders } = status;
   const warning = (holder: HolderStatus, who: string): ProviderNotice => {
-    const message = `"${key}" is waited for, and held by ${who}, and the lock is free ${whenFree(holder)}`;
+    const message = `A call is waiting for "${key}", which is held by ${who}. The lock will be free ${whenFree(holder)}`;
     return { code: "DEAD_HOLDER", message, key };
   };
-  const dead = holders.find(({ owner }) => hasEnded(owner));
-  // A label of the user's may look like the default one.
+  const dead = holders.find(({ owner }) => hasExited(owner));
+  // A custom owner label may resemble `host:pid`, so first rule out that this process holds the lock under that label.
   if (dead && !holdsOfProcess(status).some(({ owner }) => owner === dead.owner)) {
     return warning(
       dead,
-      `"${dead.owner}", but no such process runs here: unless that is in another container, it has ended`,
+      `"${dead.owner}", but no such process is running on this host. Unless it runs in another container, it has exited`,
     );
   }
-  const former = formerSelf(status);
-  if (former) {
-    await delay(answerTime, { background: true });
+  const predecessor = predecessorOf(status);
+  if (predecessor) {
+    await delay(responseTimeoutMs, { background: true });
     const later = await lookup.inspect(key);
-    const who = `"${former.owner}", as this process is called, but by none of its sections: a former process with this name has ended`;
-    if (later && formerSelf(later)?.fencingToken === former.fencingToken) return warning(former, who);
+    const who = `"${predecessor.owner}". That is this process's label, but not one of its locks, so an earlier process with the same label has exited`;
+    if (later && predecessorOf(later)?.fencingToken === predecessor.fencingToken) return warning(predecessor, who);
   }
   for (const holder of holders) {
-    const thread = await silentThread(holder.owner);
-    const who = `worker thread ${thread} of this process, which does not answer: unless it computes, it has ended without release()`;
+    const thread = await unresponsiveThread(holder.owner);
+    const who = `worker thread ${thread} of this process, which does not respond. Unless it is busy, it has exited without calling release()`;
     if (thread !== undefined) return warning(holder, who);
   }
   return undefined;
 }
 
 /**
- * Returns the holder that has the label of this very process, and is none of its holds. A process that starts again in a container has the host name
- * and the number of the one before it. A hold of this process is not known either while its answer is on the way.
+ * Returns a holder that has this process's label but is not one of its holds. That happens when a process restarts in a
+ * container and gets its predecessor's host name and PID. It also happens briefly while a grant for this process is in
+ * flight.
  */
-function formerSelf({ key, holders }: LockStatus): HolderStatus | undefined {
+function predecessorOf({ key, holders }: LockStatus): HolderStatus | undefined {
   return holders.find((holder) => holder.owner === processLabel() && !isOfProcess(key, holder));
 }
 
-/** True if the default label `host:pid` names a process of this machine that does not run any more. */
-function hasEnded(owner: string): boolean {
+/** True if `owner` is a default `host:pid` label, and names a process on this machine that is no longer running. */
+function hasExited(owner: string): boolean {
   const [, host, pid] = /^(.+):(\d+)(?:\/\d+)?$/.exec(owner) ?? [];
   if (host !== hostname()) return false;
   try {
@@ -60,9 +64,9 @@ function hasEnded(owner: string): boolean {
   }
 }
 
-/** Returns the end of a sentence about a lock whose holder is gone. */
+/** Describes when the lock of a dead holder becomes free, as the end of a sentence. */
 function whenFree({ expiresIn }: HolderStatus): string {
-  if (expiresIn === undefined) return "when its session is over";
+  if (expiresIn === undefined) return "when its session expires";
   if (expiresIn === Number.POSITIVE_INFINITY) return "only after forceRelease";
   return `in ${Math.ceil(expiresIn / 1_000)} s`;
 }

@@ -4,26 +4,30 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import { holdsOfProcess } from "../holds/process-holds.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { deadHolder } from "./dead-holder.js";
-import { longWait, selfDeadlock, suspiciousTime } from "./self-deadlock.js";
+import { deadHolderWarning } from "./dead-holder.js";
+import { longWaitMs, selfDeadlock, suspicionThresholdMs } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
 
 /**
- * Warns people who wait long for a lock that will not be free soon, because its holder has died or is a section of this
- * very process.
+ * Emits a warning when a long wait is unlikely to end soon, because the holder has died or this process holds the lock
+ * itself.
  */
 export class LongWaitWarning {
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
   readonly #request: LockRequest;
-  readonly #lookupTimer = new DeadlineTimer(() => void this.#checkHolder(), { background: true });
+  readonly #lookupTimer = new DeadlineTimer(
+    () => {
+      void this.#checkHolder();
+    },
+    { background: true },
+  );
   readonly #ownHoldsTimer = new DeadlineTimer(() => this.#checkOwnHolds(), { background: true });
-  /** Monotonic ms at which the wait began. */
-  #since = 0;
-  /** The holds of this process that a warning was given about. */
-  readonly #told = new WeakSet<Hold>();
-  /** The warning that was given last, and the holders that it was about. */
-  #reported = "";
+  #waitingSince = 0;
+  /** The holds of this process that have already caused a warning. */
+  readonly #reportedHolds = new WeakSet<Hold>();
+  /** The code of the last warning and the tokens of its holders, used to suppress duplicates. */
+  #lastReport = "";
 
   constructor(holds: HoldRegistry, lookup: StatusLookup, request: LockRequest) {
     this.#holds = holds;
@@ -31,11 +35,11 @@ export class LongWaitWarning {
     this.#request = request;
   }
 
-  /** Starts when the lock was refused, and somebody waits for its holder. */
+  /** Starts the timers. Call it when the lock was denied and a caller begins to wait. */
   start(): void {
-    this.#since = monotonicNow();
-    this.#lookupTimer.set(this.#since + longWait);
-    this.#ownHoldsTimer.set(this.#since + Math.min(longWait, 2 * this.#request.ttl));
+    this.#waitingSince = monotonicNow();
+    this.#lookupTimer.set(this.#waitingSince + longWaitMs);
+    this.#ownHoldsTimer.set(this.#waitingSince + Math.min(longWaitMs, 2 * this.#request.ttl));
   }
 
   stop(): void {
@@ -43,41 +47,47 @@ export class LongWaitWarning {
     this.#ownHoldsTimer.clear();
   }
 
-  /** Looks at the holds of these locks: exact, and without a question to the backend. */
+  /** Checks the holds of this `Locks` instance. That is exact, and needs no request to the backend. */
   #checkOwnHolds(): void {
     let wait = Number.POSITIVE_INFINITY;
     for (const hold of this.#holds.of(this.#request.key)) {
-      if (this.#told.has(hold)) continue;
-      const left = this.#timeLeft(hold);
-      if (left > 0) wait = Math.min(wait, left);
-      else {
-        this.#told.add(hold);
-        this.#holds.emitter.warn(selfDeadlock(hold, this.#waited));
+      if (this.#reportedHolds.has(hold)) continue;
+      const remainingMs = this.#timeUntilSuspect(hold);
+      if (remainingMs > 0) {
+        wait = Math.min(wait, remainingMs);
+      } else {
+        this.#reportedHolds.add(hold);
+        this.#holds.emitter.warn(selfDeadlock(hold, this.#waitedMs));
       }
     }
     this.#ownHoldsTimer.set(monotonicNow() + wait);
   }
 
-  get #waited(): number {
-    return monotonicNow() - this.#since;
+  get #waitedMs(): number {
+    return monotonicNow() - this.#waitingSince;
   }
 
-  /** ms until it is likely that this call waits in vain for a hold of its own process. */
-  #timeLeft(hold: Hold): number {
-    return suspiciousTime(hold, this.#request.ttl) - Math.min(this.#waited, hold.heldFor);
+  /** Returns the time left until waiting for this process's own hold counts as a likely deadlock. */
+  #timeUntilSuspect(hold: Hold): number {
+    return suspicionThresholdMs(hold, this.#request.ttl) - Math.min(this.#waitedMs, hold.heldFor);
   }
 
-  /** Asks the backend for the holder, which may have died, or belong to other locks of this process. */
+  /**
+   * Looks up the holder on the backend, to detect a dead holder or a hold of another `Locks` instance in this process.
+   */
   async #checkHolder(): Promise<void> {
-    this.#lookupTimer.set(monotonicNow() + this.#waited);
+    this.#lookupTimer.set(monotonicNow() + this.#waitedMs);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
-    const elsewhere = holdsOfProcess(status).find((hold) => hold.context !== this.#holds && this.#timeLeft(hold) <= 0);
-    const notice = (await deadHolder(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waited));
-    // One warning about the same holders is enough.
+    const elsewhere = holdsOfProcess(status).find(
+      (hold) => hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
+    );
+    const notice =
+      (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waitedMs));
+    // Warn only once about the same holders.
     const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
-    if (notice === undefined || reported === this.#reported) return;
-    this.#reported = reported;
+    if (notice === undefined || reported === this.#lastReport) return;
+    this.#lastReport = reported;
     this.#holds.emitter.warn(notice);
   }
 }

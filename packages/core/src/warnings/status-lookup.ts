@@ -1,35 +1,37 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 
-/** The most lookups at a time. */
-const most = 10;
+const maxInFlight = 10;
 
-/** Asks the backend who holds a lock, for warnings only: few at a time, and without errors. */
+/**
+ * Looks up the holders of a lock for warnings. Lookups are best-effort: their concurrency is limited, and errors are
+ * ignored.
+ */
 export class StatusLookup {
   readonly #provider: LockProvider;
-  #running = 0;
-  #closed = false;
+  #inFlight = 0;
+  #isClosed = false;
 
   constructor(provider: LockProvider) {
     this.#provider = provider;
   }
 
   /**
-   * Resolves with the holders; with `undefined` when they are not known, or when too many lookups run already. Never
+   * Resolves with the lock's status, or with `undefined` if the lookup fails or too many lookups are in flight. Never
    * rejects.
    */
   async inspect(key: string): Promise<LockStatus | undefined> {
-    if (this.#running >= most || this.#closed) return undefined;
-    this.#running++;
-    // Nothing depends on it: a caller who waits learns of a failure by its own calls.
-    const ask = async () => this.#provider.inspect?.(key, { holdersOnly: true });
-    const status = await ask().catch(() => undefined);
-    this.#running--;
+    if (this.#inFlight >= maxInFlight || this.#isClosed) return undefined;
+    this.#inFlight += 1;
+    // Errors can be ignored, because a waiter learns of a backend failure from its own requests.
+    const lookUp = async () => this.#provider.inspect?.(key, { holdersOnly: true });
+    const status = await lookUp().catch(() => undefined);
+    this.#inFlight -= 1;
     return status;
   }
 
   /** Makes every later `inspect` resolve with `undefined`. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
   }
 }

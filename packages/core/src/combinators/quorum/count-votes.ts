@@ -5,22 +5,25 @@ import { DeadlineTimer } from "../../time/deadline-timer.js";
 export interface VoteCount {
   readonly yes: number;
   readonly no: number;
-  /** The errors of the members that gave no answer, or none yet, by their index among those that were asked. */
+  /** The errors of the members that failed or have not responded yet, keyed by the index of their vote. */
   readonly failed: ReadonlyMap<number, unknown>;
 }
 
-/** ms that one iteration of a busy event loop may take. */
-const grace = 5;
+/** Allows for one iteration of a busy event loop. */
+const graceMarginMs = 5;
 
-/** Returns the monotonic ms until which slower members are waited for, when a majority has answered now what was asked at `since`. */
-export function endOfGrace(since: number): number {
-  return monotonicNow() * 2 - since + grace;
+/**
+ * Call this when a majority has just responded to requests sent at `since`. Returns the monotonic time until which to
+ * wait for the slower members: as long again as the majority took, plus a small margin.
+ */
+export function graceDeadline(since: number): number {
+  return monotonicNow() * 2 - since + graceMarginMs;
 }
 
 /**
- * Counts votes. Resolves when all have voted, or soon after it is certain whether `needed` of them say yes. Then it
- * waits as long again as it took so far, for members that are only a little slower. A member that does not answer does
- * not delay the result. Never rejects. `since`: monotonic ms at which they were asked.
+ * Counts the members' votes. Resolves when all members have voted, or after a short grace period once it is certain
+ * whether `needed` of them vote yes. The grace period lets slightly slower members take part, without letting an
+ * unresponsive member hold up the result. `since` is the monotonic time at which the requests were sent. Never rejects.
  */
 export function countVotes(
   votes: readonly Promise<boolean>[],
@@ -30,35 +33,36 @@ export function countVotes(
   return new Promise((resolve) => {
     const counts = { yes: 0, no: 0 };
     const failed = new Map<number, unknown>();
-    const silent = new Set(votes.keys());
-    let settled = false;
+    const pending = new Set(votes.keys());
+    let isDecided = false;
     const end = (): void => {
       timer.clear();
-      for (const index of silent) failed.set(index, new Error("no answer yet"));
-      // A copy: answers may still come.
-      resolve({ ...counts, failed: new Map([...failed].sort(([one], [other]) => one - other)) });
+      for (const index of pending) failed.set(index, new Error("no answer yet"));
+      // Return copies, because late responses still update the originals.
+      resolve({ ...counts, failed: new Map([...failed].sort(([a], [b]) => a - b)) });
     };
     const timer = new DeadlineTimer(end, { background: false });
     const check = (): void => {
-      if (silent.size === 0) end();
-      else if (!settled && (counts.yes >= needed || counts.no > votes.length - needed)) {
-        settled = true;
-        timer.set(endOfGrace(since));
+      if (pending.size === 0) {
+        end();
+      } else if (!isDecided && (counts.yes >= needed || counts.no > votes.length - needed)) {
+        isDecided = true;
+        timer.set(graceDeadline(since));
       }
     };
     for (const [index, vote] of votes.entries()) {
-      const answered = (): void => {
-        silent.delete(index);
+      const onResponse = (): void => {
+        pending.delete(index);
         check();
       };
       vote.then(
         (yes) => {
-          counts[yes ? "yes" : "no"]++;
-          answered();
+          counts[yes ? "yes" : "no"] += 1;
+          onResponse();
         },
         (error: unknown) => {
           failed.set(index, error);
-          answered();
+          onResponse();
         },
       );
     }

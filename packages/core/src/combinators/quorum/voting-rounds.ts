@@ -4,134 +4,151 @@ import { monotonicNow } from "../../time/clock.js";
 import { delay, settledWithin } from "../../time/delay.js";
 import { countVotes } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
-import { lastsLongEnough, majorityHolder, noMajority } from "./quorum-members.js";
+import { lastsLongEnough, majorityHolder, noMajorityError } from "./quorum-members.js";
 
-/** The most rounds after the first one, when several claims split the votes. The pauses between them grow. */
-const moreRounds = 6;
-/** ms of the first pause, at most. */
-const firstPause = 10;
+/**
+ * How often a round is retried when competing claims split the vote. Retries use exponential backoff with full jitter.
+ */
+const maxRetries = 6;
+/** The upper bound of the delay before the first retry. */
+const initialBackoffMs = 10;
 
+/** The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. */
 type Outcome = FencingToken | "split" | undefined;
 
-/** One question to all members. */
+/** One attempt on every member. */
 interface Round {
-  /** True for a member that grants the lock. */
-  readonly answers: readonly Promise<boolean>[];
-  /** Monotonic ms. */
-  readonly askedAt: number;
-  /** Monotonic ms until which the members may answer. */
-  readonly limit: number;
+  /** Each promise resolves with true if its member grants the lock. */
+  readonly responses: readonly Promise<boolean>[];
+  readonly sentAt: number;
+  /** The monotonic time by which the members must respond. */
+  readonly roundDeadline: number;
 }
 
-/** What the rounds know of the claim that they vote on. */
-interface VotingTerms {
+/** What `VotingRounds` needs from its `QuorumClaim`. */
+interface VotingOptions {
   readonly request: ClaimRequest;
-  /** The number of members that are a majority. */
+  /** The size of a majority. */
   readonly needed: number;
-  /** ms that one call to one member may take. */
-  readonly callTimeout: number;
+  /** The timeout for one request to one member. */
+  readonly callTimeoutMs: number;
   isReleased(): boolean;
-  /** Called as soon as the claim holds the lock, so that no release comes in between. */
-  won(token: FencingToken): void;
+  /**
+   * Called synchronously when the lock is won, so that a release cannot run before the claim has recorded its token.
+   */
+  onWon(token: FencingToken): void;
 }
 
-/** Takes the lock of a quorum by rounds of votes. A round without a majority is undone at every member. */
+/**
+ * Acquires a quorum lock through rounds of voting. A round that does not win a majority is rolled back on every member.
+ */
 export class VotingRounds {
-  /** The owner that a majority named in the last round that was lost. */
-  holder: string | undefined;
+  #holder: string | undefined;
   readonly #slots: readonly MemberSlot[];
   readonly #needed: number;
-  readonly #terms: VotingTerms;
+  readonly #options: VotingOptions;
 
-  constructor(slots: readonly MemberSlot[], terms: VotingTerms) {
+  constructor(slots: readonly MemberSlot[], options: VotingOptions) {
     this.#slots = slots;
-    this.#needed = terms.needed;
-    this.#terms = terms;
+    this.#needed = options.needed;
+    this.#options = options;
   }
 
-  /** Settles as `tryAcquire` of a claim does. */
+  /** The holder that a majority reported in the most recent lost round. */
+  get holder(): string | undefined {
+    return this.#holder;
+  }
+
+  /** Tries to acquire the lock. Has the same contract as `Claim.tryAcquire`. */
   begin(deadline: number): Promise<FencingToken | undefined> {
-    return this.#rounds(deadline, this.#round(deadline));
+    return this.#retrySplitVotes(deadline, this.#runRound(deadline));
   }
 
-  /** Like `begin`, where the members were asked already for the first round. */
+  /** Like `begin`, but for a first round whose requests have already been sent. */
   resume(first: Round, deadline: number): Promise<FencingToken | undefined> {
-    return this.#rounds(deadline, this.#decide(first));
+    return this.#retrySplitVotes(deadline, this.#decide(first));
   }
 
-  /** Votes again as long as the votes are split. */
-  async #rounds(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
+  /** Retries while the vote is split, up to the retry limit or the deadline. */
+  async #retrySplitVotes(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
     for (let round = 0; ; round++) {
-      const outcome = await (round === 0 ? first : this.#round(deadline));
+      const outcome = await (round === 0 ? first : this.#runRound(deadline));
       if (outcome !== "split") return outcome;
-      const pause = firstPause * 2 ** round * Math.random();
-      if (round === moreRounds || monotonicNow() + pause >= deadline) return undefined;
-      await delay(pause, { background: false });
+      const delayMs = initialBackoffMs * 2 ** round * Math.random();
+      if (round === maxRetries || monotonicNow() + delayMs >= deadline) return undefined;
+      await delay(delayMs, { background: false });
     }
   }
 
-  async #round(deadline: number): Promise<Outcome> {
-    if (this.#terms.isReleased()) return undefined;
-    const askedAt = monotonicNow();
-    const limit = Math.min(deadline, askedAt + this.#terms.callTimeout);
+  async #runRound(deadline: number): Promise<Outcome> {
+    if (this.#options.isReleased()) return undefined;
+    const sentAt = monotonicNow();
+    const roundDeadline = Math.min(deadline, sentAt + this.#options.callTimeoutMs);
     for (const slot of this.#slots) slot.replace();
-    return this.#decide({ answers: this.#slots.map((slot) => slot.ask(limit)), askedAt, limit });
+    return this.#decide({
+      responses: this.#slots.map((slot) => slot.tryAcquire(roundDeadline)),
+      sentAt,
+      roundDeadline,
+    });
   }
 
-  async #decide({ answers, askedAt, limit }: Round): Promise<Outcome> {
-    const votes = await countVotes(answers, this.#needed, askedAt);
-    if (this.#terms.isReleased()) return undefined;
+  async #decide({ responses, sentAt, roundDeadline }: Round): Promise<Outcome> {
+    const votes = await countVotes(responses, this.#needed, sentAt);
+    if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
-      this.holder = majorityHolder(
+      this.#holder = majorityHolder(
         this.#slots.map(({ claim }) => claim.claim.holder),
         this.#needed,
       );
-      await giveUpAll(this.#slots, limit);
-      // Of an even number of members, fewer than a majority can refuse.
+      await releaseAll(this.#slots, roundDeadline);
+      // Throw only if the failed members could have completed a majority. With an even number of members, half of them
+      // can deny the lock, which is a definite result although fewer than a majority responded.
       const isUnknown = votes.yes + votes.failed.size >= this.#needed;
-      if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajority(this.#slots, votes.failed);
-      // Without any grant there is a holder, or somebody will soon be one.
+      if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajorityError(this.#slots, votes.failed);
+      // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
       return votes.yes > 0 ? "split" : undefined;
     }
-    // An answer that comes after this is too late.
-    for (const slot of this.#slots) if (!slot.held) slot.replace();
-    if (lastsLongEnough(askedAt, this.#terms.request.ttl)) return this.#raiseTokens();
-    await giveUpAll(this.#slots, limit);
+    // Release the attempts on the other members: a grant that arrives from now on is too late to join the hold.
+    for (const slot of this.#slots) {
+      if (!slot.isHeld) slot.replace();
+    }
+    if (lastsLongEnough(sentAt, this.#options.request.ttl)) return this.#raiseTokens();
+    await releaseAll(this.#slots, roundDeadline);
     return undefined;
   }
 
   /**
-   * Chooses the token of a hold that was won, the largest of all, and makes every later token of the members larger. This comes before
-   * anybody sees the token: the next majority shares a member with this one, but perhaps not the one that gave it.
+   * Picks the largest of the members' tokens for the hold, and raises the members to it. This must happen before the
+   * caller gets the token: the next majority overlaps this one, but may not include the member that issued the token.
    */
   async #raiseTokens(): Promise<FencingToken | undefined> {
-    const slots = this.#slots.filter((slot) => slot.held);
-    const token = slots.reduce((most, { claim }) => (claim.token && claim.token > most ? claim.token : most), 0n);
+    const slots = this.#slots.filter((slot) => slot.isHeld);
+    const token = slots.reduce((max, { claim }) => (claim.token && claim.token > max ? claim.token : max), 0n);
     const votes = await countVotes(
       slots.map((slot) => slot.raise(token)),
       this.#needed,
     );
-    if (this.#terms.isReleased()) return undefined;
+    if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
-      await giveUpAll(this.#slots, monotonicNow() + this.#terms.callTimeout);
-      if (votes.yes + votes.failed.size >= this.#needed) throw this.#noMajority(slots, votes.failed);
+      await releaseAll(this.#slots, monotonicNow() + this.#options.callTimeoutMs);
+      if (votes.yes + votes.failed.size >= this.#needed) throw this.#noMajorityError(slots, votes.failed);
       return undefined;
     }
-    this.#terms.won(token);
+    this.#options.onWon(token);
     return token;
   }
 
-  #noMajority(slots: readonly MemberSlot[], failed: ReadonlyMap<number, unknown>): Error {
-    return noMajority(slots, this.#needed, failed, this.#terms.request.key);
+  #noMajorityError(slots: readonly MemberSlot[], failed: ReadonlyMap<number, unknown>): Error {
+    return noMajorityError(slots, this.#needed, failed, this.#options.request.key);
   }
 }
 
-/** Gives up all claims to members. Waits until `until` (monotonic ms) for those that held the lock. */
-export async function giveUpAll(slots: readonly MemberSlot[], until: number): Promise<void> {
-  const holding = slots.filter((slot) => slot.held);
+/** Releases the claims on all members. Waits until `deadline` for the members that had granted the lock. */
+export async function releaseAll(slots: readonly MemberSlot[], deadline: number): Promise<void> {
+  const holding = slots.filter((slot) => slot.isHeld);
   for (const slot of slots) slot.replace();
   await settledWithin(
-    Math.max(1, until - monotonicNow()),
-    holding.flatMap((slot) => slot.left()),
+    Math.max(1, deadline - monotonicNow()),
+    holding.flatMap((slot) => slot.pendingReleases()),
   );
 }
