@@ -1,7 +1,8 @@
 import { run, scheduleAsBatch } from "./run.mjs";
 
 /** One page of each kind; `pnpm --filter docs look` opens all of them. */
-const somePages = "/ /docs/errors /docs/guarantees /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
+const somePages =
+  "/ /docs/errors /docs/guarantees /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
 
 /**
  * Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. `--only` keeps turbo

@@ -2,7 +2,7 @@ export { warnProcess } from "./api/process-warning.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";
-export { type Require, requireFrom } from "./connection/require-from.js";
+export { type Require, requireFrom } from "./connection/module-loading.js";
 export {
   type Password,
   passwordFields,
@@ -21,17 +21,17 @@ export type { InspectOptions, ProviderContext, ProviderEntry, ProviderFactory } 
 export { checkKey, checkText } from "./contract/text.js";
 export { asLockError, hadNoEffect, isRetryable } from "./errors/errors.js";
 export { helpUrl } from "./errors/help-url.js";
-export { isError } from "./errors/is-error.js";
+export { isError } from "./errors/thrown-values.js";
 export { messageOf } from "./errors/masked.js";
-export { printable } from "./errors/printable.js";
+export { printable } from "./errors/display-value.js";
 export type { KeepAliveListener, KeepAliveTerms } from "./claims/keep-alive.js";
 export { KeepAlive } from "./released/keep-alive.js";
-export { backoff } from "./time/backoff.js";
+export { backoff } from "./time/delay.js";
 export { monotonicNow } from "./time/clock.js";
 export { DeadlineTimer } from "./time/deadline-timer.js";
-export { defaultBackendTimeout } from "./time/default-timeout.js";
+export { defaultBackendTimeout } from "./time/with-deadline.js";
 export { delay } from "./time/delay.js";
-export { driftMargin } from "./time/drift-margin.js";
+export { driftMargin } from "./time/clock.js";
 export { Instant } from "./time/instant.js";
 export { keepProcessAlive } from "./time/keep-process-alive.js";
 export { onAbort, withAnySignal } from "./time/on-abort.js";
@@ -41,6 +41,6 @@ export { Batch } from "./kit/batch.js";
 export { ClaimSteps } from "./kit/claim-steps.js";
 export { listLocks } from "./kit/list-locks.js";
 export { ServerClock } from "./kit/server-clock.js";
-export { tokenTime } from "./kit/token-time.js";
+export { tokenTime } from "./kit/server-clock.js";
 export { WakeUp } from "./kit/wake-up.js";
 export { withDeadline } from "./time/with-deadline.js";

@@ -1,7 +1,7 @@
 export type { CallInfo, HoldInfo, LockEventName, LockEvents, LockListener, LockListeners } from "./api/events.js";
 export type { ForceReleaseOptions, ForceReleaseResult } from "./api/force-release.js";
 export type { Lock } from "./api/lock.js";
-export type { LockSet } from "./api/lock-set.js";
+export type { LockSet } from "./api/lock.js";
 export type { Locks, Task } from "./api/locks.js";
 export type { AcquireOptions, CloseOptions, LocksOptions, TryOptions } from "./api/options.js";
 export { type BackendSource, type OpenProviders, openProviders } from "./backends/backend.js";
@@ -10,7 +10,7 @@ export { createLocks } from "./client/create-locks.js";
 export type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "./config/config.js";
 export type { LockMode } from "./contract/claim-request.js";
 export type { FencingToken } from "./contract/fencing-token.js";
-export type { Finding } from "./contract/finding.js";
+export type { Finding } from "./contract/provider.js";
 export type { Guarantees } from "./contract/guarantees.js";
 export type { HolderStatus, LockStatus, WaiterStatus } from "./contract/lock-status.js";
 export type { LockProvider, ProviderNotice } from "./contract/provider.js";

@@ -1,7 +1,6 @@
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { durationWithin } from "../terminal/duration.js";
 import type { Exit } from "../terminal/exit-status.js";
-import { parseToken, wholeNumber } from "../terminal/numbers.js";
 import type { BackendOptions } from "./backend-options.js";
 import { doctor } from "./doctor.js";
 import { once, onceNow, type OnceOptions } from "./once.js";
@@ -165,4 +164,18 @@ function commandLine(argv: readonly string[], { command }: ShellOption): readonl
 
 function examples(...lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  dlock ${line}`).join("\n")}`;
+}
+
+/** Returns a parser for an integer from `min` to `max`, inclusive. */
+export function wholeNumber(min: number, max: number): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`Write a whole number from ${min} to ${max}.`);
+  };
+}
+
+/** Parses a fencing token in decimal notation. */
+export function parseToken(text: string): bigint {
+  if (/^\d+$/.test(text)) return BigInt(text);
+  throw new InvalidArgumentError("Write the number that dlock inspect shows.");
 }

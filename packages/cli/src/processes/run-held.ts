@@ -1,9 +1,7 @@
 import type { Lock, LockLostError } from "@dlock/core";
 import type { Command, CommandEnd } from "./command.js";
-import { terminateTree, machineNow } from "./end-tree.js";
-import { ProcessTree } from "./process-tree.js";
-import type { WatchPlan } from "./watch-plan.js";
-import type { Watcher } from "./watcher.js";
+import { machineNow, ProcessTree, terminateTree } from "./process-tree.js";
+import type { Watcher, WatchPlan } from "./watcher.js";
 
 /**
  * Caps the ttl from which the safety margins are computed, so that a very long ttl does not terminate the command

@@ -3,9 +3,8 @@
 // terminates all of the command's processes and exits.
 import { createInterface } from "node:readline";
 import { closeStandardStreams } from "../terminal/standard-streams.js";
-import { terminateTree, machineNow } from "./end-tree.js";
-import { ProcessTree } from "./process-tree.js";
-import { overdueStatus, type WatchPlan } from "./watch-plan.js";
+import { machineNow, ProcessTree, terminateTree } from "./process-tree.js";
+import { overdueStatus, type WatchPlan } from "./watcher.js";
 
 let plan: WatchPlan | undefined;
 let timer: NodeJS.Timeout | undefined;

@@ -4,7 +4,18 @@ import { existsSync, fstatSync, readdirSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import type { Guarantees } from "@dlock/core";
-import { overdueStatus, type WatchPlan } from "./watch-plan.js";
+import type { CommandMarks } from "./process-tree.js";
+
+/** The deadlines that dlock periodically sends to its watcher, as one line of JSON. Times come from `machineNow`. */
+export interface WatchPlan {
+  readonly marks: CommandMarks;
+  /** When the command gets SIGTERM, unless a newer plan arrives first. 0 means that dlock requests termination now. */
+  readonly terminateAt: number;
+  readonly killAt: number;
+}
+
+/** The watcher's exit status after it has terminated the command because a deadline passed. */
+export const overdueStatus = 3;
 
 /**
  * Starts and controls the watchdog process, `watcher-program.ts`, which terminates the command.

@@ -5,10 +5,10 @@ import { checkObject, checkOneOf } from "../contract/check.js";
 import type { ProviderNotice } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { helpUrl } from "../errors/help-url.js";
-import { isError } from "../errors/is-error.js";
+import { isError } from "../errors/thrown-values.js";
 import { masked } from "../errors/masked.js";
 import { maskedText } from "../errors/masked-text.js";
-import { printable } from "../errors/printable.js";
+import { printable } from "../errors/display-value.js";
 import type { LockEventName, LockEvents, LockListener, LockListeners } from "./events.js";
 import { warnProcess } from "./process-warning.js";
 import { withJson } from "./with-json.js";
@@ -65,7 +65,7 @@ export class Emitter {
     const redacted = withJson(withoutSecrets(event));
     // Iterate over a copy: a listener that is added during this event should only receive later events.
     const listeners = [...this.#listeners[name]];
-    for (const listener of listeners) tell(listener, redacted);
+    for (const listener of listeners) callListener(listener, redacted);
   }
 
   /**
@@ -91,7 +91,7 @@ function withoutSecrets<Event extends LockEvents[LockEventName]>(event: Event): 
 }
 
 /** Calls a listener and reports its failure as a process warning. Never throws. */
-export function tell<Event>(listener: (event: Event) => void, event: Event): void {
+export function callListener<Event>(listener: (event: Event) => void, event: Event): void {
   try {
     // The listener may be an async function, even though its type says that it returns nothing.
     Promise.resolve(listener(event)).catch(warn);

@@ -1,12 +1,13 @@
-import { checkDuration, checkFields, checkOneOf, checkSignal, checkTtl, longestTimer } from "../contract/check.js";
+import { checkDuration, checkFields, checkOneOf, checkSignal, checkTtl, maxTimerMs } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
 import type { Signal } from "../contract/signal.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { defaultBackendTimeout } from "../time/default-timeout.js";
+import { defaultBackendTimeout } from "../time/with-deadline.js";
 import type { AcquireOptions, LocksOptions } from "./options.js";
-import { processLabel } from "./process-label.js";
 import { type TryPlan, tryPlan } from "./try-plan.js";
+import { hostname } from "node:os";
+import { isMainThread, threadId } from "node:worker_threads";
 
 /** The validated options of one call, with defaults applied. `AcquireOptions` documents the fields. */
 export interface LockRequest {
@@ -52,7 +53,7 @@ const tryOptionNames = [
   "handoff",
 ];
 /** The option names that a blocking call accepts. */
-export const acquireFields: readonly string[] = [...tryOptionNames, "waitTimeout"];
+export const acquireOptionNames: readonly string[] = [...tryOptionNames, "waitTimeout"];
 
 /** Validates the per-call defaults among the options of `createLocks`. Throws `LockConfigError`. */
 export function checkDefaults(options: LocksOptions): Defaults {
@@ -75,7 +76,7 @@ export function checkLockRequest(
   defaults: Defaults,
   isTryCall: boolean,
 ): LockRequest {
-  checkFields("options", options, isTryCall ? tryOptionNames : acquireFields);
+  checkFields("options", options, isTryCall ? tryOptionNames : acquireOptionNames);
   const { autoRenew = true, maxHold = Number.POSITIVE_INFINITY, mode = "exclusive", limit = 1, signal } = options;
   const { ttl = defaults.ttl, waitTimeout = defaults.waitTimeout, backendTimeout = defaults.backendTimeout } = options;
   if (!Number.isSafeInteger(limit) || limit < 1) {
@@ -106,7 +107,7 @@ export function checkLockRequest(
 
 /** Caps `Infinity` at a finite value, because the timeout is sent to backends as a deadline. */
 function checkBackendTimeout(value: unknown, key?: string): number {
-  return Math.min(checkDuration("backendTimeout", value, 1, key), longestTimer);
+  return Math.min(checkDuration("backendTimeout", value, 1, key), maxTimerMs);
 }
 
 /**
@@ -131,4 +132,9 @@ function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireO
 /** Returns the fields that all events about a call have in common. */
 export function callInfo({ key, owner, mode }: LockRequest): Pick<LockRequest, "key" | "owner" | "mode"> {
   return { key, owner, mode };
+}
+
+/** Returns the default `owner`: `host:pid`, or `host:pid/thread` in a worker thread. */
+export function processLabel(): string {
+  return `${hostname()}:${process.pid}${isMainThread ? "" : `/${threadId}`}`;
 }

@@ -2,6 +2,24 @@
 import type { LockMode } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
+/// <reference lib="esnext.disposable" preserve="true" />
+
+/** The result of `Locks.acquireAll`: several locks that are held and released together. */
+export interface LockSet {
+  /** The individual locks, sorted by key. */
+  readonly locks: readonly Lock[];
+  /** Aborts as soon as any of the locks may be lost. The reason is that lock's `LockLostError`. */
+  readonly signal: Signal;
+  /** Throws `LockLostError` unless every lock is known to be held now and for another `marginMs`. */
+  throwIfLost(marginMs?: number): void;
+  /**
+   * Releases all the locks. Idempotent, and never rejects. Resolves with false if any lock was already lost or the
+   * backend did not confirm its release.
+   */
+  release(): Promise<boolean>;
+  /** Calls `release` and waits up to one second for it. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
 
 /** An acquired lock. It is held until you call `release` or `expireIn`, or until it is lost. */
 export interface Lock {

@@ -3,8 +3,7 @@ import type { Guarantees } from "../contract/guarantees.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockEventName, LockListener } from "./events.js";
 import type { ForceReleaseOptions, ForceReleaseResult } from "./force-release.js";
-import type { Lock } from "./lock.js";
-import type { LockSet } from "./lock-set.js";
+import type { Lock, LockSet } from "./lock.js";
 import type { AcquireOptions, CloseOptions, TryOptions } from "./options.js";
 
 /** The critical section: a function that runs while the lock is held. */

@@ -1,15 +1,13 @@
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { suggestUrl } from "../config/bare-address.js";
-import { membersOf, schemeOf } from "../config/check-config.js";
+import { membersOf, schemeOf, suggestUrl } from "../config/check-config.js";
 import type { BackendRef, Config } from "../config/config.js";
-import { isImportUnsupported, importFrom } from "../connection/import-from.js";
-import { requireFrom } from "../connection/require-from.js";
+import { importFrom, isImportUnsupported, requireFrom } from "../connection/module-loading.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { messageOf } from "../errors/masked.js";
-import { placeholderOf } from "../errors/variables.js";
+import { placeholderOf } from "../errors/display-value.js";
 import { createProvider as createMemory } from "../memory/memory-factory.js";
 
 interface Adapter {

@@ -12,7 +12,6 @@ import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
 import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
-import { warnOfConflictingOptions } from "./option-twice.js";
 import { warnOfStrayText } from "./stray-text.js";
 
 /** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
@@ -150,4 +149,15 @@ function nameOf(member: BackendRef): string {
   // Do not mask `memory:name`: the name would be hidden as a possible password, and different stores would compare
   // equal.
   return /\/\/|@/.test(name) ? maskedValue(name, "url") : name;
+}
+
+/** Warns about each option that has different values in the URL's query and in the entry. The entry's value wins. */
+export function warnOfConflictingOptions({ url, ...options }: ProviderEntry, context: ProviderContext): void {
+  const query = new URLSearchParams(url.replace(/^[^?]*\??/, ""));
+  for (const [name, value] of Object.entries(options)) {
+    const text = typeof value === "string" ? value : JSON.stringify(value);
+    if (text === undefined || !query.has(name) || query.get(name) === text) continue;
+    const message = `The option ${name} has different values in the URL and in the options, and the URL's value is ignored. Remove it from the URL.`;
+    context.emit({ code: "OPTION_TWICE", message });
+  }
 }

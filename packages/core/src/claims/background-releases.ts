@@ -1,8 +1,19 @@
 import { monotonicNow } from "../time/clock.js";
 import { delay, settledWithin } from "../time/delay.js";
 import { PlainSignal } from "../time/plain-signal.js";
-import { awaitConfirmation } from "./await-confirmation.js";
 import type { TrackedClaim } from "./tracked-claim.js";
+
+/** A healthy backend confirms a release within this time. */
+const maxConfirmationMs = 1_000;
+
+/**
+ * Waits up to one second for a release, and keeps the process alive meanwhile. The wait is bounded so that a failing
+ * backend cannot delay the result of a task. A slower release continues in the background: an event reports its
+ * outcome, and `close` waits for it.
+ */
+export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
+  return settledWithin(maxConfirmationMs, [release]);
+}
 
 /** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {

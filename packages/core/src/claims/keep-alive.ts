@@ -2,12 +2,10 @@ import type { Claim } from "../contract/claim.js";
 import { asLockError, LockBackendError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { defaultBackendTimeout } from "../time/default-timeout.js";
+import { defaultBackendTimeout, withDeadline } from "../time/with-deadline.js";
 import { onAbort } from "../time/on-abort.js";
-import { withDeadline } from "../time/with-deadline.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
-import { Renewal } from "./renewal.js";
-import { renewalTime } from "./renewal-time.js";
+import { Renewal, renewalTime } from "./renewal.js";
 import type { LeaseOptions } from "./requested-lease.js";
 
 /** The lock options that `KeepAlive` needs. */
@@ -156,8 +154,8 @@ export class KeepAlive extends HoldValidity {
     const renewal = new Renewal(this.lease, ttl, this.claim.ttl);
     if (!renewal.shortensLease) return renewal;
     // The shorter lease may take effect at any moment, so its next renewal must not queue behind this request.
-    this.requested.setTtl(ttl, renewal.askedAt);
-    this.#setTimers(renewal.askedAt, renewal.provenTtl);
+    this.requested.setTtl(ttl, renewal.sentAt);
+    this.#setTimers(renewal.sentAt, renewal.provenTtl);
     this.#queueTail = emptyQueue;
     return renewal;
   }
@@ -182,7 +180,7 @@ export class KeepAlive extends HoldValidity {
 
   #confirm(renewal: Renewal, background: boolean): void {
     const { ttl } = renewal;
-    const sentAt = renewal.askedAt;
+    const sentAt = renewal.sentAt;
     this.failure = undefined;
     const isNewest = renewal.confirm();
     if (background) {

@@ -1,6 +1,5 @@
 import type { Claim } from "../contract/claim.js";
-import { monotonicNow } from "../time/clock.js";
-import { driftMargin } from "../time/drift-margin.js";
+import { driftMargin, monotonicNow } from "../time/clock.js";
 import { Instant } from "../time/instant.js";
 
 /**

@@ -1,7 +1,7 @@
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { monotonicNow } from "../time/clock.js";
-import { silenceError, withDeadline } from "../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
 import type { ClaimOptions, Grant } from "./tracked-claim.js";
 
 /** A grant that may be part of a series of hand-offs on the same claim. */
@@ -52,6 +52,6 @@ export class LocalHandoff {
     const raise = async () => (await this.#claim.raise?.(floor)) ?? false;
     const deadline = sentAt + Math.min(backendTimeout, ttl / 2);
     // Ignoring a failure is safe: tokens from an unconfirmed reservation are never used.
-    return withDeadline(raise, deadline, () => silenceError(key, sentAt), { background: true }).catch(() => false);
+    return withDeadline(raise, deadline, () => noReplyError(key, sentAt), { background: true }).catch(() => false);
   }
 }

@@ -2,6 +2,18 @@ import type { Claim } from "../contract/claim.js";
 import { hadNoEffect } from "../errors/errors.js";
 import type { LeaseRestart, LeaseValidity } from "./lease-validity.js";
 
+/** A renewal may be moved earlier by this fraction of the lease, so that backends can batch it with others. */
+const batchFraction = 1 / 300;
+
+/**
+ * Returns when to renew a lease that lasts `durationMs` starting at `from`: after a third of it has elapsed. The time
+ * is rounded down to a grid, so that many holds renew at the same moment.
+ */
+export function renewalTime(from: number, durationMs: number): number {
+  const gridMs = durationMs * batchFraction;
+  return Math.max(from, Math.floor((from + durationMs / 3) / gridMs) * gridMs);
+}
+
 /**
  * One renewal request. It keeps `LeaseValidity` informed as it moves through these states:
  *
@@ -30,7 +42,7 @@ export class Renewal {
   }
 
   /** The monotonic time just before the request was sent. */
-  get askedAt(): number {
+  get sentAt(): number {
     return this.#restart.asked.at;
   }
 

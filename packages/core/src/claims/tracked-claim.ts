@@ -1,15 +1,14 @@
-import { shortestTtl } from "../contract/check.js";
+import { minTtlMs } from "../contract/check.js";
 import { type Claim, isLease } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { hadNoEffect, isLockError, isRetryable, LockBackendError, LockLostError } from "../errors/errors.js";
 import { masked } from "../errors/masked.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import type { TimerOptions } from "../time/deadline-timer.js";
-import { delay } from "../time/delay.js";
 import { Instant } from "../time/instant.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
-import { silenceError, withDeadline } from "../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
 import { certainUntil, isFresh } from "./lease-validity.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
 
@@ -37,7 +36,7 @@ export interface Grant {
 /** An attempt that was sent before its claim was wrapped in a `TrackedClaim`. */
 export interface SentAttempt {
   readonly claim: Claim;
-  readonly answer: Promise<FencingToken | undefined>;
+  readonly reply: Promise<FencingToken | undefined>;
   readonly asked: Instant;
   /** The monotonic time after which the attempt must not take effect. */
   readonly deadline: number;
@@ -92,7 +91,7 @@ export class TrackedClaim {
   }
 
   /** Takes over an attempt that was already sent, and treats it as if `tryAcquire` had sent it. */
-  follow({ answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
+  follow({ reply: answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
     return this.#attempt(() => answer, deadline, asked);
   }
 
@@ -103,11 +102,11 @@ export class TrackedClaim {
     asked = new Instant(),
   ): Promise<Grant | undefined> {
     this.#attempts.begin(asked.at, deadline);
-    const createTimeoutError = () => silenceError(this.#claimOptions.key, asked.at);
+    const createTimeoutError = () => noReplyError(this.#claimOptions.key, asked.at);
     return withDeadline(call, deadline, createTimeoutError, inForeground, {
       answered: (token): Grant | undefined => {
         this.#attempts.end(deadline);
-        this.#latency.answered(monotonicNow() - asked.at);
+        this.#latency.recordReply(monotonicNow() - asked.at);
         this.#wasGranted ||= token !== undefined;
         return token === undefined ? undefined : { token, asked, doubtfulUntil: this.#attempts.uncertainUntil };
       },
@@ -220,12 +219,12 @@ export class TrackedClaim {
   #releaseWithRetries(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
     const sentAt = monotonicNow();
     const step = () => (end === undefined ? this.claim.release() : this.#expireAt(end));
-    const createTimeoutError = () => silenceError(this.#claimOptions.key, sentAt);
+    const createTimeoutError = () => noReplyError(this.#claimOptions.key, sentAt);
     return withDeadline(step, this.#replyDeadline(sentAt, until), createTimeoutError, options).then(
       () => {
         this.#releaseFailure = undefined;
         // A claim that never held the lock may release without a request, which would distort the latency estimate.
-        if (this.#wasGranted) this.#latency.answered(monotonicNow() - sentAt);
+        if (this.#wasGranted) this.#latency.recordReply(monotonicNow() - sentAt);
       },
       async (error: unknown) => {
         this.#releaseFailure = error;
@@ -251,14 +250,14 @@ export class TrackedClaim {
     // An unanswered attempt may have taken effect after the release, so release again. That is unnecessary if all
     // attempts were answered, because a released claim undoes late grants itself. After `expire`, the claim is not
     // released, so the expiry is always set again.
-    const wereAllAnswered = await this.#attempts.over();
+    const wereAllAnswered = await this.#attempts.waitUntilSettled();
     if (!wereAllAnswered || end !== undefined) await releaseAgain();
   }
 
   async #expireAt(end: number): Promise<void> {
     const remainingMs = Math.ceil(end - monotonicNow());
     if (remainingMs <= 0) return this.claim.release();
-    const isHeld = await this.claim.renew?.(Math.max(remainingMs, shortestTtl));
+    const isHeld = await this.claim.renew?.(Math.max(remainingMs, minTtlMs));
     if (isHeld) return;
     throw new LockLostError(this.#claimOptions.key, "was ended by the backend");
   }

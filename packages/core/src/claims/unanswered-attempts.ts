@@ -38,7 +38,7 @@ export class UnansweredAttempts {
    * Waits until no request can take effect any more. Resolves with true if all were answered, and with false if their
    * deadlines passed first.
    */
-  over(): Promise<boolean> {
+  waitUntilSettled(): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = new DeadlineTimer(() => resolve(false), { background: true });
       timer.set(this.uncertainUntil);

@@ -1,6 +1,6 @@
-import type { LockSet } from "../api/lock-set.js";
+import type { LockSet } from "../api/lock.js";
 import type { AcquireOptions } from "../api/options.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
 import { checkCount, checkDuration } from "../contract/check.js";
 import { LockConfigError, LockTimeoutError } from "../errors/errors.js";
 import type { LockHandle } from "../holds/lock-handle.js";

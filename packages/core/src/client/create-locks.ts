@@ -10,8 +10,8 @@ import type { ProviderContext } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
 import { LockCoordinator } from "../waiting/lock-coordinator.js";
-import { answerThreads } from "../warnings/threads.js";
-import { callBackend } from "./ask-backend.js";
+import { replyToPings } from "../warnings/threads.js";
+import { callBackend } from "./call-backend.js";
 import { trackOpenLocks } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
 
@@ -52,7 +52,7 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
     await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
-  answerThreads();
+  replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
   const unsubscribe = listenToRoutes(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {

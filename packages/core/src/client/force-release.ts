@@ -4,11 +4,10 @@ import { checkDuration, checkFields } from "../contract/check.js";
 import type { HolderStatus } from "../contract/lock-status.js";
 import { LockBackendError, LockConfigError } from "../errors/errors.js";
 import { Receipt } from "../holds/receipt.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
-import { callBackend } from "./ask-backend.js";
+import { callBackend } from "./call-backend.js";
 
 /** Matches the default ttl, within which a revoked hold with that ttl expires anyway. */
 const defaultGraceMs = 30_000;

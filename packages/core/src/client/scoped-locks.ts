@@ -1,16 +1,15 @@
 import type { LockEventName, LockEvents, LockListener } from "../api/events.js";
 import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
-import { acquireFields, checkLockRequest, type Defaults, type LockRequest } from "../api/lock-request.js";
-import type { LockSet } from "../api/lock-set.js";
-import type { Lock } from "../api/lock.js";
+import { acquireOptionNames, checkLockRequest, type Defaults, type LockRequest } from "../api/lock-request.js";
+import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions, CloseOptions, TryOptions } from "../api/options.js";
-import { setInspectOutput } from "../api/show-as.js";
+import { setInspectOutput } from "../api/inspect-output.js";
 import { withJson } from "../api/with-json.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
 import { checkDuration, checkFields } from "../contract/check.js";
 import type { Guarantees } from "../contract/guarantees.js";
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { isMark } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
@@ -24,10 +23,10 @@ import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
-import { callBackend } from "./ask-backend.js";
+import { callBackend } from "./call-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
-import { holdersOfFullKey, doublePrefixNotice } from "./whole-key.js";
+import { holdersOfFullKey, doublePrefixNotice } from "./full-key.js";
 
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const maxCloseWaitMs = 10_000;
@@ -114,7 +113,7 @@ export class ScopedLocks implements Locks {
   }
 
   async acquireAll(keys: readonly string[], options: AcquireOptions = {}): Promise<LockSet> {
-    checkFields("options", options, acquireFields);
+    checkFields("options", options, acquireOptionNames);
     const { waitTimeout = this.#defaults.waitTimeout } = options;
     if (Array.isArray(keys) && keys.length === 0) {
       // With no keys, nothing else would detect invalid options, a closed `Locks` or an aborted signal.
@@ -174,7 +173,7 @@ export class ScopedLocks implements Locks {
         const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
         // Filter again, because the provider treats a `*` in the prefix as a wildcard.
         const isMatch =
-          status.key.startsWith(this.#prefix) && fitsPattern(pattern, status.key.slice(this.#prefix.length));
+          status.key.startsWith(this.#prefix) && matchesPattern(pattern, status.key.slice(this.#prefix.length));
         if (isMatch && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
       }
     } catch (error) {

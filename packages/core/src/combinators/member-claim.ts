@@ -2,16 +2,14 @@ import { KeepAlive } from "../claims/keep-alive.js";
 import { leaseEnd, LeaseValidity } from "../claims/lease-validity.js";
 import { Renewal } from "../claims/renewal.js";
 import { type Grant, type SentAttempt, TrackedClaim } from "../claims/tracked-claim.js";
-import { newClaimId } from "../contract/claim-id.js";
-import type { ClaimRequest } from "../contract/claim-request.js";
+import { type ClaimRequest, newClaimId } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
 import type { Signal } from "../contract/signal.js";
 import { LockBackendError } from "../errors/errors.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
 import { pollDelay } from "../time/poll-delay.js";
 import { onAbort } from "../time/on-abort.js";
 import { withDeadline } from "../time/with-deadline.js";
@@ -189,7 +187,7 @@ export class MemberClaim {
     // The caller applies its own, shorter timeout, so this long timer must not keep the process alive.
     if (!(await this.#withTimeout(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
     renewal.confirm();
-    if (validity.end >= leaseEnd(renewal.askedAt, ttl)) return true;
+    if (validity.end >= leaseEnd(renewal.sentAt, ttl)) return true;
     const { key } = this.#request;
     const message = `Cannot confirm the renewal of "${key}": an earlier renewal with a shorter ttl may still be in flight.`;
     throw new LockBackendError(message, { key, retryable: true });

@@ -1,4 +1,4 @@
-import { tell } from "../api/emitter.js";
+import { callListener } from "../api/emitter.js";
 import { withJson } from "../api/with-json.js";
 import type { ClaimRequest } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
@@ -93,7 +93,7 @@ function withReporting(
   return async (...args) => {
     const startedAt = monotonicNow();
     const end = (outcome: Pick<ProviderCall, "result" | "error">): void =>
-      tell(listener, withJson({ ...describeCall(args[0]), took: monotonicNow() - startedAt, ...outcome }));
+      callListener(listener, withJson({ ...describeCall(args[0]), took: monotonicNow() - startedAt, ...outcome }));
     try {
       const result: unknown = await Reflect.apply(method, target, args);
       end({ result });

@@ -1,4 +1,4 @@
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 
 /** A literal part of a pattern, between its wildcards, and the position at which a matching key must contain it. */
 interface Literal {
@@ -44,7 +44,7 @@ export class PatternIndex {
    */
   mostSpecific(key: string): string | undefined {
     let best = this.#patterns.length;
-    const endsSearch = (index: number): boolean => index >= best || fitsPattern(this.#patterns[index] ?? "", key);
+    const endsSearch = (index: number): boolean => index >= best || matchesPattern(this.#patterns[index] ?? "", key);
     for (const { position, length, byText } of this.#buckets.values()) {
       if (length > key.length) continue;
       const last = position === "start" ? 0 : key.length - length;

@@ -1,4 +1,4 @@
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
@@ -36,7 +36,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
       async *list(pattern: string) {
         // The provider treats a `*` in the prefix as a wildcard, so its results have to be filtered again.
         for await (const status of list.call(provider, start + pattern)) {
-          if (status.key.startsWith(start) && fitsPattern(pattern, status.key.slice(start.length))) {
+          if (status.key.startsWith(start) && matchesPattern(pattern, status.key.slice(start.length))) {
             yield stripPrefix(status);
           }
         }

@@ -1,5 +1,5 @@
 import { warnProcess } from "../api/process-warning.js";
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
 import { helpUrl } from "../errors/help-url.js";
 import { delegatesOf } from "./combined-guarantees.js";
@@ -41,7 +41,7 @@ export class RouteSpelling {
     if (normal === undefined || this.#reported.has(normal)) return;
     const missed = this.#byNormalForm
       .get(normal)
-      ?.find((pattern) => this.#table.get(pattern) !== chosen && !fitsPattern(pattern, key));
+      ?.find((pattern) => this.#table.get(pattern) !== chosen && !matchesPattern(pattern, key));
     if (missed === undefined) return;
     this.#reported.add(normal);
     const found = `The key "${key}" misses the route "${missed}" only because of Unicode normalisation, and is not sent to its backend.`;

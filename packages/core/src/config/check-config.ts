@@ -1,12 +1,21 @@
 import { maxMembers } from "../combinators/quorum/quorum.js";
 import { maxRoutes } from "../combinators/route.js";
 import { checkCount, checkFields, checkPlain } from "../contract/check.js";
-import { refuseLocksOptions } from "../contract/misplaced-option.js";
+import { rejectLocksOptions } from "../contract/misplaced-option.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { suggestUrl } from "./bare-address.js";
 import { childPath } from "./config-path.js";
 import type { BackendConfig, BackendRef, Config } from "./config.js";
+
+const schemesByPort: Readonly<Record<string, string>> = { 2181: "zookeeper", 3306: "mysql", 5432: "postgres" };
+
+/**
+ * Suggests a URL for an address without a scheme, such as `localhost:6379`. Returns `undefined` for any other string.
+ */
+export function suggestUrl(text: string): string | undefined {
+  const [, port] = /^(?:[\w.-]+|\[[\da-f:.]+\]):(\d{1,5})(?:\/[\w-]*)?$/i.exec(text.trim()) ?? [];
+  return port === undefined ? undefined : `${schemesByPort[port] ?? "redis"}://${text.trim()}`;
+}
 
 /** Matches a URL's scheme. It requires at least two characters, because a single letter is a Windows drive. */
 export const urlScheme: RegExp = /^([a-z][a-z\d+.-]+):/i;
@@ -69,7 +78,7 @@ export function checkEntry(path: string, entry: unknown, names: readonly string[
   checkPlain(path || "entry", entry);
   checkCount(path, path.match(/(?:^|\.)(?:quorum|migrate)\b/g)?.length ?? 0, maxDepth);
   const { url, quorum, migrate, adapter, require: _, ...options } = entry;
-  refuseLocksOptions((field) => childPath(path, field), withoutRedisPrefix(url, Object.keys(options)));
+  rejectLocksOptions((field) => childPath(path, field), withoutRedisPrefix(url, Object.keys(options)));
   if (adapter !== undefined) checkText(childPath(path, "adapter"), adapter, undefined, Number.POSITIVE_INFINITY);
   if (kind[0] === "url") checkUrl(childPath(path, "url"), url);
   if (kind[0] === "quorum") {
@@ -102,7 +111,7 @@ function checkUrl(path: string, url: unknown): void {
     throw new LockConfigError(path, url, "a URL without line breaks and other control characters");
   }
   const [, query] = /\?([^#]*)/.exec(url) ?? [];
-  refuseLocksOptions(() => path, withoutRedisPrefix(url, [...new URLSearchParams(query).keys()]));
+  rejectLocksOptions(() => path, withoutRedisPrefix(url, [...new URLSearchParams(query).keys()]));
 }
 
 /**

@@ -1,8 +1,7 @@
 import { secretFile } from "../connection/secret.js";
 import { LockConfigError } from "../errors/errors.js";
-import { recordPlaceholder } from "../errors/variables.js";
+import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";
-import { readEnv } from "./environment.js";
 
 const reference = /\$(\$\{)|\$\{([^}]*)(\}?)/g;
 
@@ -58,4 +57,14 @@ function isPlain(value: unknown): value is object {
   const prototype: unknown = Object.getPrototypeOf(value);
   // Do not compare with `Object.prototype`: Jest runs tests in a separate realm, which has its own.
   return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/**
+ * Reads an environment variable, and returns `undefined` if it is unset or empty. Strips one trailing newline, which
+ * `echo` adds when it writes a secret. Otherwise two processes could end up with different namespaces or files.
+ */
+export function readEnv(name: string): string | undefined {
+  // `process.env` inherits from `Object.prototype`, so a name such as `constructor` would otherwise seem to be set.
+  const value = Object.hasOwn(process.env, name) ? process.env[name]?.replace(/\r?\n$/, "") : undefined;
+  return value || undefined;
 }

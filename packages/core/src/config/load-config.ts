@@ -3,13 +3,11 @@ import { absolutePath } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
 import { LockConfigError } from "../errors/errors.js";
-import { suggestUrl } from "./bare-address.js";
-import { checkConfig, checkEntry, entryKinds, isObject, urlScheme } from "./check-config.js";
+import { checkConfig, checkEntry, entryKinds, isObject, suggestUrl, urlScheme } from "./check-config.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";
-import { readEnv } from "./environment.js";
+import { interpolate, readEnv } from "./interpolate.js";
 import { findConfig, useJsonInstead } from "./find-config.js";
-import { interpolate } from "./interpolate.js";
 import { configFile, readConfig, displayPath } from "./read-config.js";
 import { refuseClient } from "./refuse-client.js";
 

@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { isImportUnsupported, importFrom } from "../connection/import-from.js";
+import { isImportUnsupported, importFrom } from "../connection/module-loading.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isLockError, LockConfigError } from "../errors/errors.js";
-import { fieldOf } from "../errors/field-of.js";
+import { fieldOf } from "../errors/thrown-values.js";
 import { messageOf } from "../errors/masked.js";
 import { decode } from "../connection/decode.js";
 import { interpolate } from "./interpolate.js";

@@ -1,7 +1,6 @@
 import { isRetryable, LockConfigError } from "../errors/errors.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
 
 /** A client in this process that connects through a `ConnectBackoff`. */
 export interface Connectable {

@@ -1,4 +1,4 @@
-import { type Require, requireFrom } from "./require-from.js";
+import { type Require, requireFrom } from "./module-loading.js";
 
 /** Locates the driver packages of one adapter. */
 export class DriverModules {

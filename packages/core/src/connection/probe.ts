@@ -2,7 +2,7 @@ import { connect, type Socket } from "node:net";
 // The global timers have no `unref` under jsdom.
 import { clearTimeout, setTimeout } from "node:timers";
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
-import { isError } from "../errors/is-error.js";
+import { isError } from "../errors/thrown-values.js";
 import type { Address } from "./address.js";
 
 /**

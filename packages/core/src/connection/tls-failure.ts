@@ -1,4 +1,4 @@
-import { isError } from "../errors/is-error.js";
+import { isError } from "../errors/thrown-values.js";
 
 /** Describes a TLS handshake failure that a retry cannot fix. */
 export interface TlsFailure {

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
-import { isError } from "../errors/is-error.js";
+import { isError } from "../errors/thrown-values.js";
 import { messageOf } from "../errors/masked.js";
 import { identityRejectedCode, tlsFailure } from "./tls-failure.js";
 

@@ -4,16 +4,16 @@ import { acceptedInstead } from "./misplaced-option.js";
 import type { Signal } from "./signal.js";
 
 /** The maximum delay that `setTimeout` accepts, about 24 days. */
-export const longestTimer: number = 2 ** 31 - 1;
-export const shortestTtl = 10;
+export const maxTimerMs: number = 2 ** 31 - 1;
+export const minTtlMs = 10;
 
 /**
  * Validates a ttl. It must be a whole number of milliseconds, so that every backend can store it, and long enough to be
  * renewed. Throws `LockConfigError`.
  */
 export function checkTtl(ttl: unknown, key?: string): number {
-  if (Number.isInteger(ttl) && (ttl as number) >= shortestTtl && (ttl as number) <= longestTimer) return ttl as number;
-  throw new LockConfigError("ttl", ttl, `a whole number of milliseconds from ${shortestTtl} to ${longestTimer}`, key);
+  if (Number.isInteger(ttl) && (ttl as number) >= minTtlMs && (ttl as number) <= maxTimerMs) return ttl as number;
+  throw new LockConfigError("ttl", ttl, `a whole number of milliseconds from ${minTtlMs} to ${maxTimerMs}`, key);
 }
 
 /**
@@ -22,17 +22,17 @@ export function checkTtl(ttl: unknown, key?: string): number {
  */
 export function checkDuration(field: string, value: unknown, minMs: number, key?: string): number {
   if (value === Number.POSITIVE_INFINITY) return value;
-  if (typeof value === "number" && value >= minMs && value <= longestTimer) return value;
-  throw new LockConfigError(field, value, `milliseconds from ${minMs} to ${longestTimer}, or Infinity`, key);
+  if (typeof value === "number" && value >= minMs && value <= maxTimerMs) return value;
+  throw new LockConfigError(field, value, `milliseconds from ${minMs} to ${maxTimerMs}, or Infinity`, key);
 }
 
 /**
  * Validates the time until a lease expires. Unlike `checkDuration`, it rejects `Infinity`, because every lease must
  * expire.
  */
-export function checkEnd(field: string, value: unknown, key?: string): number {
-  if (typeof value === "number" && value >= 0 && value <= longestTimer) return value;
-  throw new LockConfigError(field, value, `milliseconds from 0 to ${longestTimer}`, key);
+export function checkExpiry(field: string, value: unknown, key?: string): number {
+  if (typeof value === "number" && value >= 0 && value <= maxTimerMs) return value;
+  throw new LockConfigError(field, value, `milliseconds from 0 to ${maxTimerMs}`, key);
 }
 
 /** Returns the value if it is one of `accepted`. Otherwise throws `LockConfigError`. */

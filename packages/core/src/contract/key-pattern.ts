@@ -1,5 +1,5 @@
 /** Returns true if the key matches a glob pattern in which `*` stands for zero or more characters. */
-export function fitsPattern(pattern: string, key: string): boolean {
+export function matchesPattern(pattern: string, key: string): boolean {
   const [start = "", ...rest] = pattern.split("*");
   const end = rest.pop();
   if (end === undefined) return pattern === key;

@@ -40,7 +40,7 @@ export function acceptedInstead(field: string, fields: readonly string[]): strin
  * Throws `LockConfigError` if an option of `createLocks` was passed to a backend. dlock must not guess which of the two
  * the user meant it for.
  */
-export function refuseLocksOptions(path: (field: string) => string, options: Iterable<string>): void {
+export function rejectLocksOptions(path: (field: string) => string, options: Iterable<string>): void {
   for (const field of options) {
     if (!locksOptionNames.includes(field)) continue;
     const accepted =

@@ -1,9 +1,18 @@
 import type { ClaimRequest } from "./claim-request.js";
 import type { Claim } from "./claim.js";
 import type { FencingToken } from "./fencing-token.js";
-import type { Finding } from "./finding.js";
 import type { Guarantees } from "./guarantees.js";
 import type { LockStatus } from "./lock-status.js";
+
+/** The result of one check that `LockProvider.diagnose` ran against its server. */
+export interface Finding {
+  /** The name of the check, such as `version`, `eviction`, `persistence`, `replica`, `pooler` or `schema`. */
+  readonly check: string;
+  /** `"warn"` means that locks work, but with a risk. `"fail"` means that they do not work or may not be exclusive. */
+  readonly level: "ok" | "warn" | "fail";
+  /** One human-readable line. If something is wrong, it explains what to do. */
+  readonly message: string;
+}
 
 /**
  * The interface between core and a backend. Backends differ in only four ways: how a free lock is acquired, how a

@@ -1,5 +1,4 @@
-import { fieldOf } from "./field-of.js";
-import { isError } from "./is-error.js";
+import { fieldOf, isError } from "./thrown-values.js";
 
 /** Deeper than any driver nests its error causes. */
 const maxCauseDepth = 5;

@@ -1,13 +1,10 @@
 import { isLockErrorCode, type LockErrorCode } from "./error-code.js";
 import { errorFields } from "./error-fields.js";
-import { fieldOf } from "./field-of.js";
+import { fieldOf, isError } from "./thrown-values.js";
 import { helpUrl } from "./help-url.js";
-import { isError } from "./is-error.js";
 import { isSecret, maskedText, maskedValue } from "./masked-text.js";
 import { masked, messageOf } from "./masked.js";
-import { printable } from "./printable.js";
-import { truncate, firstLine, kindOf, show } from "./shown-value.js";
-import { placeholderOf } from "./variables.js";
+import { firstLine, kindOf, placeholderOf, printable, show, truncate } from "./display-value.js";
 
 /**
  * The base class of all dlock errors. `instanceof` also matches errors from another installed or bundled instance of

@@ -1,5 +1,5 @@
 import { isLockErrorCode } from "./error-code.js";
-import { isError } from "./is-error.js";
+import { isError } from "./thrown-values.js";
 import { isSecret, maskedText, maskedValue } from "./masked-text.js";
 
 const hidden = "…";

@@ -1,13 +1,12 @@
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import { TrackedClaim } from "../claims/tracked-claim.js";
-import { newClaimId } from "../contract/claim-id.js";
-import { leaseRequiredError } from "../contract/claim-request.js";
+import { leaseRequiredError, newClaimId } from "../contract/claim-request.js";
 import { isLease } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
-import { NoReplyWarning } from "./first-answer.js";
+import { NoReplyWarning } from "./no-reply-warning.js";
 import { resumingClaim } from "./ticket-transfer.js";
 
 /** Creates the claims on one provider, and collects what their attempts reveal about the backend's health. */

@@ -11,7 +11,7 @@ export async function downgrade(hold: Hold): Promise<void> {
     throw new LockConfigError("downgrade", hold.mode, accepted, key, undefined, message);
   }
   await keepAlive.change(async () => {
-    if (hold.shares > 1) {
+    if (hold.handleCount > 1) {
       const message = `Cannot downgrade "${key}": reentrant calls share this lock and rely on it being exclusive. Downgrade after they have released it.`;
       throw new LockConfigError(
         "downgrade",

@@ -36,7 +36,7 @@ export class Hold implements KeepAliveListener {
   /** Becomes `"shared"` only when the backend has confirmed the downgrade. */
   confirmedMode: LockMode;
   /** The number of handles that have not been released. */
-  shares = 0;
+  handleCount = 0;
   /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
   writerCount = 0;
   /** Set if the lock may be handed off between waiters in this process. */
@@ -81,7 +81,7 @@ export class Hold implements KeepAliveListener {
    */
   get hasOnlyReaders(): boolean {
     const keepsOthersOut = this.#keepUntil !== undefined && this.#keepUntil > monotonicNow();
-    return this.mode === "exclusive" && this.writerCount === 0 && this.shares > 0 && !keepsOthersOut;
+    return this.mode === "exclusive" && this.writerCount === 0 && this.handleCount > 0 && !keepsOthersOut;
   }
 
   /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
@@ -104,8 +104,8 @@ export class Hold implements KeepAliveListener {
   /** Removes a handle, which may want the lock kept until `end`. Returns true if it was the last handle. */
   removeHandle(end?: number): boolean {
     if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
-    this.shares -= 1;
-    if (this.shares > 0) return false;
+    this.handleCount -= 1;
+    if (this.handleCount > 0) return false;
     // A revoked hold was only waiting for its handles.
     if (this.#revocationTimer !== undefined) this.#abandon();
     return true;
@@ -127,7 +127,7 @@ export class Hold implements KeepAliveListener {
     if (reason.revoked) {
       this.#receiptSigned = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
     }
-    if (reason.revoked && this.shares > 0) {
+    if (reason.revoked && this.handleCount > 0) {
       this.#revocationTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
       this.#revocationTimer.set(monotonicNow() + this.keepAlive.ttl / 2);
     } else {
@@ -139,7 +139,7 @@ export class Hold implements KeepAliveListener {
   /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
   loseOnClose(): void {
     if (this.#revocationTimer !== undefined) this.#abandon();
-    else if (this.shares > 0) this.keepAlive.lose("was ended by close()");
+    else if (this.handleCount > 0) this.keepAlive.lose("was ended by close()");
   }
 
   /** Stops renewal, and returns the deadline by which the backend must confirm the release. */

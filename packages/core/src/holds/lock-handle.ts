@@ -1,7 +1,7 @@
 import type { Lock } from "../api/lock.js";
-import { setInspectOutput } from "../api/show-as.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
-import { checkDuration, checkEnd, checkTtl } from "../contract/check.js";
+import { setInspectOutput } from "../api/inspect-output.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
+import { checkDuration, checkExpiry, checkTtl } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
@@ -34,7 +34,7 @@ export class LockHandle implements Lock {
     this.hold = hold;
     this.#onRelease = onRelease;
     this.#isWriter = mode === "exclusive";
-    hold.shares += 1;
+    hold.handleCount += 1;
     if (this.#isWriter) hold.writerCount += 1;
   }
 
@@ -83,7 +83,7 @@ export class LockHandle implements Lock {
   }
 
   async expireIn(ms: number): Promise<boolean> {
-    const end = monotonicNow() + checkEnd("ms", ms, this.key);
+    const end = monotonicNow() + checkExpiry("ms", ms, this.key);
     this.hold.checkAlive("lease");
     this.#releaseResult ??= this.#release(end);
     return this.#releaseResult;
@@ -99,7 +99,7 @@ export class LockHandle implements Lock {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
-    const isReentered = hold.shares > 1 || this.#onRelease !== undefined;
+    const isReentered = hold.handleCount > 1 || this.#onRelease !== undefined;
     if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {
       const accepted = "an exclusive lock without a limit, which no nested call has re-entered";
       const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;

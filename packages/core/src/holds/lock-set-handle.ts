@@ -1,6 +1,5 @@
-import type { LockSet } from "../api/lock-set.js";
-import type { Lock } from "../api/lock.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
+import type { Lock, LockSet } from "../api/lock.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
 import type { Signal } from "../contract/signal.js";
 import { onAbort } from "../time/on-abort.js";
 

@@ -1,4 +1,4 @@
-import { newClaimId } from "../contract/claim-id.js";
+import { newClaimId } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";

@@ -1,8 +1,7 @@
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import { LockLostError } from "../errors/errors.js";
-import { monotonicNow } from "../time/clock.js";
+import { driftMargin, monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
-import { driftMargin } from "../time/drift-margin.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
 import { discardTicket, sendTransfer } from "./ticket-transfer.js";

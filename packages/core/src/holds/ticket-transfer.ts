@@ -1,14 +1,13 @@
 import type { LockRequest } from "../api/lock-request.js";
-import { newClaimId } from "../contract/claim-id.js";
+import { newClaimId } from "../contract/claim-request.js";
 import type { Claim, Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
 import { asLockError, hadNoEffect, isRetryable, LockConfigError } from "../errors/errors.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import type { TimerOptions } from "../time/deadline-timer.js";
-import { delay } from "../time/delay.js";
-import { silenceError, withDeadline } from "../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
 
 /** Throws `LockConfigError` unless the claim's backend supports tickets. */
 export function checkTicketSupport(claim: Claim, key: string): void {
@@ -50,7 +49,7 @@ export async function sendTransfer(
   let firstUnknown: unknown;
   for (let failures = 0; ; failures++) {
     try {
-      return await withDeadline(send, deadline, () => silenceError(key, startedAt), timerOptions);
+      return await withDeadline(send, deadline, () => noReplyError(key, startedAt), timerOptions);
     } catch (error) {
       const delayMs = backoff(failures);
       // A later error without effect must not hide that an earlier attempt may have taken effect.

@@ -1,4 +1,4 @@
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 
@@ -18,7 +18,7 @@ export async function* listLocks(
     // An adapter's connections do not keep the process alive.
     const page = await keepProcessAlive(reader.next());
     if (page.done) return;
-    const keys = page.value.filter((key) => fitsPattern(pattern, key));
+    const keys = page.value.filter((key) => matchesPattern(pattern, key));
     for (let start = 0; start < keys.length; start += maxConcurrency) {
       const statuses = await Promise.all(keys.slice(start, start + maxConcurrency).map(inspect));
       for (const status of statuses) {

@@ -1,6 +1,6 @@
 import { checkRequest } from "../contract/claim-request.js";
 import type { Guarantees } from "../contract/guarantees.js";
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey } from "../contract/text.js";
 import { monotonicNow } from "../time/clock.js";
@@ -74,7 +74,7 @@ export function memoryProvider(options: MemoryOptions = {}): LockProvider {
     async *list(pattern) {
       for (const key of store.keys) {
         const status = store.inspect(key);
-        if (fitsPattern(pattern, key) && status.holders.length + status.waiters.length > 0) yield status;
+        if (matchesPattern(pattern, key) && status.holders.length + status.waiters.length > 0) yield status;
       }
     },
     forceRelease: async (key) => store.forceRelease(checkKey(key)),

@@ -1,6 +1,6 @@
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
 import { checkDuration, checkFields, checkTtl } from "../contract/check.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus } from "../contract/lock-status.js";

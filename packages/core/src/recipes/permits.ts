@@ -1,8 +1,7 @@
-import type { LockSet } from "../api/lock-set.js";
-import type { Lock } from "../api/lock.js";
+import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { awaitConfirmation } from "../claims/await-confirmation.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { gateTag } from "../contract/mark-key.js";

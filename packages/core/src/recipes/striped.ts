@@ -1,4 +1,4 @@
-import { acquireFields } from "../api/lock-request.js";
+import { acquireOptionNames } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
@@ -95,7 +95,7 @@ export function striped(locks: Locks, name: string, stripes: number): Striped {
         );
       }
       const keys = Array.from({ length: stripes }, (_, stripe) => keyOf(stripe));
-      if (options !== undefined) checkFields("options", options, acquireFields);
+      if (options !== undefined) checkFields("options", options, acquireOptionNames);
       if (options?.signal !== undefined) checkSignal(options.signal, name);
       return anyStripe(locks, name, keys, options ?? {}, task);
     }) as Striped["withAnyStripe"],
@@ -166,7 +166,7 @@ async function anyStripe(
         );
         if (done !== undefined && done.result !== nextStripe) return done.result;
         if (done !== undefined) continue;
-        latency.answered(monotonicNow() - sentAt);
+        latency.recordReply(monotonicNow() - sentAt);
       } catch (error) {
         // On a transient failure, stop trying stripes and start waiting for them, because a wait survives a short
         // outage.

@@ -4,7 +4,7 @@ import type { Locks } from "../api/locks.js";
 import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkFields, checkTtl } from "../contract/check.js";
-import { newClaimId } from "../contract/claim-id.js";
+import { newClaimId } from "../contract/claim-request.js";
 import { checkKey } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
 import { LockHandle } from "../holds/lock-handle.js";

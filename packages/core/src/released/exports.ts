@@ -76,7 +76,7 @@ export {
 export {
   /** @deprecated Use `backoff` of `@dlock/core/adapter`. */
   backoff,
-} from "../time/backoff.js";
+} from "../time/delay.js";
 export {
   /** @deprecated Use `monotonicNow` of `@dlock/core/adapter`. */
   monotonicNow,

@@ -1,4 +1,4 @@
-import { fitsPattern } from "../contract/key-pattern.js";
+import { matchesPattern } from "../contract/key-pattern.js";
 
 /**
  * Limits the cardinality of patterns derived from keys, because a key may start with a customer's name, for example.
@@ -19,7 +19,7 @@ export class KeyPatterns {
    * falls back to `*`.
    */
   of(key: string): string {
-    const configured = this.configured.find((pattern) => fitsPattern(pattern, key));
+    const configured = this.configured.find((pattern) => matchesPattern(pattern, key));
     if (configured !== undefined) return configured;
     const derived = `${key.slice(0, key.indexOf(":") + 1)}*`;
     if (this.#derived.size < maxDerivedPatterns) this.#derived.add(derived);

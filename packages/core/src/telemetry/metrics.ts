@@ -1,7 +1,6 @@
 import type { LockListeners } from "../api/events.js";
-import { errorType } from "./error-type.js";
+import { type Attributes, errorType, type MeterLike } from "./open-telemetry.js";
 import type { KeyPatterns } from "./key-patterns.js";
-import type { Attributes, MeterLike } from "./open-telemetry.js";
 
 /** Histogram boundaries in seconds. OpenTelemetry's default buckets assume milliseconds. */
 const buckets = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];

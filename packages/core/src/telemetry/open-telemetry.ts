@@ -1,3 +1,5 @@
+import { isLockError } from "../errors/errors.js";
+
 /** The attributes of a measurement or a span. */
 export type Attributes = Record<string, string>;
 
@@ -25,4 +27,12 @@ export interface SpanLike {
   setAttribute(name: string, value: string): unknown;
   setStatus(status: { readonly code: number }): unknown;
   end(endTime: number): void;
+}
+
+/**
+ * Returns the `error.type` attribute for a failed call or hold. A reason that is not a dlock error comes from the
+ * caller's abort signal.
+ */
+export function errorType(reason: unknown): string {
+  return isLockError(reason) ? reason.code : "ABORTED";
 }

@@ -1,7 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import type { CallInfo, HoldInfo, LockListeners } from "../api/events.js";
-import { errorType } from "./error-type.js";
-import type { Attributes, SpanLike, TracerLike } from "./open-telemetry.js";
+import { type Attributes, errorType, type SpanLike, type TracerLike } from "./open-telemetry.js";
 
 /** OpenTelemetry's `SpanStatusCode.ERROR`. */
 const errorStatus = 2;

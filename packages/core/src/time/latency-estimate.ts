@@ -11,7 +11,7 @@ export class LatencyEstimate {
     return this.#typicalMs !== undefined;
   }
 
-  answered(latencyMs: number): void {
+  recordReply(latencyMs: number): void {
     // The estimate at most doubles per reply but drops immediately, because a slow request may have included
     // connecting.
     this.#typicalMs = Math.min(latencyMs, 2 * Math.max(this.#typicalMs ?? latencyMs, 1));

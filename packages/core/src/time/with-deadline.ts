@@ -4,6 +4,9 @@ import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
 
+/** The default timeout for a request to a backend, in milliseconds. */
+export const defaultBackendTimeout = 10_000;
+
 /** A timer that fires later than this indicates that the event loop was blocked. */
 const maxTimerLagMs = 20;
 
@@ -11,7 +14,7 @@ const maxTimerLagMs = 20;
  * Runs the handler of an expired `deadline`. If the event loop was blocked, it first lets Node read the replies that
  * arrived in the meantime, so that they are not mistaken for timeouts.
  */
-export function afterAnswers(deadline: number, callback: () => void): void {
+export function afterPendingReplies(deadline: number, callback: () => void): void {
   if (monotonicNow() > deadline + maxTimerLagMs) setImmediate(callback);
   else callback();
 }
@@ -63,14 +66,14 @@ export function withDeadline<Reply, Value = Reply>(
       const fail = () => {
         if (!isSettled) reject(createTimeoutError());
       };
-      timer = new DeadlineTimer(() => afterAnswers(deadline, fail), options);
+      timer = new DeadlineTimer(() => afterPendingReplies(deadline, fail), options);
       timer.set(deadline);
     });
   });
 }
 
 /** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
-export function silenceError(key: string, since: number): LockBackendError {
+export function noReplyError(key: string, since: number): LockBackendError {
   const elapsedMs = Math.round(monotonicNow() - since);
   const message = `the backend did not answer within ${elapsedMs} ms for key "${key}"`;
   return new LockBackendError(message, { key, retryable: true });

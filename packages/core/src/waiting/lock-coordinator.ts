@@ -13,7 +13,7 @@ import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { onAbort } from "../time/on-abort.js";
 import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, type Section } from "./section.js";
-import { safeTtl, shortTtl } from "../warnings/short-ttl.js";
+import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
 import type { FastPathAttempt } from "./queued-claim.js";
@@ -66,9 +66,9 @@ export class LockCoordinator {
     beginCall();
     const noReplyWarning = this.#holds.claims.latency.isKnown ? undefined : this.#holds.claims.noReplyWarning;
     noReplyWarning?.callStarted();
-    if (request.ttl < safeTtl && !this.#hasWarnedOfShortTtl) {
+    if (request.ttl < minSafeTtlMs && !this.#hasWarnedOfShortTtl) {
       this.#hasWarnedOfShortTtl = true;
-      this.emitter.warn(shortTtl(request.key, request.ttl));
+      this.emitter.warn(shortTtlWarning(request.key, request.ttl));
     }
     try {
       try {

@@ -2,10 +2,9 @@ import type { Refusal, TryPlan } from "../api/try-plan.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { asLockError, hadNoEffect, isRetryable, LockClosedError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
-import { backoff } from "../time/backoff.js";
+import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
-import { silenceError, withDeadline } from "../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
 import type { Waiter } from "./waiter.js";
 
 /** A connection that has been idle since the last tick may be dead, and must not use up the whole retry window. */
@@ -139,7 +138,7 @@ export class PlannedTry {
     for (let failures = 0; ; failures++) {
       this.#checkWaiting();
       const sentAt = monotonicNow();
-      const createTimeoutError = (): Error => silenceError(key, sentAt);
+      const createTimeoutError = (): Error => noReplyError(key, sentAt);
       try {
         return await withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true });
       } catch (error) {

@@ -7,7 +7,7 @@ import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { selfDeadlock } from "../warnings/self-deadlock.js";
+import { selfDeadlockWarning } from "../warnings/self-deadlock.js";
 import type { Waiter } from "./waiter.js";
 
 const sections = new AsyncLocalStorage<Section | undefined>();
@@ -84,7 +84,9 @@ export class Section {
     if (this.#canAdmit) return this.#admit(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
     const warnAfterMs = 2 * this.hold.keepAlive.ttl;
-    const warning = new DeadlineTimer(() => emitter.warn(selfDeadlock(this.hold, warnAfterMs)), { background: true });
+    const warning = new DeadlineTimer(() => emitter.warn(selfDeadlockWarning(this.hold, warnAfterMs)), {
+      background: true,
+    });
     warning.set(monotonicNow() + warnAfterMs);
     this.#waiters ??= new Set();
     const waiters = this.#waiters;

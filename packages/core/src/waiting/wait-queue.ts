@@ -5,7 +5,7 @@ import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
 import { ArrivalOrder } from "./arrival-order.js";
-import { OutageDetector } from "./backend-silence.js";
+import { OutageDetector } from "./outage-detector.js";
 import { Contention } from "./contention.js";
 import { type FastPathAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";

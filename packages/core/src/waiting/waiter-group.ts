@@ -1,7 +1,7 @@
 import type { Emitter } from "../api/emitter.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { removeItem } from "../collections/remove-item.js";
-import { backoff } from "../time/backoff.js";
+import { backoff } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { QueuedClaim } from "./queued-claim.js";

@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { processLabel } from "../api/process-label.js";
+import { processLabel } from "../api/lock-request.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import type { ProviderNotice } from "../contract/provider.js";
 import { holdsOfProcess, isOfProcess } from "../holds/process-holds.js";

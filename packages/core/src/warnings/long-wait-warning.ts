@@ -5,7 +5,7 @@ import { holdsOfProcess } from "../holds/process-holds.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { deadHolderWarning } from "./dead-holder.js";
-import { longWaitMs, selfDeadlock, suspicionThresholdMs } from "./self-deadlock.js";
+import { longWaitMs, selfDeadlockWarning, suspicionThresholdMs } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
 
 /**
@@ -57,7 +57,7 @@ export class LongWaitWarning {
         wait = Math.min(wait, remainingMs);
       } else {
         this.#reportedHolds.add(hold);
-        this.#holds.emitter.warn(selfDeadlock(hold, this.#waitedMs));
+        this.#holds.emitter.warn(selfDeadlockWarning(hold, this.#waitedMs));
       }
     }
     this.#ownHoldsTimer.set(monotonicNow() + wait);
@@ -83,7 +83,7 @@ export class LongWaitWarning {
       (hold) => hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
     );
     const notice =
-      (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlock(elsewhere, this.#waitedMs));
+      (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlockWarning(elsewhere, this.#waitedMs));
     // Warn only once about the same holders.
     const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
     if (notice === undefined || reported === this.#lastReport) return;

@@ -19,7 +19,7 @@ function isServer(): boolean {
 }
 
 /** Creates the warning for a call that has been waiting for a hold of its own process. */
-export function selfDeadlock({ key, owner, isLent }: Hold, waited: number): ProviderNotice {
+export function selfDeadlockWarning({ key, owner, isLent }: Hold, waited: number): ProviderNotice {
   const message = `A call has waited ${Math.round(waited)} ms for "${key}", which "${owner}" holds in the same process`;
   const remedy = isLent
     ? "is a release() missing? withLock releases automatically."

@@ -1,10 +1,10 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
 /** A 50 ms pause, such as a garbage collection, makes most leases shorter than this expire. */
-export const safeTtl = 100;
+export const minSafeTtlMs = 100;
 
 /** Creates the warning for a ttl so short that an ordinary process pause can outlast it. */
-export function shortTtl(key: string, ttl: number): ProviderNotice {
+export function shortTtlWarning(key: string, ttl: number): ProviderNotice {
   const message = `"${key}" has a ttl of ${ttl} ms, so an ordinary garbage collection pause can make it expire. Durations are in milliseconds: 30 seconds are 30000.`;
   return { code: "SHORT_TTL", message, key };
 }

@@ -1,5 +1,5 @@
 import { BroadcastChannel, isMainThread, threadId } from "node:worker_threads";
-import { processLabel } from "../api/process-label.js";
+import { processLabel } from "../api/lock-request.js";
 import { delay } from "../time/delay.js";
 
 /** The broadcast channel on which the threads of this process ping each other. */
@@ -13,7 +13,7 @@ const responseTimeoutMs = 500;
 let channel: BroadcastChannel | undefined;
 
 /** Makes this worker thread reply to pings, so that other threads can check that it is alive. */
-export function answerThreads(): void {
+export function replyToPings(): void {
   if (isMainThread || channel !== undefined) return;
   const own = new BroadcastChannel(name);
   channel = own;

@@ -8,7 +8,7 @@ test("once the attempt with the latest deadline was answered, nobody waits for t
   attempts.begin(now, now + 1);
   const latest = now + 600_000;
   attempts.begin(now, latest);
-  const over = attempts.over();
+  const over = attempts.waitUntilSettled();
   attempts.end(latest);
   expect(await over).toBe(false);
 });

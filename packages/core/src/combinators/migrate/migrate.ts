@@ -1,14 +1,49 @@
-import { checkRequest } from "../../contract/claim-request.js";
+import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import type { LockProvider } from "../../contract/provider.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
-import { forcedReleaseMethods } from "../end-parts.js";
+import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
-import { LeaseMigrationClaim } from "./lease-migration-claim.js";
-import { SessionMigrationClaim } from "./session-migration-claim.js";
+import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
+import { commonTtl } from "../member-claim.js";
+import { MigrationClaim, type MigrationState } from "./migration-claim.js";
+
+/**
+ * A migration claim in which at least one backend uses sessions. If the other uses leases, this claim renews them
+ * itself.
+ */
+export class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
+  constructor(state: MigrationState, request: ClaimRequest) {
+    super(state, request, { renewsLeases: true });
+  }
+
+  /** A crashed holder blocks the lock until both backends have expired it, so the longer ttl applies. */
+  get ttl(): number {
+    return Math.max(...this.claims.map(({ claim }) => claim.ttl ?? this.request.ttl));
+  }
+
+  certainUntil(): number {
+    return Math.min(...this.claims.map((claim) => claim.deadline));
+  }
+}
+
+/** A migration claim for two lease-based backends. Core calls `renew`, which renews both leases. */
+export class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
+  constructor(state: MigrationState, request: ClaimRequest) {
+    super(state, request, { renewsLeases: false });
+  }
+
+  get ttl(): number | undefined {
+    return commonTtl(this.claims, this.request);
+  }
+
+  renew(ttl: number): Promise<boolean> {
+    return this.renewAll(ttl);
+  }
+}
 
 /** The two backends of a migration. */
 export interface Migration {

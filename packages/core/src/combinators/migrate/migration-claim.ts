@@ -7,7 +7,23 @@ import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
-import type { MigrationState, Pair } from "./migration-terms.js";
+import type { LockProvider } from "../../contract/provider.js";
+
+/** One value for each of the two backends. */
+export type Pair<Value> = readonly [Value, Value];
+
+/** The state that all claims of one migration share. */
+export interface MigrationState {
+  /** The two backends, in locking order. */
+  readonly sides: Pair<LockProvider>;
+  /**
+   * True if a claim acquired the first backend and then could not reach the second. Claims then probe the second
+   * backend first.
+   */
+  isSecondDown: boolean;
+  /** True if both backends support `raise`. */
+  readonly raisesTokens: boolean;
+}
 
 /** The maximum timeout for one renewal, raise or release request. */
 const maxCallTimeoutMs = 4_000;

@@ -3,7 +3,7 @@ import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
-import { afterAnswers, invoke } from "../../time/with-deadline.js";
+import { afterPendingReplies, invoke } from "../../time/with-deadline.js";
 import { graceDeadline } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
 
@@ -40,7 +40,7 @@ export class Proposal {
   readonly #onFallback: () => void;
   // The holder may have blocked the event loop briefly, so process responses that have already arrived before timing
   // out.
-  readonly #timer = new DeadlineTimer(() => afterAnswers(Number.NEGATIVE_INFINITY, this.#onTimeout), {
+  readonly #timer = new DeadlineTimer(() => afterPendingReplies(Number.NEGATIVE_INFINITY, this.#onTimeout), {
     background: true,
   });
   /** The number of requests that are awaiting a response. */
@@ -65,7 +65,7 @@ export class Proposal {
     let granted = 0;
     for (const claim of claims) {
       const answer = invoke(() => claim.tryAcquire(deadline, token));
-      const attempt: SentAttempt = { claim, answer, asked: this.sent, deadline, token: undefined };
+      const attempt: SentAttempt = { claim, reply: answer, asked: this.sent, deadline, token: undefined };
       this.attempts.push(attempt);
       answer.then((grantedToken) => {
         if (this.#hasEnded) return;

@@ -1,5 +1,5 @@
 import { checkCount, checkDuration, checkFields } from "../../contract/check.js";
-import { checkRequest } from "../../contract/claim-request.js";
+import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { markTag } from "../../contract/mark-key.js";
@@ -9,12 +9,46 @@ import { LockBackendError, LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
-import { forcedReleaseMethods } from "../end-parts.js";
+import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
 import { countVotes } from "./count-votes.js";
-import { LeaseQuorumClaim } from "./lease-quorum-claim.js";
 import { noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
-import { SessionQuorumClaim } from "./session-quorum-claim.js";
+import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
+import { commonTtl } from "../member-claim.js";
+import { QuorumClaim } from "./quorum-claim.js";
+import type { Signal } from "../../contract/signal.js";
+
+/** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
+export class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
+  declare readonly lost: Signal;
+
+  constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
+    super(quorumMembers, request, true);
+  }
+
+  get ttl(): number {
+    return Math.max(this.request.ttl, ...this.heldClaims.map(({ claim }) => claim.ttl ?? this.request.ttl));
+  }
+
+  certainUntil(): number {
+    return this.majorityCertainUntil;
+  }
+}
+
+/** A quorum claim whose members all use leases. Core calls `renew`, which has to succeed on a majority. */
+export class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
+  constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
+    super(quorumMembers, request, false);
+  }
+
+  get ttl(): number | undefined {
+    return commonTtl(this.holding, this.request);
+  }
+
+  renew(ttl: number): Promise<boolean> {
+    return this.renewMajority(ttl);
+  }
+}
 
 /** The options of `quorum`. */
 export interface QuorumOptions {

@@ -1,18 +1,17 @@
 import type { Lock } from "../../api/lock.js";
 import { KeepAlive } from "../../claims/keep-alive.js";
 import { type Grant, TrackedClaim } from "../../claims/tracked-claim.js";
-import { shortestTtl } from "../../contract/check.js";
-import { newClaimId } from "../../contract/claim-id.js";
+import { minTtlMs } from "../../contract/check.js";
+import { newClaimId } from "../../contract/claim-request.js";
 import { isLease } from "../../contract/claim.js";
 import { markKeyOf } from "../../contract/mark-key.js";
 import { isRetryable } from "../../errors/errors.js";
 import type { Hold } from "../../holds/hold.js";
 import { LockHandle } from "../../holds/lock-handle.js";
-import { backoff } from "../../time/backoff.js";
+import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
-import { delay } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
-import { silenceError, withDeadline } from "../../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
 
 /** Bounds the retries for writing a mark. Giving up is harmless, except that the run cannot be replaced early. */
@@ -29,7 +28,7 @@ export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
   // A mock lock in a user's test may not return a promise.
   const left = Promise.resolve(lock.expireIn(Math.max(0, span.until - monotonicNow()))).catch(() => false);
   // If a critical section started by the task still shares the hold, the run has not finished.
-  if (hold === undefined || hold.shares > 0) return;
+  if (hold === undefined || hold.handleCount > 0) return;
   const { provider, releases } = hold.context;
   // The mark identifies the lease by its token, which is only safe if no later lease can get the same token.
   if (provider.evict === undefined || provider.guarantees.fencing === "best-effort") return;
@@ -61,7 +60,7 @@ export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>
  * instance of this package, or its provider has no `inspect`.
  */
 function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
-  if (!(lock instanceof LockHandle) || lock.ended || until - monotonicNow() < shortestTtl) return undefined;
+  if (!(lock instanceof LockHandle) || lock.ended || until - monotonicNow() < minTtlMs) return undefined;
   return lock.hold.context.provider.inspect === undefined ? undefined : lock.hold;
 }
 
@@ -72,7 +71,7 @@ function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
 async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Promise<boolean> {
   const { key, fencingToken, context } = hold;
   const ttl = Math.ceil(span.until - monotonicNow());
-  if (ttl < shortestTtl) return true;
+  if (ttl < minTtlMs) return true;
   const claim = markClaim(hold, markLabel(span, fencingToken), ttl);
   // A route sent the mark's key to a backend without leases, so skip the mark.
   if (!isLease(claim.claim)) return true;
@@ -84,7 +83,7 @@ async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Prom
     return false;
   };
   const sentAt = monotonicNow();
-  return withDeadline(removeEarlier, deadline, () => silenceError(key, sentAt), { background: false });
+  return withDeadline(removeEarlier, deadline, () => noReplyError(key, sentAt), { background: false });
 }
 
 /**

@@ -4,9 +4,8 @@ import type { HolderStatus } from "../../contract/lock-status.js";
 import { markKeyOf, markTag } from "../../contract/mark-key.js";
 import type { LockProvider } from "../../contract/provider.js";
 import { LockBackendError } from "../../errors/errors.js";
-import { backoff } from "../../time/backoff.js";
+import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
-import { delay } from "../../time/delay.js";
 
 /** The period for which a run keeps its lock, even after its task has finished. Times are monotonic milliseconds. */
 export interface RunSpan {

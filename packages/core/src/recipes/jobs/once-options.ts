@@ -1,7 +1,7 @@
-import { checkDuration, checkEnd, checkFields, checkOneOf, checkTtl, longestTimer } from "../../contract/check.js";
+import { checkDuration, checkExpiry, checkFields, checkOneOf, checkTtl, maxTimerMs } from "../../contract/check.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
-import { defaultBackendTimeout } from "../../time/default-timeout.js";
+import { defaultBackendTimeout } from "../../time/with-deadline.js";
 
 /** The minimum value of `every`. */
 const minPeriodMs = 20;
@@ -100,7 +100,7 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceSe
   const tick = 0.9 * (every ?? Number.POSITIVE_INFINITY);
   // With `every: Infinity` there is no usable default, so `checkEnd` rejects it.
   const defaultAtLeast = Number.isFinite(tick) ? Math.min(tick, maxAtLeastMs) : (every ?? 0);
-  const atLeast = checkEnd("atLeast", options.atLeast ?? defaultAtLeast, key);
+  const atLeast = checkExpiry("atLeast", options.atLeast ?? defaultAtLeast, key);
   // The period is unknown if the scheduler reports no next tick, or reports the current tick as the next.
   const knowsPeriod = Number.isFinite(every) && next !== null && (next === undefined || every !== minPeriodMs);
   if (options.every !== undefined && atLeast >= options.every) {
@@ -131,5 +131,5 @@ function timeUntil(next: { getTime(): number } | null, key: string | undefined):
   if (next === null) return 30_000;
   const time = typeof next.getTime === "function" ? next.getTime() : Number.NaN;
   if (!Number.isFinite(time)) throw new LockConfigError("next", next, "the Date of the next tick, or null", key);
-  return Math.min(Math.max(time - Date.now(), minPeriodMs), longestTimer);
+  return Math.min(Math.max(time - Date.now(), minPeriodMs), maxTimerMs);
 }

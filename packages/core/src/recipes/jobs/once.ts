@@ -1,5 +1,5 @@
 import type { Locks, Task } from "../../api/locks.js";
-import { longestTimer } from "../../contract/check.js";
+import { maxTimerMs } from "../../contract/check.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -60,6 +60,6 @@ function spanOf({ atLeast, minTickGapMs, isStrict }: OnceSettings, calledAt: num
   // below keeps that from reaching into the next tick.
   const end = isLate ? now + Math.max(atLeast, stragglersMs) : calledAt + atLeast;
   // `expireIn` and `extend` reject durations above the timer limit. The extra millisecond allows for rounding.
-  const until = Math.min(end, calledAt + Math.max(atLeast, minTickGapMs), now + longestTimer - 1);
+  const until = Math.min(end, calledAt + Math.max(atLeast, minTickGapMs), now + maxTimerMs - 1);
   return { since: calledAt, until, isStrict };
 }

@@ -1,14 +1,13 @@
 import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
 import { type TryPlan, tryPlan } from "../../api/try-plan.js";
-import { awaitConfirmation } from "../../claims/await-confirmation.js";
+import { awaitConfirmation } from "../../claims/background-releases.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isRetryable } from "../../errors/errors.js";
 import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
-import { backoff } from "../../time/backoff.js";
+import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
-import { delay } from "../../time/delay.js";
 import { keepFinished, leaveFinished } from "./finish-run.js";
 import type { RunSpan } from "./finished-mark.js";
 

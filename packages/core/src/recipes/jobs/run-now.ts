@@ -4,11 +4,11 @@ import { checkDuration, checkFields, checkTtl } from "../../contract/check.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError, LockTimeoutError } from "../../errors/errors.js";
-import { printable } from "../../errors/printable.js";
+import { printable } from "../../errors/display-value.js";
 import { monotonicNow } from "../../time/clock.js";
-import { defaultBackendTimeout } from "../../time/default-timeout.js";
+import { defaultBackendTimeout } from "../../time/with-deadline.js";
 import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } from "./finished-mark.js";
-import { readableDuration } from "./readable-duration.js";
+import { readableDuration } from "./tick-plan.js";
 import { runJob } from "./run-job.js";
 
 /** The options of `runNow`. Durations are in milliseconds. */

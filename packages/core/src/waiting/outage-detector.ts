@@ -3,7 +3,7 @@ import { asLockError, LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
-import { afterAnswers } from "../time/with-deadline.js";
+import { afterPendingReplies } from "../time/with-deadline.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
@@ -135,7 +135,9 @@ export class OutageDetector {
   #scheduleCheck(dueAt: number): void {
     if (dueAt >= this.#dueAt) return;
     this.#dueAt = dueAt;
-    this.#timer ??= new DeadlineTimer(() => afterAnswers(this.#dueAt, () => this.failOverdue()), { background: false });
+    this.#timer ??= new DeadlineTimer(() => afterPendingReplies(this.#dueAt, () => this.failOverdue()), {
+      background: false,
+    });
     this.#timer.set(dueAt);
   }
 

@@ -1,7 +1,7 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
 import { hasCode } from "../errors/errors.js";
-import { callBackend } from "./ask-backend.js";
+import { callBackend } from "./call-backend.js";
 
 /**
  * `list` yields keys that include the prefix, while other methods add the prefix themselves, so users can end up with
