@@ -16,8 +16,9 @@ import { tlsBeside } from "./config/tls-option.js";
 import { parseUrl } from "./config/url.js";
 
 /**
- * Returns the provider for a `sqlite:`, `postgres:`, `mysql:` or `mariadb:` URL. Options may be in its query or beside it in the entry.
- * Throws `LockConfigError`.
+ * Creates the provider for a `sqlite:`, `postgres:`, `mysql:` or `mariadb:` URL. `createLocks` calls this for you.
+ * Options can be in the URL's query string or in the other fields of the entry. Throws `LockConfigError` if they are
+ * invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): SqlProvider {
   const { url: given, tls, password: secret, passwordFile, ...beside } = entry;
@@ -27,12 +28,12 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   checkFields("url", named.query, fields);
   checkFields("entry", beside, "filename" in named ? fields : [...fields, "tls", ...passwordFields]);
   if ("filename" in named && tls !== undefined) {
-    throw new LockConfigError("tls", typeof tls, "nothing: a file has no TLS");
+    throw new LockConfigError("tls", typeof tls, "no value, because an SQLite file does not use TLS");
   }
   if ("filename" in named && password !== undefined) {
-    throw new LockConfigError("password", "…", "nothing: a file has no password");
+    throw new LockConfigError("password", "…", "no value, because an SQLite file has no password");
   }
-  // The values are checked where they are used.
+  // The option values are validated later, by the code that uses them.
   const { driver, ...options } = mergeOptions(named.query, beside) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
   if ("filename" in named) return sqliteProvider("url", { filename: named.filename, driver }, { ...options, emit });

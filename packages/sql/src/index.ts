@@ -40,7 +40,10 @@ export { RowConflictError, type RowKey, RowMissingError, StaleTokenError } from 
 
 driverModules.lookFrom(ownFile());
 
-/** A CommonJS bundle has the first only, and an ES module the second, where webpack says that the first is there. */
+/**
+ * A CommonJS bundle has only `__filename`, and an ES module has only `import.meta.url`. Testing for `__filename` would
+ * not work, because webpack reports it as defined in an ES module too.
+ */
 function ownFile(): string {
   try {
     return __filename;

@@ -4,64 +4,69 @@ import type { BoundStatement, CallLimits } from "../families/contract/database.j
 import { ConnectionQueue, unserved } from "./connection-queue.js";
 import type { Connector, Opened } from "./connector.js";
 
-/** ms that opening a connection, and warming it up, may take, however soon whoever asked for it gives up. */
+/** Opening a connection and warming it up may each take this long, even if the caller's deadline is earlier. */
 const openTimeout = 5_000;
-/** ms without an answer after which a connection that was given up casts doubt on the others. A busy server must not have to open new ones. */
+/**
+ * A connection that is lost after this long without a reply suggests that the idle ones are dead too. A shorter time
+ * would force a server that is merely busy to accept new connections.
+ */
 const longSilence = 2_500;
-/** ms after which a renewal gets the reserved connection where others keep all. */
+/** How long a renewal waits for an ordinary connection before it uses the reserved one. */
 const renewalPatience = 250;
-/** ms after which a connection that nobody needed is closed: servers have few, and other processes may wait for one. */
+/** Idle connections are closed after this time, because servers have few and other processes may be waiting for one. */
 const idleTimeout = 30_000;
 
 /**
- * At most `size` connections, reused while they are good, and one more that is reserved for renewals: holds depend on them. Whoever comes when
- * all are taken waits in the queue, renewals first.
+ * A pool of at most `size` connections, plus one that is reserved for renewals, because a late renewal loses a lock.
+ * When all connections are in use, callers wait in a queue in which renewals go first.
  */
 export class ConnectionPool {
-  /** Statements without effect that each connection runs once, where the driver prepares a statement on its first use. */
+  /** No-op statements that each connection runs once, for drivers that prepare a statement on its first use. */
   warmUp: readonly BoundStatement[] | undefined;
   readonly #connector: Connector;
   readonly #size: number;
   readonly #queue: ConnectionQueue;
   readonly #warmUpFailed: (error: unknown) => void;
-  /** The one that was used last is at the end. `since`: monotonic ms. */
+  /** A stack: the most recently used connection is last. */
   #idle: { readonly opened: Opened; readonly since: number }[] = [];
-  /** `since`: monotonic ms. `timer`: makes it one of the slow ones. */
+  /** The connections in use. For a renewal, `timer` marks the connection as slow. */
   readonly #lent = new Map<Opened, { readonly since: number; readonly timer: DeadlineTimer | undefined }>();
-  /** Lent to renewals that are not answered in time. They do not count: a link that is dead must not take the connections from those who need one. */
+  /**
+   * Connections whose renewal is overdue. They do not count towards `size`, or dead connections would starve other
+   * calls.
+   */
   readonly #slow = new Set<Opened>();
   readonly #warming = new WeakMap<Opened, Promise<unknown>>();
   readonly #tidying = new DeadlineTimer(() => this.#tidy(), { background: true });
-  /** Connections that are open or being opened. */
+  /** The number of connections that are open or still opening. */
   #count = 0;
-  /** Connections that are being opened. */
   #coming = 0;
 
-  /** `warmUpFailed` gets the errors of `warmUp`, which no caller sees. */
+  /** `onWarmUpError` receives the errors of the warm-up statements, which no caller sees. */
   constructor(connector: Connector, size: number, warmUpFailed: (error: unknown) => void = () => {}) {
     this.#warmUpFailed = warmUpFailed;
     this.#connector = connector;
     this.#size = size;
-    const message = `statements wait for one of ${size} connections: the server answers slowly, or gives no more of them`;
+    const message = `statements are waiting for one of ${size} connections, because the server is slow or accepts no more connections. Check the server's load, or raise the "connections" option`;
     this.#queue = new ConnectionQueue(connector.emit, message);
   }
 
-  /** Resolves with a connection that has to be given back. Rejects with an error of dlock that says `noEffect`. */
+  /** Resolves with a connection that the caller must release. Rejects with a dlock error that has `noEffect`. */
   async take({ deadline, signal, atOnce = false, slowFrom }: CallLimits): Promise<Opened> {
     const urgent = slowFrom !== undefined;
     const since = monotonicNow();
     const reserveFrom = urgent ? Math.min(slowFrom, since + (atOnce ? 0 : renewalPatience)) : Number.POSITIVE_INFINITY;
     for (let hasAsked = false; ;) {
-      if (signal?.aborted) throw unserved("the call was given up");
+      if (signal?.aborted) throw unserved("the call was aborted");
       const idle = urgent || !this.#isOnlyReserveLeft ? this.#idle.pop() : undefined;
       if (idle !== undefined) return this.#lend(idle.opened, slowFrom);
       const hasReserve = monotonicNow() >= reserveFrom;
-      // The pause after a refusal may outlast a hold, so a renewal asks once all the same.
+      // The backoff after a refused connection can outlast a lease, so a renewal ignores it for one attempt.
       const mayAsk = !this.#hasEnough || (hasReserve && !hasAsked && this.#coming === 0);
       const isRoom = this.#count - this.#slow.size < this.#size + Number(hasReserve) && mayAsk;
       if (atOnce) {
         if (isRoom) this.#keep(this.#open(deadline));
-        throw unserved("no connection is free at present");
+        throw unserved("no connection is available right now");
       }
       if (isRoom) {
         hasAsked = hasReserve;
@@ -70,14 +75,15 @@ export class ConnectionPool {
         if (urgent || !this.#isOnlyReserveLeft) return this.#lend(opened, slowFrom);
         this.give(opened);
       } else {
-        if (monotonicNow() >= deadline) throw unserved(`all ${this.#size} connections were taken until the deadline`);
+        if (monotonicNow() >= deadline)
+          throw unserved(`all ${this.#size} connections stayed in use until the deadline`);
         const until = hasReserve ? deadline : Math.min(deadline, reserveFrom);
         await this.#queue.wait({ urgent, since, deadline: until, signal, background: true });
       }
     }
   }
 
-  /** Takes back a connection, which has to come as it was lent: without a transaction, lock or setting. */
+  /** Returns a connection to the pool. It must have no open transaction, lock or changed setting. */
   give(opened: Opened): void {
     const now = monotonicNow();
     const { since = now, timer } = this.#lent.get(opened) ?? {};
@@ -86,15 +92,18 @@ export class ConnectionPool {
     this.#slow.delete(opened);
     const isSurplus = this.#count - this.#coming - this.#slow.size > this.#size + 1;
     if (opened.connection.lost.aborted) {
-      // If the machine of the server has vanished, the others are as dead, and each would cost another call its time.
+      // If the server's host has vanished, the idle connections are dead too, and each would make another call time
+      // out.
       const isSilent = now - since > longSilence && this.#idle.every((one) => one.opened.connection.answered <= since);
       if (isSilent) this.#closeIdle(this.#idle.length);
-    } else if (isSurplus && this.#idle.length > 0 && this.#queue.isEmpty) void opened.connection.close();
-    else {
+    } else if (isSurplus && this.#idle.length > 0 && this.#queue.isEmpty) {
+      void opened.connection.close();
+    } else {
       this.#warm(opened);
-      if (this.#idle.push({ opened, since: now }) > 1) this.#tidy();
+      this.#idle.push({ opened, since: now });
+      if (this.#idle.length > 1) this.#tidy();
     }
-    // A call that is woken in vain loses its place.
+    // Wake only a call that can use the connection. Any other call would lose its position in the queue.
     this.#queue.next({ onlyUrgent: this.#isOnlyReserveLeft });
   }
 
@@ -102,12 +111,11 @@ export class ConnectionPool {
     return this.#lent.size - this.#slow.size >= this.#size;
   }
 
-  /** true: there is a connection that answers. */
   get #isAlive(): boolean {
     return this.#count - this.#coming > this.#slow.size;
   }
 
-  /** true: the few connections that there are have to do, since the server refused another one. */
+  /** The server recently refused another connection, so the pool makes do with the open ones. */
   get #hasEnough(): boolean {
     return this.#isAlive && this.#queue.isPaused;
   }
@@ -122,7 +130,7 @@ export class ConnectionPool {
     return opened;
   }
 
-  /** Makes room for another connection in place of a slow one, for as many as the pool has. */
+  /** Stops counting a slow connection, so that a replacement can be opened. Only one pool's worth is replaced. */
   #replace(opened: Opened): void {
     if (this.#slow.size > this.#size) return;
     this.#slow.add(opened);
@@ -130,7 +138,9 @@ export class ConnectionPool {
   }
 
   /**
-   * Resolves with `undefined` if one came back in the meantime, or others have to do. Opening one takes more round trips than a statement.
+   * Opens a connection for the caller. Resolves with `undefined` if the caller should check the pool again, because the
+   * server refused the connection or another one was released first: connecting takes more round trips than a
+   * statement.
    */
   async #openAnother(urgent: boolean, deadline: number, signal?: Signal): Promise<Opened | undefined> {
     const done = new AbortController();
@@ -147,10 +157,10 @@ export class ConnectionPool {
     return undefined;
   }
 
-  /** Keeps a connection for whoever comes next. */
+  /** Adds the connection to the pool for the next caller, once it is open. */
   #keep(opening: Promise<Opened>): void {
     const keep = async (opened: Opened) => {
-      // It can run no other statement before.
+      // The connection cannot run another statement until its warm-up has finished.
       await this.#warming.get(opened);
       this.give(opened);
     };
@@ -158,17 +168,17 @@ export class ConnectionPool {
   }
 
   async #open(deadline: number): Promise<Opened> {
-    this.#count++;
-    this.#coming++;
+    this.#count += 1;
+    this.#coming += 1;
     try {
       const opened = await this.#connector.open(Math.max(deadline, monotonicNow() + openTimeout));
       this.#warm(opened);
       opened.connection.onLost(() => this.#forget(opened));
-      this.#coming--;
+      this.#coming -= 1;
       return opened;
     } catch (error) {
-      this.#count--;
-      this.#coming--;
+      this.#count -= 1;
+      this.#coming -= 1;
       this.#refused(error);
       throw error;
     }
@@ -183,22 +193,26 @@ export class ConnectionPool {
 
   #forget(opened: Opened): void {
     this.#idle = this.#idle.filter((one) => one.opened !== opened);
-    // The server has one more until it was told.
+    // The connection counts against the server's limit until the server knows that it is closed.
     void opened.connection.destroy().then(() => {
-      this.#count--;
+      this.#count -= 1;
       this.#queue.next();
     });
   }
 
-  /** While one connection lives, a refusal says only that there will not be more of them. */
+  /**
+   * As long as one connection works, a refusal only means that the pool cannot grow, so the queued calls keep waiting.
+   */
   #refused(error: unknown): void {
     if (this.#isAlive) {
       if (isRetryable(error)) this.#queue.pause();
       this.#queue.next();
-    } else if (this.#coming === 0) this.#queue.reject(error);
+    } else if (this.#coming === 0) {
+      this.#queue.reject(error);
+    }
   }
 
-  /** Closes the connections that were idle for too long, but for one. */
+  /** Closes the connections that have been idle for too long, but always keeps one. */
   #tidy(): void {
     const [oldest, other] = this.#idle;
     if (oldest === undefined || other === undefined) return;

@@ -1,40 +1,40 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort, type ProviderContext } from "@dlock/core/adapter";
 
-/** ms after which a wait is reported. */
 const reportAfter = 1_000;
-/** ms for which no further connection is asked for after the server refused one: a few have to do. */
+/** After the server refuses a connection, the pool uses only its open connections for this long. */
 const refusalPause = 5_000;
 
-/** Returns the error for a call that never got a connection: it had no effect. */
+/** Creates the error for a call that never got a connection and therefore had no effect. */
 export function unserved(why: string): LockBackendError {
   return new LockBackendError(why, { retryable: true, noEffect: true });
 }
 
-/** The end of a wait for a connection, and its place among the others. Times are monotonic ms. */
+/** Describes one wait for a connection. All times are monotonic. */
 interface ConnectionWait {
   readonly deadline: number;
-  /** The time since which the call finds all connections taken. Left out while one is being opened for it. */
+  /** When the call first found all connections in use. Omitted while a connection is being opened for the call. */
   readonly since?: number | undefined;
   readonly signal?: Signal | undefined;
-  /** Aborts when a connection was opened for this call, or could not be: `reject` is not about this call then. */
+  /** Aborts when the attempt to open a connection for this call ends. A call that has this signal ignores `reject`. */
   readonly opened?: Signal | undefined;
-  /** true: before all that are not urgent. */
+  /** Urgent calls are served before all others. */
   readonly urgent?: boolean | undefined;
-  /** true: the wait does not keep the process alive. */
+  /** A background wait does not keep the process alive. */
   readonly background: boolean;
 }
 
-/** A call that waits. */
 interface WaitingCall {
-  /** There may be a connection. */
+  /** Wakes the call so that it checks the pool again. */
   resolve(): void;
   reject(error: unknown): void;
 }
 
 /**
- * The queue of calls that wait for a connection of a pool: first in, first out, and urgent ones before all others. Reports
- * `CONNECTIONS_TAKEN` when somebody waits long: once, until nobody has waited for a while.
+ * The FIFO queue of calls that wait for a connection from a pool. Urgent calls go first.
+ *
+ * A long wait triggers one `CONNECTIONS_TAKEN` warning. There is no further warning until the queue has been empty for
+ * a while.
  */
 export class ConnectionQueue {
   readonly #urgent = new Set<WaitingCall>();
@@ -44,7 +44,6 @@ export class ConnectionQueue {
   readonly #pauseEnd = new DeadlineTimer(() => this.next(), { background: true });
   #pausedUntil = 0;
   #isReported = false;
-  /** Monotonic ms at which the last wait ended. */
   #endedAt = 0;
 
   constructor(emit: ProviderContext["emit"], message: string) {
@@ -56,21 +55,24 @@ export class ConnectionQueue {
     return this.#urgent.size + this.#others.size === 0;
   }
 
-  /** true: the server has refused a connection a short while ago. */
+  /** Whether the server refused a connection recently. */
   get isPaused(): boolean {
     return monotonicNow() < this.#pausedUntil;
   }
 
-  /** To be called when the server has refused a connection. After the pause, the next call looks for one again. */
+  /** Starts the backoff after the server refused a connection. When it ends, the first queued call tries again. */
   pause(): void {
     this.#pausedUntil = monotonicNow() + refusalPause;
     this.#pauseEnd.set(this.#pausedUntil);
   }
 
-  /** Resolves when there may be a connection, at the deadline, and when a signal aborts. Rejects with the error of `reject`. */
+  /**
+   * Resolves when a connection may be available, when the deadline passes or when a signal aborts. Rejects with the
+   * error that is passed to `reject`.
+   */
   async wait({ deadline, since, signal, opened, urgent = false, background }: ConnectionWait): Promise<void> {
     const calls = urgent ? this.#urgent : this.#others;
-    // Some wait in several steps.
+    // A call may wait several times in a row, so a briefly empty queue must not re-enable the warning.
     if (this.isEmpty && monotonicNow() - this.#endedAt > reportAfter) this.#isReported = false;
     const report = new DeadlineTimer(() => this.#report(), { background: true });
     if (since !== undefined && !this.#isReported) report.set(since + reportAfter);
@@ -86,13 +88,14 @@ export class ConnectionQueue {
         report.clear();
         for (const stop of stops) stop?.();
         this.#endedAt = monotonicNow();
-        // The call that was served may not want it any more.
-        if (!calls.delete(call) && (signal?.aborted || opened?.aborted || monotonicNow() >= deadline)) this.next();
+        const wasWoken = !calls.delete(call);
+        // If the call was woken but no longer needs a connection, pass the wake-up on to the next call.
+        if (wasWoken && (signal?.aborted || opened?.aborted || monotonicNow() >= deadline)) this.next();
       };
     }).finally(() => leave());
   }
 
-  /** Lets the next one look for a connection. */
+  /** Wakes the first queued call so that it checks the pool again. */
   next({ onlyUrgent = false }: { readonly onlyUrgent?: boolean } = {}): void {
     const calls = onlyUrgent || this.#urgent.size > 0 ? this.#urgent : this.#others;
     const [first] = calls;
@@ -101,7 +104,7 @@ export class ConnectionQueue {
     first.resolve();
   }
 
-  /** There will be no connection for those who wait now. */
+  /** Fails the calls that are waiting now, because no connection will become available. */
   reject(error: unknown): void {
     for (const call of [...this.#urgent, ...this.#others]) call.reject(error);
   }

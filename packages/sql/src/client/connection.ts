@@ -4,13 +4,12 @@ import type { BoundStatement, Reply, Row } from "../families/contract/database.j
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import { endsConnection, isReadOnly, statementFailure } from "./server-failure.js";
 
-/** ms after which a connection to a server that takes no writes is given up: a new one may lead to the server that took its place. */
+/** A connection to a read-only server is dropped once it is this old, because a new one may reach the new primary. */
 const readOnlyPause = 1_000;
 
-/** Statements that were asked for together. */
+/** A group of statements that the caller submitted together. */
 interface Call {
   readonly statements: readonly BoundStatement[];
-  /** Monotonic ms. */
   readonly deadline: number;
   readonly signal: Signal | undefined;
   resolve(replies: readonly Reply[]): void;
@@ -18,76 +17,79 @@ interface Call {
 }
 
 /**
- * One connection to the server. It runs a call at a time, in the order in which they came. A call whose deadline
- * comes or that is aborted is cancelled at the server, and the connection destroyed with it: a cancellation that comes
- * late has nothing else to hit.
+ * A connection to the server that runs calls one at a time, in FIFO order.
+ *
+ * If a running call times out or is aborted, it is cancelled on the server and the connection is destroyed. Otherwise a
+ * cancellation that arrives late could hit the next statement.
  */
 export class Connection {
   readonly #driver: DriverConnection;
   readonly #server: string;
   readonly #lost = new AbortController();
   readonly #since = monotonicNow();
-  /** The call that was sent and has no answer yet. */
+  /** The call that was sent and is waiting for its reply. */
   #running: Call | undefined;
-  /** The calls after it, in their order. */
   readonly #waiting = new Set<Call>();
-  /** Resolves when the server was told that the connection is given up. */
+  /** Resolves when the server has been notified that the connection is destroyed. */
   #destroyed: Promise<void> | undefined;
   readonly #writeRefused: () => void;
   #acknowledged = Number.NEGATIVE_INFINITY;
   #answered = Number.NEGATIVE_INFINITY;
 
-  /** `server` names the server, for errors. `writeRefused` is called when it takes no writes. */
+  /**
+   * `server` names the server in errors. `onReadOnly` is called when the server rejects a write because it is
+   * read-only.
+   */
   constructor(driver: DriverConnection, server: string, writeRefused: () => void) {
     this.#driver = driver;
     this.#server = server;
     this.#writeRefused = writeRefused;
     driver.onEnd((reason) => {
       this.#end(reason);
-      // Perhaps only the server said so, over a link on which no end will follow.
+      // The server may have announced the end over a network link that never closes the socket.
       driver.destroy();
     });
   }
 
-  /** Aborts when it has ended, also when it was closed. */
+  /** Aborts when the connection ends for any reason, including `close`. */
   get lost(): Signal {
     return this.#lost.signal;
   }
 
-  /** Monotonic ms at which the last statement was sent that the server has answered. */
+  /** When the last statement that got a reply was sent. */
   get acknowledged(): number {
     return this.#acknowledged;
   }
 
-  /** Monotonic ms at which that answer came. */
+  /** When the last reply arrived. */
   get answered(): number {
     return this.#answered;
   }
 
-  /** Calls back once it has ended, also when it has already. */
+  /** Calls the listener when the connection ends, even if it has already ended. */
   onLost(ended: () => void): void {
     onAbort(this.lost, ended);
   }
 
-  /** PostgreSQL: calls back with every notification that LISTEN brings. */
+  /** Calls the listener for every notification from `LISTEN`. PostgreSQL only. */
   onNotification(listener: (channel: string, payload: string) => void): void {
     this.#driver.onNotification?.(listener);
   }
 
-  /** Resolves with the answer to one statement. Settles by `deadline` (monotonic ms). Rejects with an error of dlock. */
+  /** Runs one statement. Settles by `deadline`, and rejects only with dlock errors. */
   async run(text: string, values: readonly unknown[], deadline: number, signal?: Signal): Promise<Reply> {
     const [reply] = await this.runAll([{ text, values }], deadline, signal);
     return reply ?? { rows: [], affected: 0 };
   }
 
-  /** Resolves with the rows of a statement that has no values. Without a `deadline`, the caller has to destroy a connection that is silent. */
+  /** Runs a statement without parameters. Without a `deadline`, the caller must destroy an unresponsive connection. */
   async ask(text: string, deadline: number = Number.POSITIVE_INFINITY): Promise<readonly Row[]> {
     return (await this.run(text, [], deadline)).rows;
   }
 
   /**
-   * Resolves with the answers to statements that are run one after another, in as few round trips as the driver can. None is run after one
-   * that fails. They may have to be rolled back and run again. Otherwise as `run`.
+   * Like `run`, but runs several statements in order, in as few round trips as the driver allows. It stops at the first
+   * failure. The statements must tolerate being rolled back and run again.
    */
   runAll(statements: readonly BoundStatement[], deadline: number, signal?: Signal): Promise<readonly Reply[]> {
     let call: Call | undefined;
@@ -98,44 +100,44 @@ export class Connection {
         if (this.#running === undefined) this.#sendNext();
       });
     const late = () => {
-      if (call === this.#running) return this.#cutOff("was not answered in time");
+      if (call === this.#running) return this.#cutOff("got no reply in time");
       if (call !== undefined) this.#waiting.delete(call);
-      return this.#unsent("the statement before it was not answered in time");
+      return this.#unsent("the statement was not sent, because the previous one got no reply in time");
     };
     const reply = withDeadline(answer, deadline, late, { background: true });
     if (signal !== undefined) {
       const stop = onAbort(signal, () => {
-        if (call !== undefined && call === this.#running) call.reject(this.#cutOff("was given up"));
+        if (call !== undefined && call === this.#running) call.reject(this.#cutOff("was aborted"));
       });
       reply.then(stop, stop);
     }
     return reply;
   }
 
-  /** Closes it in good order; if a statement runs on it, destroys it. */
+  /** Closes the connection gracefully, or destroys it if a statement is running. */
   async close(): Promise<void> {
     if (this.lost.aborted) return this.#destroyed;
-    if (this.#running !== undefined) return this.destroy(new Error("it was closed"));
-    this.#end(new Error("it was closed"));
-    // A server that does not answer is not waited for.
+    if (this.#running !== undefined) return this.destroy(new Error("the connection was closed"));
+    this.#end(new Error("the connection was closed"));
+    // Do not let an unresponsive server block the shutdown.
     await withDeadline(
       () => this.#driver.end(),
       monotonicNow() + 1_000,
-      () => new Error("silent"),
+      () => new Error("the server did not confirm the close"),
       { background: true },
     ).catch(() => this.#driver.destroy());
   }
 
-  /** Ends it at once, with whatever runs on it at the server. Resolves when the server was told. */
-  destroy(reason: unknown = new Error("it was destroyed")): Promise<void> {
+  /** Ends the connection immediately and cancels its running statement. Resolves when the server has been notified. */
+  destroy(reason: unknown = new Error("the connection was destroyed")): Promise<void> {
     if (this.lost.aborted) return this.#destroyed ?? Promise.resolve();
-    // In this order: a pooler forgets whom to cancel as soon as the client is gone.
+    // Cancel first: once the client disconnects, a pooler no longer knows which session to cancel.
     this.#destroyed = this.#driver.cancel().finally(() => this.#driver.destroy());
     this.#end(reason);
     return this.#destroyed;
   }
 
-  /** Sends the next statement that is still wanted. */
+  /** Sends the next queued call, and rejects the calls before it that can no longer be sent. */
   #sendNext(): void {
     this.#running = undefined;
     for (const call of this.#waiting) {
@@ -147,9 +149,11 @@ export class Connection {
   }
 
   #refusalOf({ deadline, signal }: Call): LockBackendError | undefined {
-    if (this.lost.aborted) return this.#unsent("the connection had ended", this.lost.reason);
-    if (signal?.aborted) return this.#unsent("the call was given up");
-    return monotonicNow() >= deadline ? this.#unsent("the statement came after its deadline") : undefined;
+    if (this.lost.aborted) return this.#unsent("the connection had already ended", this.lost.reason);
+    if (signal?.aborted) return this.#unsent("the call was aborted");
+    return monotonicNow() >= deadline
+      ? this.#unsent("the statement was not sent, because its deadline had passed")
+      : undefined;
   }
 
   #send(call: Call): void {
@@ -170,7 +174,7 @@ export class Connection {
   }
 
   #fail(call: Call, error: unknown): void {
-    // Told as lost before anybody reads why.
+    // Mark the connection as lost before the caller sees the error.
     const takesNoWrites = isReadOnly(error);
     if (takesNoWrites) this.#writeRefused();
     const isStandby = takesNoWrites && monotonicNow() > this.#since + readOnlyPause;
@@ -191,7 +195,7 @@ export class Connection {
   #end(reason: unknown): void {
     if (this.lost.aborted) return;
     this.#lost.abort(reason);
-    // Drivers forget what was under way when a connection is destroyed.
+    // Drivers never settle a query that was in flight when its connection was destroyed.
     if (this.#running !== undefined) this.#fail(this.#running, reason);
     this.#sendNext();
   }

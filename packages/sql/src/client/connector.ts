@@ -17,50 +17,52 @@ import { serverFailure } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";
 
-/** ms without a refused write after which the next one is reported again. */
+/** `READ_ONLY` is reported again only after this long without a rejected write. */
 const quiet = 60_000;
 
-/** A connection and what it leads to. */
+/** An open connection, with what is known about its server and session. */
 export interface Opened extends ServerVersion {
   readonly connection: Connection;
-  /** false: a pooler stands between. Hardly anything was set in its session then, which may be anybody's. */
+  /** False behind a pooler. Other clients may then share the session, so dlock sets almost nothing in it. */
   readonly direct: boolean;
-  /** true: the application's `afterCreate` or `onConnect`, if any, has run in the session. */
+  /** Whether the application's `afterCreate` or `onConnect` hook, if it has one, has run in the session. */
   readonly isPrepared: boolean;
-  /** The session, so that it can be ended from another one. */
+  /** Identifies the session, so that another connection can terminate it. */
   readonly id: SessionId;
 }
 
-/** Opens connections to one server. An attempt has one deadline; when it fails, its signal `failed` destroys whatever it has opened. */
+/**
+ * Opens connections to one server. Each attempt has a single deadline. If the attempt fails, its `failed` signal aborts
+ * and destroys everything that it opened.
+ */
 export class Connector {
   readonly source: ServerSource;
-  /** Reports what people should know about the connections. */
+  /** Emits warnings about the connections. */
   readonly emit: ProviderContext["emit"];
   readonly #strategy: Strategy | undefined;
   readonly #open = new Set<Connection>();
   readonly #terminator: SessionTerminator;
   readonly #backoff: ConnectBackoff;
-  /** Monotonic ms of the last attempt to connect; 0: there was none. */
+  /** When the last connection attempt started, or 0 before the first. */
   #triedAt = 0;
-  /** Monotonic ms at which the server refused a write last. */
   #refusedAt = Number.NEGATIVE_INFINITY;
-  /** true: a connection was of use, so that the configuration has proved good. */
+  /** Whether a connection has ever succeeded, which proves that the configuration is valid. */
   #isProven = false;
   #hasInspected = false;
   #ownSessions: boolean | undefined;
   #hasHiddenPooler: boolean | undefined;
-  /** What a connection leads to, once a pooler was found in between. */
+  /** The cached result of `#setUp`, once a pooler has been detected. */
   #pooled: Omit<Opened, "connection"> | undefined;
   #closed = false;
 
-  /** With `strategy`, it also reports what the kind of server means for locks of that strategy. */
+  /** If `strategy` is given, the connector also warns about server types that affect the locks of that strategy. */
   constructor(source: ServerSource, emit: ProviderContext["emit"] = () => {}, strategy?: Strategy) {
     this.source = source;
     this.emit = emit;
     this.#strategy = strategy;
     this.#backoff = ConnectBackoff.to(source.address);
     const dial = async (failed: AbortSignal) => (await this.#dial(failed)).connection;
-    // Sessions may have to be ended after the connector was closed.
+    // Ignore `#isClosed` here, because sessions may have to be terminated after the connector is closed.
     const connect = (deadline: number) => this.#afterBackoff(deadline, dial, () => false);
     this.#terminator = new SessionTerminator(source.family.session, connect);
   }
@@ -70,26 +72,26 @@ export class Connector {
   }
 
   /**
-   * Resolves with a new connection. After a failure it pauses for up to two seconds; the attempt ends at `deadline` (monotonic ms). Rejects
-   * with an error of dlock: nothing is left open.
+   * Opens a new connection by `deadline`. If an earlier attempt failed, it first backs off for up to two seconds.
+   * Rejects with a dlock error and leaves nothing open.
    */
   open(deadline: number, settings: SessionSettings = {}): Promise<Opened> {
     const attempt = (failed: AbortSignal) => this.#attempt(settings, failed);
     return this.#afterBackoff(deadline, attempt, () => this.#closed);
   }
 
-  /** Resolves when the server says that the session is over: whatever it held is free. */
+  /** Terminates a session. Resolves when the server confirms that the session is gone, and with it all its locks. */
   end(id: SessionId): Promise<void> {
     return this.#terminator.end(id);
   }
 
-  /** Ends every connection it opened. */
+  /** Closes every connection that this connector opened. */
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.all([...this.#open].map((connection) => connection.close()));
   }
 
-  /** Makes an attempt when the backoff of the address lets it try. */
+  /** Runs the attempt as soon as the backoff for the server's address allows it. */
   async #afterBackoff<Made>(
     deadline: number,
     attempt: (failed: AbortSignal) => Promise<Made>,
@@ -101,9 +103,11 @@ export class Connector {
       get closed() {
         return isClosed();
       },
-      connect: async () => void (made = await this.#until(deadline, attempt)),
+      connect: async () => {
+        made = await this.#until(deadline, attempt);
+      },
     };
-    // While another connection is open the server is there, if slow: no pause between attempts.
+    // An open connection proves that the server is up, even if it is slow, so no backoff is needed.
     await (this.#open.size > 0 ? client.connect() : this.#backoff.connect(client));
     if (made === undefined) throw new LockClosedError();
     return made;
@@ -121,7 +125,8 @@ export class Connector {
       failed.abort(error);
       const failure = serverFailure(error, value, true);
       if (!this.#isProven || !(failure instanceof LockConfigError)) throw failure;
-      // What is refused to whoever was let in before, somebody may mend: a password that is being changed, a database that is being restored.
+      // These settings worked before, so the refusal may be temporary (a password rotation or a restore) and is
+      // retryable.
       throw new LockBackendError(`${value} cannot be reached: ${failure.message}`, { ...unsent, cause: failure });
     }
   }
@@ -138,7 +143,7 @@ export class Connector {
     return opened;
   }
 
-  /** Resolves with a connection that the server has let in, and the driver's own below it. `name`: PostgreSQL: that of the session. */
+  /** Connects and logs in. On PostgreSQL, `name` becomes the name of the session. */
   async #dial(failed: AbortSignal, name?: string): Promise<{ connection: Connection; driver: DriverConnection }> {
     const { family, driver: module, value, checksHost } = this.source;
     try {
@@ -147,7 +152,9 @@ export class Connector {
       const driver = family.driver.open(module, settings, checksHost, name);
       await logIn(driver, !this.#isProven, failed);
       const connection = new Connection(driver, value, () => this.#writeRefused());
-      onAbort(failed, () => void connection.destroy(failed.reason));
+      onAbort(failed, () => {
+        void connection.destroy(failed.reason);
+      });
       return { connection, driver };
     } catch (error) {
       if (!isError(error) || error instanceof LockError) throw error;
@@ -155,14 +162,15 @@ export class Connector {
     }
   }
 
-  /** Finds out what the connection leads to, and sets what has to be set in the session. */
+  /** Identifies the server, detects a pooler and configures the session. */
   async #setUp(
     connection: Connection,
     driver: DriverConnection,
     settings: SessionSettings,
     failed: AbortSignal,
   ): Promise<Opened> {
-    // Each question would wait for a session of the pooler, as whoever opens a connection does already.
+    // Skip the queries behind a known pooler. Each would wait for a pooled session, as the caller's statement already
+    // does.
     if (this.#pooled !== undefined && settings.alone !== true) return { connection, ...this.#pooled };
     const { session } = this.source.family;
     const identity = await session.identify((sql) => connection.ask(sql));
@@ -170,7 +178,8 @@ export class Connector {
     const server = { dialect, version };
     const direct = await this.#isDirect(identity, connection, driver, settings, failed);
     if (identity.isShared) driver.sendAsText?.();
-    // On PGlite, the application has set the same in the one session already, and its search path decides where the table is.
+    // PGlite has one session, in which the application has already applied the same settings. Its search path
+    // determines where the table is.
     const isPrepared = direct || !session.isLentByPoolers || identity.isShared === true;
     if (isPrepared) await this.source.prepare?.(driver.raw);
     if (direct) {
@@ -178,18 +187,20 @@ export class Connector {
       driver.prepareByName?.();
       await connection.ask(session.set(settings, server));
       for (const sql of session.attempt(server)) {
-        // Not every platform offers it.
+        // These statements are optional, because some platforms do not support them.
         await connection.ask(sql).catch((error: unknown) => {
           if (connection.lost.aborted) throw error;
         });
       }
-    } else for (const sql of session.proxied) await connection.ask(sql);
+    } else {
+      for (const sql of session.proxied) await connection.ask(sql);
+    }
     const found = { ...server, direct, isPrepared, id };
     if (!isPrepared) this.#pooled = found;
     return { connection, ...found };
   }
 
-  /** Resolves with true if the session is dlock's own, as far as `settings` need it to be. */
+  /** Checks that the session belongs to dlock alone. The settings determine how thorough the check is. */
   async #isDirect(
     { id, client, isShared }: SessionIdentity,
     connection: Connection,
@@ -198,7 +209,8 @@ export class Connector {
     failed: AbortSignal,
   ): Promise<boolean> {
     if (isShared) return false;
-    // A server that sees this very socket has nothing in front of it, and its log is spared the error of the probe.
+    // If the server sees our own socket address, there is no pooler. Skipping the probe keeps its error out of the
+    // server's log.
     if (holdsLocks && client !== driver.localAddress) {
       const { session } = this.source.family;
       this.#hasHiddenPooler ??= await session.hasHiddenPooler?.((sql) => connection.ask(sql));
@@ -207,15 +219,18 @@ export class Connector {
     return id.backend === String(driver.backend) || (alone === true && (await this.#haveOwnSessions(failed)));
   }
 
-  /** Resolves with true if no other client gets the sessions of these connections, although their numbers say so. */
+  /** Checks, once, whether each connection has a dedicated session even though the session IDs suggest a pooler. */
   async #haveOwnSessions(failed: AbortSignal): Promise<boolean> {
     const { nameAtStart } = this.source.family.session;
     if (nameAtStart === undefined) return false;
     const connect = async (name: string) => (await this.#dial(failed, name)).connection;
-    return (this.#ownSessions ??= await haveOwnSessions(connect, nameAtStart));
+    this.#ownSessions ??= await haveOwnSessions(connect, nameAtStart);
+    return this.#ownSessions;
   }
 
-  /** Reports on the first connection what people should know about the server: whoever only connects would not learn it. */
+  /**
+   * Emits warnings about the server on the first connection, so that an application that only connects sees them too.
+   */
   async #inspect(connection: Connection): Promise<void> {
     if (this.#hasInspected) return;
     this.#hasInspected = true;
@@ -226,12 +241,12 @@ export class Connector {
     if (notice !== undefined) this.emit(notice);
   }
 
-  /** Reports that the server takes no writes: once, until it has refused none for a while. */
+  /** Warns that the server is read-only, once for each series of rejected writes. */
   #writeRefused(): void {
     const isNew = monotonicNow() - this.#refusedAt > quiet;
     this.#refusedAt = monotonicNow();
     if (!isNew) return;
-    const message = `${this.source.value} takes no writes: it is a standby, or somebody has set the server or its database read-only. Nobody gets a lock there, and those that are held end at their ttl`;
+    const message = `${this.source.value} takes no writes: it is a standby, or the server or database is set to read-only. No lock can be acquired there, and held locks expire after their ttl. Connect to the primary`;
     this.emit({ code: "READ_ONLY", message });
   }
 }

@@ -3,12 +3,14 @@ import { askInClear, leadingText } from "@dlock/core/tls";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import { ProtocolError } from "../families/transport/protocol-error.js";
 
-/** ms without a log-in after which it is worth a look who listens there. */
+/** If the login takes longer than this, dlock probes what is listening on the port. */
 const slowLogin = 500;
-/** ms that the other side has for its answer. */
 const answerTimeout = 500;
 
-/** Resolves after the log-in. Until then, `failed` destroys the connection. `probes`: rejects early if something else than a database listens there. */
+/**
+ * Logs in. If `failed` aborts before that, the connection is destroyed. With `shouldProbe`, the call fails early if the
+ * port belongs to something other than a database.
+ */
 export async function logIn(driver: DriverConnection, probes: boolean, failed: AbortSignal): Promise<void> {
   const done = new AbortController();
   const stop = onAbort(failed, () => driver.destroy());
@@ -16,7 +18,7 @@ export async function logIn(driver: DriverConnection, probes: boolean, failed: A
   const { address } = driver;
   const probed = async () => {
     const stranger = address && probes ? await strangerAt(address, done.signal) : undefined;
-    // Some poolers answer web browsers too, on the same port.
+    // Some poolers also serve HTTP on the same port, so trust the probe only if the driver has received nothing.
     if (stranger && !driver.heard) throw stranger;
     return connected;
   };
@@ -25,14 +27,17 @@ export async function logIn(driver: DriverConnection, probes: boolean, failed: A
 }
 
 /**
- * Resolves with an error if something else than a database listens at the address. Without this, both sides could be silent for ever: MySQL
- * speaks first, and a web server waits to be asked. Resolves with `undefined` if it may be a database, or `done` aborted.
+ * Resolves with an error if something other than a database listens at the address. Without this probe both sides could
+ * wait forever: a MySQL client waits for the server's greeting, and a web server waits for a request. Resolves with
+ * `undefined` if it may be a database, or if `done` aborts.
  */
 async function strangerAt(address: Address, done: AbortSignal): Promise<ProtocolError | undefined> {
   await delay(slowLogin, { background: true, signal: done });
   if (done.aborted) return undefined;
   const answer = await askInClear(address, "GET / HTTP/1.0\r\n\r\n", { timeout: answerTimeout, background: true });
-  // Databases begin with the length of what they say, or hang up.
+  // A database either closes the connection or starts its reply with a binary length, never with readable text.
   const said = leadingText(answer);
-  return said === undefined ? undefined : new ProtocolError(`no database answers there, but ${JSON.stringify(said)}`);
+  return said === undefined
+    ? undefined
+    : new ProtocolError(`something other than a database is listening there, and it replied ${JSON.stringify(said)}`);
 }

@@ -2,9 +2,11 @@ import { randomUUID } from "node:crypto";
 import type { Connection } from "./connection.js";
 
 /**
- * Resolves with true if each connection has a session of its own although the server gives that another number than whoever stands between,
- * as Neon's proxy does. `connect` logs in under a name, and `nameAtStart` asks a session for the one with which it began: a pooler logs in by
- * itself, or lends one connection the session of another.
+ * Checks whether each connection has a dedicated session, even though a proxy (such as Neon's) reports a different
+ * session ID than the server.
+ *
+ * `connect` logs in under a unique name, and the `nameAtStart` query returns the name that the session started with.
+ * The two differ behind a pooler, which either logs in on its own or gives one connection the session of another.
  */
 export async function haveOwnSessions(
   connect: (name: string) => Promise<Connection>,
@@ -17,7 +19,7 @@ export async function haveOwnSessions(
   };
   const [first, second] = [`dlock ${randomUUID()}`, `dlock ${randomUUID()}`];
   try {
-    // A pooler lends the session that was given back last, or the one that was given back first.
+    // This order exposes both kinds of pooler: those that reuse sessions LIFO and those that reuse them FIFO.
     for (const name of [first, second, first, first]) {
       if (!opened.has(name)) opened.set(name, await connect(name));
       if (!(await isOwn(name))) return false;

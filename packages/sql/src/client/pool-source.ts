@@ -4,21 +4,21 @@ import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
 import { lentSource, load, outageOf, type ServerSource } from "./server-source.js";
 
-/** A pool of `pg`, with only what is used here. */
+/** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
   readonly options: object;
   readonly totalCount: number;
   connect(): Promise<unknown>;
 }
 
-/** A pool of `mysql2` or `mysql2/promise`, with only what is used here. */
+/** The members of a `mysql2` or `mysql2/promise` pool that dlock uses. */
 export interface Mysql2Pool {
   getConnection(...given: never[]): unknown;
 }
 
 /**
- * Returns the server that a pool of the application connects to. Only its settings are used: all its connections may be taken by the
- * application's queries. `undefined`: it is no pool.
+ * Describes the server behind the application's pool, or returns `undefined` if the value is not a pool. dlock only
+ * copies the pool's settings, because the application's queries may be using all of its connections.
  */
 export function poolSource(where: unknown): ServerSource | undefined {
   if (typeof where !== "object" || where === null) return undefined;
@@ -26,7 +26,10 @@ export function poolSource(where: unknown): ServerSource | undefined {
   return "getConnection" in where ? mysqlSource(where as unknown as MysqlPool) : undefined;
 }
 
-/** Returns true for a client of `pg.native`, or its prototype: it hides the connection, and so all that the server says beside answers. */
+/**
+ * Detects a `pg.native` client or its prototype. It hides its connection, so dlock would miss every server message that
+ * is not a query result.
+ */
 export function isNative(client: object): boolean {
   return "isConnected" in client && !("getStartupConf" in client);
 }
@@ -34,7 +37,11 @@ export function isNative(client: object): boolean {
 function pgSource(pool: PgPoolParts): ServerSource {
   const { Client, options } = pool;
   if (isNative(Client.prototype)) {
-    throw new LockConfigError("pool", "a pool of pg.native", "one of JavaScript clients, new pg.Pool()");
+    throw new LockConfigError(
+      "pool",
+      "a pool of pg.native",
+      "a pool of JavaScript clients, created with new pg.Pool()",
+    );
   }
   const { onConnect, max } = options;
   const size = typeof max === "number" ? max : 10;
@@ -42,7 +49,7 @@ function pgSource(pool: PgPoolParts): ServerSource {
     ...lentSource(families.postgres, options),
     pool: { id: pool, size, isFull: () => pool.waitingCount > 0 && pool.totalCount >= size },
     driver: { Client },
-    // The pool hides the password from enumeration.
+    // The pool makes the password non-enumerable, so the spread alone would drop it.
     settings: async () => ({ ...options, ...("password" in options ? { password: outageOf(options.password) } : {}) }),
     prepare: typeof onConnect === "function" ? (client) => onConnect(client) as unknown : undefined,
   };
@@ -54,7 +61,7 @@ function mysqlSource(pool: MysqlPool): ServerSource {
   return {
     ...lentSource(families.mysql, connectionConfig),
     driver: load(families.mysql.driver.name),
-    // Read for each connection: applications change the password there.
+    // Read the settings for each connection, because applications rotate the password in that object.
     settings: async () => connectingSettings(connectionConfig),
   };
 }

@@ -6,6 +6,7 @@ import { codeOf, textOf } from "../families/transport/error-code.js";
 import { ProtocolError } from "../families/transport/protocol-error.js";
 import { families } from "./families.js";
 
+/** MySQL's ER_OPTION_PREVENTS_STATEMENT. */
 const forbiddenByOption = 1290;
 
 interface Known {
@@ -14,12 +15,15 @@ interface Known {
   readonly severity?: unknown;
 }
 
-/** Returns the error of dlock for one that a driver rejected with. `what` names the server; `connecting`: no statement was sent. */
+/**
+ * Converts a driver error to a dlock error. `server` names the server, and `isConnecting` means that no statement was
+ * sent.
+ */
 export function serverFailure(error: unknown, what: string, connecting = false): LockError {
   if (error instanceof LockError) return error;
   const said = isError(error) ? textOf(error) || String((error as Known).code) : String(error);
   if (wasRefusedAs("misconfigured", error)) {
-    return new LockConfigError("database", what, `one that lets us in: ${said}`, undefined, error);
+    return new LockConfigError("database", what, `a database that accepts this login: ${said}`, undefined, error);
   }
   if (wasRefusedAs("forbidden", error)) {
     return new LockConfigError("database", what, missingRight(said), undefined, error);
@@ -31,7 +35,10 @@ export function serverFailure(error: unknown, what: string, connecting = false):
   });
 }
 
-/** As `serverFailure`, for a statement on dlock's own tables. The server does not say what a lock timeout waited for, so this names the usual cause. */
+/**
+ * Like `toServerError`, for a statement on dlock's own tables. The server does not report what a lock timeout was
+ * waiting for, so the message lists the usual causes.
+ */
 export function statementFailure(error: unknown, server: string): LockError {
   const failure = serverFailure(error, server);
   if (!wasRefusedAs("lockTimeout", error)) return failure;
@@ -40,36 +47,39 @@ export function statementFailure(error: unknown, server: string): LockError {
   return new LockBackendError(`${failure.message}. ${cause}`, { cause: error, retryable: true, noEffect: true });
 }
 
-/** Returns true if the driver could not make sense of an answer: no server that works sends that. */
+/** Whether the driver could not parse a reply. A working server never causes this, so a retry would not help. */
 function isNonsense(error: unknown): boolean {
   if (error instanceof ProtocolError || error instanceof TypeError || error instanceof RangeError) return true;
   return isError(error) && error.message.startsWith("SASL: ");
 }
 
-/** Returns true if the server has no room for another connection. */
+/** Whether the server has reached its connection limit. */
 export function isFull(error: unknown): boolean {
   return isCode("full", error);
 }
 
-/** Returns true if the connection is of no use after this error. */
+/** Whether the connection is unusable after this error. */
 export function endsConnection(error: unknown): boolean {
   return !(error instanceof LockError) && (!wasRefused(error) || wasEnded(error));
 }
 
-/** Returns true if the server takes no writes. */
+/** Whether the server rejected a write because it is read-only. */
 export function isReadOnly(error: unknown): boolean {
-  // MySQL and MariaDB say the same for any option that does not let a statement through, and name it.
+  // MySQL and MariaDB use one code for every option that forbids a statement. Only the message names the option.
   const isOther = isError(error) && codeOf(error) === forbiddenByOption && !/read.only/i.test(textOf(error));
   return wasRefusedAs("readOnly", error) && !isOther;
 }
 
-/** Returns true if the server answered with an error, so that an autocommit statement did nothing. */
+/** Whether the server itself replied with the error, which means that an autocommit statement had no effect. */
 function wasRefused(error: unknown): boolean {
   const { severity, sqlState } = (error ?? {}) as Known;
   return typeof severity === "string" || typeof sqlState === "string";
 }
 
-/** Returns true if the server ended the session with this error. A commit that waited for a standby may have taken effect all the same. */
+/**
+ * Whether the server ended the session with this error. A commit that was waiting for a standby may still have taken
+ * effect.
+ */
 function wasEnded(error: unknown): boolean {
   const { severity } = error as Known;
   return severity === "FATAL" || severity === "PANIC" || isCode("endsSession", error);
@@ -79,7 +89,7 @@ function wasRefusedAs(kind: keyof FailureCodes, error: unknown): boolean {
   return wasRefused(error) && isCode(kind, error);
 }
 
-/** No two families have a code in common: which one it was need not be known. */
+/** Checks the codes of all families. They do not overlap, so the caller need not know which family failed. */
 function isCode(kind: keyof FailureCodes, error: unknown): boolean {
   const code = codeOf(error);
   const isKnown = (known: string | number) =>
@@ -88,10 +98,10 @@ function isCode(kind: keyof FailureCodes, error: unknown): boolean {
 }
 
 /**
- * Returns what would let a statement through that a server refused for want of a right, by what it said. Servers that speak another
- * language than English name the table in it.
+ * Describes the `GRANT` that would fix a permission error, based on the server's message. If the message is not in
+ * English, the advice is generic, but the quoted message still names the table.
  */
 export function missingRight(said: string): string {
   const [grant] = Object.values(families).flatMap((family) => family.missingGrant(said) ?? []);
-  return `a role that has the rights it needs (${grant ?? `GRANT ${rowRights} ON each table of these locks TO …`}): ${said}`;
+  return `a role that has the required permissions (${grant ?? `GRANT ${rowRights} ON each table of these locks TO …`}): ${said}`;
 }

@@ -5,43 +5,45 @@ import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } fro
 import type { ServerFamily } from "../families/contract/server-family.js";
 import { families, serverFamilyOf } from "./families.js";
 
-/** A pool of the application, whose connections its transactions have. */
+/** The application's pool, from which its transactions get their connections. */
 export interface TransactionPool {
-  /** The same object for all its transactions. */
+  /** Identifies the pool: all of its transactions have the same object. */
   readonly id: object;
-  /** The largest number of its connections. */
+  /** The maximum number of connections. */
   readonly size: number;
-  /** Returns false if somebody would get a connection. */
+  /** Returns false if a caller could still get a connection. */
   readonly isFull: () => boolean;
 }
 
 /** A server, and how to connect to it. */
 export interface ServerSource {
   readonly family: ServerFamily;
-  /** The server without a password, for errors. */
+  /** Names the server in errors. It never contains a password. */
   readonly value: string;
-  /** The user and the server, where they never change: connections to one address share the pauses between attempts. */
+  /** The user and server, if they never change. Connections with the same address share one reconnect backoff. */
   readonly address?: string | undefined;
-  /** The module of the driver. */
+  /** The driver's module. */
   readonly driver: unknown;
   /**
-   * Resolves with the settings of the driver for the next connection. They may change from one to the next, as short-lived passwords do.
+   * Resolves with the driver settings for the next connection. They can change, for example with short-lived passwords.
    */
   settings(): Promise<object>;
   /**
-   * MySQL and MariaDB: over TLS the certificate has to be for the host, unless the settings say otherwise. false for a knex of the
-   * application, whose driver does not check it.
+   * MySQL and MariaDB: whether the TLS certificate must match the host name, unless the settings override that. It is
+   * false for the application's knex, whose driver does not check the host name either.
    */
   readonly checksHost: boolean;
-  /** Does to a connection what a knex or a pool of the application does when it opens one. Left out: it does nothing. */
+  /** Runs the hook that the application's knex or pool runs on each new connection, if there is one. */
   readonly prepare?: ((client: unknown) => unknown) | undefined;
-  /** The pool that named the server, where it tells whether it is full. */
+  /** The application's pool that this source was derived from, if that pool can report whether it is full. */
   readonly pool?: TransactionPool | undefined;
-  /** PostgreSQL: the schemas that a knex of the application looks in. Only our table is looked for there, once: it is never set. */
+  /**
+   * PostgreSQL: the `searchPath` of the application's knex. dlock uses it once to find its table, and never sets it.
+   */
   readonly searchPath?: readonly string[] | undefined;
 }
 
-/** Returns the server that a URL names. Throws `LockConfigError` when its driver is not installed, which is loaded here, and only here. */
+/** Describes the server in a URL and loads its driver. Throws `LockConfigError` if the driver is not installed. */
 export function urlSource(server: NamedServer): ServerSource {
   const { url } = server;
   const [scheme = ""] = /^[^:]*/.exec(url.toLowerCase()) ?? [];
@@ -55,8 +57,8 @@ export function urlSource(server: NamedServer): ServerSource {
 }
 
 /**
- * Returns the server that a knex of the application connects to, with the driver of that knex. Its pool is not used, which may be full of
- * the application's queries. Throws `LockConfigError`.
+ * Describes the server behind the application's knex, and reuses that knex's driver. dlock does not use the knex pool,
+ * which the application's queries may exhaust. Throws `LockConfigError`.
  */
 export function knexSource(knex: KnexLike): ServerSource {
   checkNoTransaction(knex);
@@ -65,7 +67,15 @@ export function knexSource(knex: KnexLike): ServerSource {
   if (family === undefined) throw new LockConfigError("knex", client.driverName, 'a knex with client "pg" or "mysql2"');
   const { connection, searchPath } = client.config;
   if (typeof connection !== "function" && (typeof connection !== "object" || connection === null)) {
-    throw new LockConfigError("knex", "no connection", "a knex that was told how to connect (connection)");
+    const message = 'The knex instance has no "connection" setting. Add one, because dlock opens its own connections.';
+    throw new LockConfigError(
+      "knex",
+      "no connection",
+      "a knex instance with a connection",
+      undefined,
+      undefined,
+      message,
+    );
   }
   const settings = async () => {
     const given: unknown =
@@ -73,7 +83,7 @@ export function knexSource(knex: KnexLike): ServerSource {
         ? await (outageOf(connection) as () => Promise<unknown>)()
         : (client.connectionSettings ?? connection);
     if (typeof given === "string") return family.driver.settingsOfText(given);
-    // knex hides the password from enumeration; the other one is meant for knex, and mysql2 would warn of it.
+    // knex makes the password non-enumerable. `expirationChecker` is a knex option that mysql2 would warn about.
     const { password, expirationChecker: _, ...rest } = given as Readonly<Record<string, unknown>>;
     return { ...rest, ...(password === undefined ? {} : { password: outageOf(password) }) };
   };
@@ -87,7 +97,7 @@ export function knexSource(knex: KnexLike): ServerSource {
   };
 }
 
-/** Returns what is the same for every server that the `settings` of a knex or a pool of the application name. */
+/** Returns the fields that are common to all sources derived from the application's knex or pool. */
 export function lentSource(family: ServerFamily, settings: object): Omit<ServerSource, "driver" | "settings"> {
   const { host, port, user, database } = settings as { readonly [field: string]: unknown };
   const address = host === undefined ? undefined : JSON.stringify([host, port, user, database]);
@@ -95,8 +105,8 @@ export function lentSource(family: ServerFamily, settings: object): Omit<ServerS
 }
 
 /**
- * Returns a value of the application's settings; a function that gives credentials, so that its failure counts as an outage, whatever it throws: the
- * next call may get them.
+ * Wraps a function that supplies credentials, so that whatever it throws becomes a retryable error: the next call may
+ * succeed. Any other value is returned unchanged.
  */
 export function outageOf(value: unknown): unknown {
   if (typeof value !== "function") return value;
@@ -109,12 +119,14 @@ export function outageOf(value: unknown): unknown {
   };
 }
 
-/** Returns the schemas as knex would quote them. */
+/** Splits a search path into schema names the way knex does before it quotes them. */
 function namesIn(path: readonly unknown[]): readonly string[] {
   return path.flatMap((part) => String(part).split(",")).map((name) => name.trim());
 }
 
-/** Loads a driver that is installed beside this package, else one of the application. Throws `LockConfigError` when there is none. */
+/**
+ * Loads a driver from next to this package, or else from the application. Throws `LockConfigError` if neither has it.
+ */
 export function load(name: string): unknown {
   const included = driverModules.included.get(name);
   if (included !== undefined) return included;
@@ -126,5 +138,13 @@ export function load(name: string): unknown {
       trouble ??= error;
     }
   }
-  throw new LockConfigError("driver", name, `the driver to be installed: npm install ${name}`, undefined, trouble);
+  const message = `The ${name} driver is not installed. Run: npm install ${name}`;
+  throw new LockConfigError(
+    "driver",
+    name,
+    `the driver to be installed: npm install ${name}`,
+    undefined,
+    trouble,
+    message,
+  );
 }

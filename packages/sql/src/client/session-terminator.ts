@@ -4,19 +4,23 @@ import type { SessionId, SessionStatements } from "../families/contract/session.
 import { hasCode } from "../families/transport/error-code.js";
 import type { Connection } from "./connection.js";
 
-/** ms that ending one session may take, and connecting for it. */
+/** The time allowed for terminating one session, and for opening the connection that does it. */
 const timeout = 3_000;
-/** ms that the connection stays for the next session: a thousand waiters are given up one by one. */
+/** The connection stays open this long for the next session, because many waiters are often cancelled in a row. */
 const linger = 500;
 
-/** Ends sessions of a server from the side, one after the other, all on one connection that is there while it is needed. */
+/** Terminates sessions one at a time from a separate connection, which stays open only while it is needed. */
 export class SessionTerminator {
   readonly #statements: SessionStatements;
   readonly #open: (deadline: number) => Promise<Connection>;
-  readonly #closing = new DeadlineTimer(() => void this.#connection?.close(), { background: true });
+  readonly #closing = new DeadlineTimer(
+    () => {
+      void this.#connection?.close();
+    },
+    { background: true },
+  );
   #connection: Connection | undefined;
   #last: Promise<unknown> = Promise.resolve();
-  /** The last attempt to connect that failed. `at`: monotonic ms. */
   #failure: { readonly at: number; readonly error: unknown } | undefined;
 
   constructor(statements: SessionStatements, open: (deadline: number) => Promise<Connection>) {
@@ -24,7 +28,7 @@ export class SessionTerminator {
     this.#open = open;
   }
 
-  /** Resolves when the server says that there is no such session any more: whatever it held is free. */
+  /** Resolves when the server confirms that the session no longer exists, so all of its locks are free. */
   end(id: SessionId): Promise<void> {
     const since = monotonicNow();
     const ended = this.#last.then(async () => {
@@ -36,18 +40,22 @@ export class SessionTerminator {
     return ended;
   }
 
-  /** If the server cannot be reached, the calls of all who wait reject, and they ask again. */
+  /** If connecting fails, every call that was already queued fails with the same error. Their callers retry. */
   async #connect(since: number): Promise<Connection> {
     if (this.#failure !== undefined && this.#failure.at > since) throw this.#failure.error;
     try {
-      return (this.#connection = await this.#open(monotonicNow() + timeout));
+      this.#connection = await this.#open(monotonicNow() + timeout);
+      return this.#connection;
     } catch (error) {
       this.#failure = { at: monotonicNow(), error };
       throw error;
     }
   }
 
-  /** Resolves with the number of sessions of that id that are left. */
+  /**
+   * Kills the session if it has not ended on its own in time. Resolves with the number of matching sessions before the
+   * kill.
+   */
   async #terminate(connection: Connection, id: SessionId, since: number): Promise<number> {
     const deadline = since + timeout;
     const [look, kill] = this.#statements.end(id);
@@ -59,7 +67,7 @@ export class SessionTerminator {
       throw error;
     }
     if (left > 0 && monotonicNow() >= since + this.#statements.endsWithin) {
-      // The address may lead to a pooler by now, which it did not when the session was opened.
+      // The address may lead to a pooler now, even though it did not when the session was opened.
       if (await this.#statements.hasHiddenPooler?.((sql) => connection.ask(sql, deadline))) {
         const message = "a session that may hold a lock has not ended, and cannot be terminated through a pooler";
         throw new LockBackendError(message, { retryable: true });

@@ -2,7 +2,7 @@ import type { Finding } from "@dlock/core";
 import { asLockError, defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
 import type { StrategyParts } from "./strategy/strategy-parts.js";
 
-/** Resolves with the findings about a server, for which it opens a connection of its own. Rejects with an error of dlock. */
+/** Runs the diagnostic checks for a server on a new connection. Rejects with a dlock error. */
 export async function diagnoseServer({ connector, location, strategy }: StrategyParts): Promise<readonly Finding[]> {
   const deadline = monotonicNow() + defaultBackendTimeout;
   const holdsLocks = strategy !== "version";
@@ -25,11 +25,11 @@ export async function diagnoseServer({ connector, location, strategy }: Strategy
 
 function poolerFinding(direct: boolean, strategy: StrategyParts["strategy"]): Finding {
   const check = "pooler";
-  if (direct) return { check, level: "ok", message: "none was noticed" };
+  if (direct) return { check, level: "ok", message: "none was detected" };
   if (strategy === "version") return { check, level: "ok", message: 'there is one, and "version" works behind it' };
   return {
     check,
     level: "fail",
-    message: `"${strategy}" does not work behind it: use "version", or the server itself`,
+    message: `"${strategy}" does not work behind it: use "version", or connect directly to the server`,
   };
 }

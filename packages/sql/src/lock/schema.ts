@@ -9,10 +9,10 @@ import { sqliteLeases } from "../families/sqlite/statements/leases.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
 import { checkTable } from "../families/tables/table-name.js";
 
-/** The databases for which `schema` writes SQL. */
+/** The databases for which `schema` generates SQL. */
 export type SqlDialect = "sqlite" | "postgres" | "mysql" | "mariadb";
 
-/** The family of each dialect; `undefined`: a file. */
+/** The server family of each dialect. SQLite has none. */
 const servers: Readonly<Record<SqlDialect, ServerFamily | undefined>> = {
   sqlite: undefined,
   postgres: families.postgres,
@@ -21,8 +21,17 @@ const servers: Readonly<Record<SqlDialect, ServerFamily | undefined>> = {
 };
 
 /**
- * Returns the SQL that creates the tables of a strategy, for applications that keep their schema in migrations. Harmless when repeated.
- * `home` is the schema of the tables, on MySQL and MariaDB their database; default: wherever the SQL is run.
+ * Returns the SQL that creates the tables for a strategy, for applications that manage their schema with migrations.
+ * The SQL is idempotent. `home` is the schema for the tables (on MySQL and MariaDB, the database). By default they are
+ * created wherever the SQL is run.
+ *
+ * @example
+ * ```ts
+ * import { writeFile } from "node:fs/promises";
+ * import { schema } from "@dlock/sql";
+ *
+ * await writeFile("migrations/001-dlock.sql", schema("postgres"));
+ * ```
  */
 export function schema(
   dialect: SqlDialect,
@@ -41,7 +50,9 @@ export function schema(
   return `${putSchema(statements.join(";\n\n"), quoted(family, home))};\n`;
 }
 
-/** Returns the statements for a server. Every strategy counts its tokens in the table of leases; a table of readers shows who they are. */
+/**
+ * Every strategy needs the lease table for its fencing tokens. The readers table lets `inspect` list shared holders.
+ */
 function serverStatements(family: ServerFamily, table: string, strategy: Strategy): readonly string[] {
   const leases = family.leases(table).schema;
   if (strategy === "version") return [...leases, ...family.holders(table).schema];

@@ -28,29 +28,41 @@ import { openVersion } from "./version/version-strategy.js";
 import { tlsBeside } from "../config/tls-option.js";
 import { parseUrl } from "../config/url.js";
 
-/** A database file for dlock to open, created when it is missing. A relative path starts at the working directory. */
+/** An SQLite file for dlock to open. It is created if it does not exist. */
 export interface SqliteFile {
-  /** The path; `:memory:` is refused, since nobody else would see locks in memory. */
+  /**
+   * The path, absolute or relative to the working directory. `:memory:` is rejected, because other processes could not
+   * see its locks.
+   */
   readonly filename: string;
-  /** What opens the file. Default: the first package that is installed and works, else `node:sqlite`, which Node has from 22.13 on. */
+  /**
+   * The SQLite driver. Default: the first installed driver package that works, or else `node:sqlite` (Node 22.13 and
+   * later).
+   */
   readonly driver?: Driver | undefined;
 }
 
-/** A server for dlock to connect to. */
+/** A database server for dlock to connect to. */
 export interface SqlServer extends Password {
-  /** `postgres:`, `postgresql:`, `mysql:` or `mariadb:`, with a database. Of dlock's options it may have only `schema`, as Prisma's URLs do. */
+  /**
+   * A `postgres:`, `postgresql:`, `mysql:` or `mariadb:` URL that includes the database. The only dlock option allowed
+   * in its query string is `schema`, as in Prisma's URLs.
+   */
   readonly url: string;
   /**
-   * Options of `node:tls` for a connection with TLS: `ca`, `cert`, `key`, `rejectUnauthorized`, `servername` … Not together with `ssl…` in
-   * the URL.
+   * Options for `node:tls`, such as `ca`, `cert`, `key`, `rejectUnauthorized` and `servername`. They cannot be combined
+   * with `ssl…` parameters in the URL.
    */
   readonly tls?: object | undefined;
 }
 
-/** A database for `sqlProvider`. A pool or a knex is only read: locks have connections of their own, and dlock closes only those. */
+/**
+ * The database for `sqlProvider`. From a pool or a knex instance, dlock only copies the settings. It opens its own
+ * connections and never closes yours.
+ */
 export type SqlSource = KnexLike | PgPool | Mysql2Pool | SqlServer | SqliteFile;
 
-/** A provider on a server, and what a transaction needs to take a lock that excludes its holders. */
+/** A server provider, with the internals that `lockInTransaction` needs to exclude that provider's holders. */
 export interface ServerProvider {
   readonly provider: SqlProvider;
   readonly settings: Settings;
@@ -62,13 +74,23 @@ const strategies = { version: openVersion, "for-update": openForUpdate, advisory
 const opened = new WeakMap<object, ServerProvider>();
 
 /**
- * Returns a provider of locks in a database: that of a pool of `pg` or `mysql2` or of a knex, a server, or a file. Throws `LockConfigError`
- * for options that cannot work.
+ * Creates a provider that keeps locks in an SQL database. Pass a `pg` or `mysql2` pool, a knex instance, `{ url }` for
+ * a server or `{ filename }` for SQLite. Throws `LockConfigError` if the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { sqlProvider } from "@dlock/sql";
+ *
+ * const provider = sqlProvider({ url: "postgres://app@localhost/shop" }, { table: "shop_locks" });
+ * const shopLocks = await createLocks(provider);
+ * ```
  */
 export function sqlProvider(
   where: SqlSource,
   options?: SqlOptions & { readonly strategy?: "version" | undefined },
 ): VersionProvider;
+/** Creates a provider for any strategy. Only the `version` strategy supports `forceRelease`. */
 export function sqlProvider(where: SqlSource, options?: SqlOptions): SqlProvider;
 export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProvider {
   const pool = poolSource(where);
@@ -82,11 +104,12 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
     checkFields("where", where, ["url", "tls", ...passwordFields]);
     const { url, password } = takePassword(checkText("url", where.url, undefined, Number.POSITIVE_INFINITY), where);
     const named = parseUrl(url);
-    if ("filename" in named) throw new LockConfigError("url", where.url, "a server; { filename } names a file");
-    // Prisma's URLs have a schema. It means the same here as for `createLocks`.
+    if ("filename" in named)
+      throw new LockConfigError("url", where.url, "the URL of a server. For an SQLite file, pass { filename }");
+    // Prisma's URLs contain `schema`, so allow it. It means the same as in a URL for `createLocks`.
     const [other] = Object.keys(named.query).filter((name) => name !== "schema");
     if (other !== undefined) {
-      const accepted = "options not in its query, but in the second argument: sqlProvider({ url }, { table })";
+      const accepted = "a URL without dlock options. Pass them in the second argument: sqlProvider({ url }, { table })";
       throw new LockConfigError("url", other, accepted);
     }
     checkFields("options", options, [...optionFields, "emit"]);
@@ -97,13 +120,13 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
   return sqliteProvider("filename", where, options);
 }
 
-/** Returns the provider for a file. `field` is the option that named it, for errors. */
+/** Creates the provider for an SQLite file. `field` is the option that errors blame for a bad path. */
 export function sqliteProvider(field: string, file: SqliteFile, options: SqlOptions): SqlProvider {
   sqliteSettingsOf(options);
   return openFile(sourceOfFile(field, file), options);
 }
 
-/** Returns the provider for a server. */
+/** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const settings = settingsOf(options);
   const location = new TableLocation(source, settings);
@@ -115,16 +138,19 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   return provider;
 }
 
-/** Returns the parts of a provider that a user has handed in. Throws `LockConfigError` for anything else. */
+/**
+ * Looks up the internals of a provider that the user passed in. Throws `LockConfigError` if it is not a server
+ * provider.
+ */
 export function partsOf(locks: unknown): ServerProvider {
   const parts = opened.get(Object(locks) as object);
   if (parts !== undefined) return parts;
   const accepted =
-    "the provider that sqlProvider() returned for a server; for an SQLite file, the option table instead";
+    'the provider that sqlProvider() returned for a server. For an SQLite file, pass the "table" option instead';
   throw new LockConfigError("locks", locks, accepted);
 }
 
-/** Throws `LockConfigError` that says what to write, unless `where` names a file. */
+/** Checks that `where` describes a file. For common mistakes, the `LockConfigError` shows the correct call. */
 function checkFile(where: unknown): asserts where is SqliteFile {
   const named = Object(where) as object;
   if ("knex" in named) throw new LockConfigError("where", "{ knex }", "the knex itself: sqlProvider(knex, options)");
@@ -144,12 +170,12 @@ function isKnex(where: unknown): where is KnexLike {
 }
 
 function sourceOfFile(field: string, { filename, driver }: SqliteFile): FileSource {
-  // A driver may end the process over it.
+  // A NUL character in the path can make a driver crash the process.
   if (typeof filename === "string" && filename.includes("\0")) {
     throw new LockConfigError(field, filename, "a path without NUL");
   }
   if (checkText(field, filename, undefined, Number.POSITIVE_INFINITY) === ":memory:") {
-    throw new LockConfigError(field, filename, "a file: nobody else would see locks in memory");
+    throw new LockConfigError(field, filename, "a file: other processes cannot see an in-memory database");
   }
   const wanted: Driver | undefined = driver === undefined ? undefined : checkOneOf("driver", driver, drivers);
   return fileSource(field, resolve(filename), loadDriver(wanted));

@@ -1,10 +1,13 @@
 import type { Lock } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort } from "@dlock/core/adapter";
 
-/** ms that an answer of the database is waited for once the hold is lost. */
+/** How long to keep waiting for the database's reply after the lock is lost. */
 const longestSilence = 2_000;
 
-/** Ends the wait for a database that does not answer, a little after the hold was lost: until then, nobody else can have the lock. */
+/**
+ * Stops waiting for an unresponsive database shortly after the lock is lost. Until then waiting is safe, because no
+ * other client can hold the lock.
+ */
 export class AnswerWatch {
   readonly #lock: Lock;
   readonly #silence: Promise<never>;
@@ -13,12 +16,14 @@ export class AnswerWatch {
 
   constructor(lock: Lock) {
     this.#lock = lock;
-    this.#silence = new Promise((_, reject) => (this.#reject = reject));
-    // Nobody may be waiting when it rejects.
+    this.#silence = new Promise((_, reject) => {
+      this.#reject = reject;
+    });
+    // Prevent an unhandled rejection if no caller is waiting at that moment.
     this.#silence.catch(() => {});
   }
 
-  /** The database owes an answer from now on. `reason` returns the error for the case that there is none. */
+  /** Starts waiting for a reply. `reason` creates the error for the case that it never arrives. */
   isDue(reason: () => unknown): void {
     this.#stop();
     const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
@@ -29,12 +34,12 @@ export class AnswerWatch {
     };
   }
 
-  /** The database owes no answer any more. */
+  /** Stops the timeout, because no reply is outstanding. */
   came(): void {
     this.#stop();
   }
 
-  /** Settles as the promise does, or rejects with the reason for a silence that was too long. */
+  /** Settles like the promise, unless the wait for a reply times out first. */
   orSilence<Result>(promise: Promise<Result>): Promise<Result> {
     return Promise.race([promise, this.#silence]);
   }

@@ -1,9 +1,12 @@
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** True for databases of which several servers accept writes. */
+/** Caches, for each database, whether it is a multi-primary cluster. */
 const clusters = new WeakMap<object, boolean>();
 
-/** Resolves with a condition that is true on the server that a transaction runs on, if it is one of several that accept writes. */
+/**
+ * In a multi-primary cluster, resolves with an SQL condition that is true only on the transaction's node. Otherwise
+ * resolves with `undefined`.
+ */
 export async function clusterNode(trx: TransactionRunner): Promise<string | undefined> {
   const { nodes } = trx.family;
   if (nodes === undefined) return undefined;

@@ -10,27 +10,36 @@ import { firstRow } from "../families/transport/first-row.js";
 import { nestedTransaction } from "./nesting.js";
 import type { TransactionAge } from "./transaction-age.js";
 
-/** The words of databases that do not know the question, and roll nothing back in silence: Oracle before 23ai, and MongoDB by Prisma. */
+/**
+ * Matches the errors of databases that cannot run the probe and never roll back silently: Oracle before 23ai, and
+ * MongoDB through Prisma.
+ */
 const unknownQuestion = /ORA-00923|queryRaw/;
 
 /**
- * Fails if a statement of the transaction had failed, on PostgreSQL, or if the server has ended the transaction, on MariaDB. MySQL returns a second column. All
- * others take these conditions for comments. PostgreSQL gives itself away by its name for the last column.
+ * One probe for all databases. On PostgreSQL it fails if an earlier statement in the transaction failed. On MariaDB it
+ * fails if the server has ended the transaction. MySQL returns the extra column `is_mysql`. Other databases read the
+ * vendor-specific parts as comments. PostgreSQL can be recognized by the name that it gives to the last column.
  */
 const question =
   "SELECT 1 /*M! + IF(@@in_transaction = 1, 0, (SELECT 1 UNION ALL SELECT 2)) */ AS committable /*!80000 , 1 AS is_mysql */, 0";
 const unnamedInPostgres = "?column?";
-/** MariaDB's error for a condition that has two values. */
+/** MariaDB's error for a scalar subquery that returns two rows, which the probe provokes outside a transaction. */
 const tooManyRows = 1242;
 const prismaTimeout = "P2028";
 
-/** The methods by which a transaction of pg, mysql2, mariadb and TypeORM, of Drizzle and MikroORM, or of postgres.js runs a statement. */
+/**
+ * The methods that run a statement: `query` in pg, mysql2, mariadb and TypeORM, `execute` in Drizzle and MikroORM, and
+ * `unsafe` in postgres.js.
+ */
 const methods = ["query", "execute", "unsafe"] as const;
 
 /**
- * Rejects with `LockBackendError` if a statement of the transaction had failed: PostgreSQL would make a rollback of its COMMIT. So it does if the server
- * has ended the transaction, on MySQL and MariaDB. Most libraries tell of neither. Nothing is asked if it is not known how.
- * With `age`, it rejects with `LockConfigError` for a transaction of PostgreSQL that began before the call.
+ * Rejects with `LockBackendError` if COMMIT would not commit the task's work as one transaction. PostgreSQL turns
+ * COMMIT into ROLLBACK after a failed statement, and MySQL and MariaDB can end a transaction early. Most libraries
+ * report neither. The check is skipped for a library that dlock cannot run statements on.
+ *
+ * With `age`, it also rejects with `LockConfigError` if a PostgreSQL transaction began before the call.
  */
 export async function checkCommittable(trx: unknown, key: string, age?: TransactionAge): Promise<void> {
   const statements = statementsIn(Object(trx) as object);
@@ -49,28 +58,32 @@ export async function checkCommittable(trx: unknown, key: string, age?: Transact
   throw isNested ? nestedTransaction() : endedEarly(key);
 }
 
-/** Returns true if Prisma has rolled the transaction back, because it took too long. */
+/** Whether Prisma rolled the transaction back because it timed out. */
 export function isExpired(error: unknown): boolean {
   return codeOf(error) === prismaTimeout;
 }
 
-/** Returns the error for a transaction that was rolled back instead of committed. */
+/** Creates the error for a transaction that was rolled back instead of committed. */
 export function rolledBack(key: string, cause?: unknown): LockBackendError {
   const said = cause === undefined ? "" : ` (${messageOf(cause)})`;
   const message = `the transaction under "${key}" was rolled back: a statement in it had failed${said}`;
   return new LockBackendError(message, { key, noEffect: true, cause });
 }
 
-/** Returns the error for a transaction that the server has ended before its COMMIT. */
+/** Creates the error for a transaction that the server ended before its COMMIT. */
 export function endedEarly(key: string): LockBackendError {
-  const why = "after a deadlock or DDL, of which the task did not tell: what it has written since then stays";
+  const why =
+    "after a deadlock or DDL that the task did not report. The task's later writes ran outside the transaction and were not rolled back";
   return new LockBackendError(`the transaction under "${key}" was ended by the server, ${why}`, { key });
 }
 
-/** Returns what runs statements in a transaction, whatever library began it; `undefined`: it is not known how. */
+/**
+ * Adapts any supported library's transaction so that statements can be run on it. Returns `undefined` for an unknown
+ * library.
+ */
 function statementsIn(trx: object): DoubtfulTransaction | undefined {
   if (isExecutor(trx)) return trx;
-  // The dialect is not asked for.
+  // The dialect argument is arbitrary, because this check never reads it.
   if ("executeQuery" in trx) return kyselyExecutor(trx as KyselyLike, "mysql");
   if ("$queryRawUnsafe" in trx) return prismaExecutor(trx as PrismaLike, "mysql");
   if ("sequelize" in trx) {

@@ -7,8 +7,9 @@ import { driverErrorOf } from "../families/transport/error-code.js";
 import { isExpired, rolledBack } from "./commit-check.js";
 
 /**
- * Returns the error for a COMMIT that failed: the driver's own if it says that nothing was committed, as for a constraint; else a
- * `LockBackendError`, since the outcome is not known, or since a hook failed after the COMMIT.
+ * Chooses the error for a failed COMMIT. If the driver's error proves that nothing was committed, as with a constraint
+ * violation, it is returned as is. If the outcome is unknown, or a hook failed after the COMMIT, the result is a
+ * `LockBackendError`.
  */
 export function commitFailure(reason: unknown, key: string, state?: ReturnType<CommitProgress["state"]>): unknown {
   if (state === "unsent") return reason;
@@ -20,8 +21,9 @@ export function commitFailure(reason: unknown, key: string, state?: ReturnType<C
   if (isExpired(reason)) return rolledBack(key, error);
   const { noEffect } = serverFailure(error, "the database") as Partial<LockBackendError>;
   const { code, fatal } = Object(error) as { readonly code?: unknown; readonly fatal?: unknown };
-  // The driver mariadb gives a SQLSTATE to a broken connection too, as if the server had refused the COMMIT.
+  // The mariadb driver also sets a SQLSTATE on a broken connection, which would look like a rejected COMMIT. Only
+  // `fatal` tells them apart.
   if ((noEffect && fatal !== true) || String(code).startsWith("SQLITE_")) return error;
-  const message = `no answer to the COMMIT under "${key}": whether it took effect is not known`;
+  const message = `the COMMIT under "${key}" got no reply: whether it took effect is not known`;
   return new LockBackendError(message, { key, cause: error });
 }

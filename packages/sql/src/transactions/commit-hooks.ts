@@ -1,12 +1,15 @@
-/** How far a COMMIT has come. Libraries reject in the same way for a failed COMMIT and for a hook of the application that failed around it. */
+/**
+ * Tracks how far a COMMIT got. Libraries reject in the same way whether the COMMIT failed or one of the application's
+ * commit hooks did.
+ */
 export interface CommitProgress {
-  /** `unsent`: a hook before the COMMIT has failed. */
+  /** `unsent` means that a hook failed before the COMMIT was sent. */
   state(): "unsent" | "committed" | "unknown";
-  /** Leaves the objects of the library as they were. */
+  /** Restores the library's objects to their original state. */
   stop(): void;
 }
 
-/** Mostly undocumented. Tests pin each member against its library. */
+/** Most of these members are undocumented, so tests check each one against the real library. */
 interface HookedTransaction {
   /** TypeORM */
   readonly queryRunner?: { readonly broadcaster?: object };
@@ -20,12 +23,12 @@ interface HookedTransaction {
 
 type Method = (...args: unknown[]) => unknown;
 
-/** Watches the COMMIT of a transaction of TypeORM, MikroORM or Sequelize. Other libraries have no hooks. */
+/** Watches the COMMIT of a TypeORM, MikroORM or Sequelize transaction. The other libraries have no commit hooks. */
 export function watchCommit(given: unknown): CommitProgress {
   const trx = Object(given) as HookedTransaction;
   if (trx.queryRunner?.broadcaster) return watchEvents(trx.queryRunner.broadcaster, "broadcast");
   if (typeof trx.getEventManager === "function") {
-    // Forks may share their event manager, and the COMMIT of another fork says nothing about this one.
+    // Forked entity managers can share an event manager, so ignore the events of other transactions.
     const own = trx.getTransactionContext?.();
     const isOwn = (args: unknown): boolean => (Object(args) as { readonly transaction?: unknown }).transaction === own;
     return watchEvents(trx.getEventManager(), "dispatchEvent", isOwn);
@@ -34,7 +37,10 @@ export function watchCommit(given: unknown): CommitProgress {
   return { state: () => "unknown", stop: () => {} };
 }
 
-/** `method` runs the hooks of the event that its first argument names. `isOwn` gets its second argument. */
+/**
+ * Intercepts the dispatcher's `method`, which takes an event name and its arguments. `isOwn` filters events by those
+ * arguments.
+ */
 function watchEvents(
   dispatcher: object,
   method: string,
@@ -54,7 +60,10 @@ function watchEvents(
   return { state: () => state, stop };
 }
 
-/** Sequelize runs its `afterCommit` hooks after a failed COMMIT too, but then it calls `forceCleanup` instead of `cleanup`. */
+/**
+ * Sequelize runs `afterCommit` hooks even after a failed COMMIT, but in that case it calls `forceCleanup` instead of
+ * `cleanup`.
+ */
 function watchSequelize(trx: HookedTransaction): CommitProgress {
   let isClean = false;
   const stop = intercept(trx, "cleanup", (cleanup) => {
@@ -64,7 +73,7 @@ function watchSequelize(trx: HookedTransaction): CommitProgress {
   return { state: () => (isClean && trx.finished === "commit" ? "committed" : "unknown"), stop };
 }
 
-/** Puts `around` in place of an inherited method of one object. Returns a function that undoes this. */
+/** Wraps an inherited method on a single object with `around`. Returns a function that removes the wrapper. */
 function intercept(
   object: object,
   name: string,

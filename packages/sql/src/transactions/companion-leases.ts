@@ -10,20 +10,26 @@ import type { TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** Leases beside a transaction, on connections that begin as those of its knex do, without the settings of the transaction. */
+/**
+ * Leases on separate ("companion") connections next to a transaction. These connections are configured like the
+ * application's, but have none of the transaction's settings.
+ */
 export interface CompanionLeases {
   readonly provider: LeaseProvider;
-  /** Resolves with the schema of the table when the table is there; with a key, the table is asked for even if it was there. `deadline`: monotonic ms. */
+  /**
+   * Makes sure that the table exists, and resolves with its schema. With a key, it queries the table even if it was
+   * already known to exist.
+   */
   locate(deadline: number, key?: string): Promise<string>;
   close(): Promise<void>;
 }
 
-/** Returns leases in the database of a transaction, which all its transactions share. */
+/** Returns the companion leases for the transaction's database. All transactions on that database share them. */
 export function shareLeases(trx: TransactionRunner, wait: TransactionWait): SharedResource<CompanionLeases> {
   return shareResource(trx, resourceName("version", wait), () => openLeases(trx, wait));
 }
 
-/** Those of a provider that the caller handed in stay open. */
+/** Reuses the provider that the caller passed in, if possible. That provider is never closed here. */
 function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait): CompanionLeases {
   if (trx.server === undefined) {
     const provider = openFile(knexFileSource(trx), { table, schema });

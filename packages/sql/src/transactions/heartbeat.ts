@@ -3,25 +3,29 @@ import { defaultBackendTimeout, delay, monotonicNow, onAbort, withDeadline } fro
 import { abortable } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms that a transaction is idle, at most, while it waits. */
 const longestIdle = 1_000;
 
-/** Lets a transaction that waits run a statement now and then: servers end one that is idle for too long. */
+/**
+ * Runs a statement periodically in a transaction that waits for a lock, because servers end transactions that stay idle
+ * too long.
+ */
 export class Heartbeat {
   readonly #trx: TransactionRunner;
-  /** Monotonic ms. */
   #next = monotonicNow() + longestIdle;
 
   constructor(trx: TransactionRunner) {
     this.#trx = trx;
   }
 
-  /** Waits as `turn` does. Rejects if the transaction has ended. No statement is left on its way, unless the signal aborts. */
+  /**
+   * Sends heartbeats while `turn` waits. Rejects if the transaction has ended. No heartbeat is left in flight, unless
+   * the signal aborts.
+   */
   async during(turn: (signal: Signal) => Promise<void>, signal: Signal): Promise<void> {
     const done = new AbortController();
     const stop = onAbort(signal, () => done.abort());
     const waiting = turn(done.signal).finally(() => done.abort());
-    // Nobody may be waiting for it when a beat has failed.
+    // Prevent an unhandled rejection: after a failed heartbeat, this promise is never awaited.
     waiting.catch(() => {});
     try {
       while (!done.signal.aborted) {

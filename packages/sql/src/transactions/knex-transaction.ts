@@ -4,7 +4,7 @@ import { serverFamilyOf } from "../client/families.js";
 import type { ApplicationTransaction } from "./executors/knex.js";
 import { TransactionRunner } from "./transaction-runner.js";
 
-/** A transaction of knex that was begun without a scope, so that whoever began it ends it. */
+/** A knex transaction that was started without a callback, so the caller must commit it or roll it back. */
 interface OpenTransaction extends ApplicationTransaction {
   readonly client: { readonly driverName?: string | undefined };
   commit(): Promise<unknown>;
@@ -15,33 +15,39 @@ interface Begins {
   transaction(scope: undefined, config: object): Promise<OpenTransaction>;
 }
 
-/** Calls `scope` in a transaction of a knex, as other libraries do: it rolls back when `scope` rejects, and resolves when the COMMIT is confirmed. */
+/**
+ * Runs `scope` in a knex transaction with the semantics of other libraries: it rolls back if `scope` rejects, and
+ * resolves only when the server has confirmed the COMMIT.
+ */
 export async function inKnex(
   knex: unknown,
   scope: (trx: never) => Promise<void>,
   config: object | undefined,
   key: string,
 ): Promise<void> {
-  // Without a scope, knex resolves with the transaction itself.
+  // Without a callback, knex resolves with the transaction object.
   const trx = await (knex as Begins).transaction(undefined, { ...config });
   try {
     await scope(trx as never);
   } catch (error) {
-    // The error of the scope says more. Without a rollback, the server ends the transaction with its connection.
+    // Ignore a failed rollback. The scope's error is more useful, and the server ends the transaction when the
+    // connection closes.
     if (!trx.isCompleted()) await trx.rollback().catch(() => {});
     throw error;
   }
   await commit(trx, key);
 }
 
-/** As `checkCommittable`, for a transaction that `inKnex` has begun. */
+/** The equivalent of `checkCommittable` for a transaction from `runInKnexTransaction`. */
 export async function checkKnex(given: unknown, key: string): Promise<void> {
   const trx = given as OpenTransaction;
   if (trx.isCompleted()) {
     const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
-    throw new LockConfigError("trx", "ended by the task", accepted);
+    const message =
+      "The task committed or rolled back the transaction itself. Leave COMMIT and ROLLBACK to lockedTransaction.";
+    throw new LockConfigError("trx", "ended by the task", accepted, undefined, undefined, message);
   }
-  // It may be one that only its knex knows.
+  // Skip the check if the server never ends a transaction on its own, or if dlock does not know the driver.
   if (serverFamilyOf(trx.client.driverName)?.transactions.isOpen === undefined) return;
   const isOpen = await new TransactionRunner(trx).isOpen().catch((error: unknown) => {
     throw rolledBack(key, error);
@@ -49,15 +55,15 @@ export async function checkKnex(given: unknown, key: string): Promise<void> {
   if (!isOpen) throw endedEarly(key);
 }
 
-/** Resolves when the server has confirmed the COMMIT: knex's own `commit` resolves on a dead connection as well. */
+/** Resolves only when the server has confirmed the COMMIT. knex's own `commit` also resolves on a dead connection. */
 async function commit(trx: OpenTransaction, key: string): Promise<void> {
   const [ended, outcome] = await Promise.allSettled([trx.commit(), trx.executionPromise]);
   if (outcome.status === "rejected") throw outcome.reason;
-  // PostgreSQL answers this, without an error, if a statement of the transaction had failed.
+  // If a statement in the transaction failed, PostgreSQL replies to COMMIT with the tag ROLLBACK and no error.
   if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") throw rolledBack(key);
 }
 
-/** Returns the command tag of an answer of PostgreSQL. */
+/** Returns the command tag of a PostgreSQL reply. */
 function tagOf(reply: unknown): unknown {
   return (reply as { readonly response?: { readonly command?: unknown } } | undefined)?.response?.command;
 }

@@ -11,13 +11,19 @@ import { isRolledBack } from "./rollback-watch.js";
 import { RowWait } from "./row-wait.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms of the lease where several servers accept writes: the others learn only by the lease that a transaction has the lock, until its COMMIT. */
+/**
+ * The lease ttl in a multi-primary cluster. Other nodes cannot see the row lock, so until the COMMIT only the lease
+ * tells them that the lock is held.
+ */
 const clusterTtl = 10_000;
 
 /**
- * Takes an ordinary lease on another connection. The transaction then pins it: it gives the lease up, uncommitted, so that the row stays locked
- * and keeps everybody out until the transaction ends, however long the lease. To lock the row of a lease that others hold would be wrong: they
- * could not renew it, and InnoDB never lets go of it. Deadlines are monotonic ms.
+ * Acquires a lock for a transaction in two steps. First a companion connection acquires an ordinary lease. Then the
+ * transaction "pins" it: it releases the lease with an uncommitted UPDATE, whose row lock excludes all other claims
+ * until the transaction ends, regardless of the ttl.
+ *
+ * The transaction must not lock the row without having the lease. The current holder could then no longer renew, and
+ * InnoDB keeps a row lock until the transaction ends.
  */
 export class LeasePinning {
   readonly #trx: TransactionRunner;
@@ -28,13 +34,16 @@ export class LeasePinning {
   readonly #claim: LeaseClaim;
   readonly #rowWait: RowWait;
   readonly #pause = pauses();
-  /** The last attempt. It resolves with the way in which the transaction got the lock: by the lease of this claim, or without it. */
+  /**
+   * The latest attempt. Its result tells whether the transaction got the lock by pinning this claim's lease or in
+   * another way.
+   */
   #attempt: Promise<"pinned" | "without lease" | undefined> = Promise.resolve(undefined);
   #hasLookedAtPin = false;
   #hasRights = false;
-  /** Where several servers accept writes: a condition that is true on that of the transaction. */
+  /** In a multi-primary cluster, an SQL condition that is true only on the transaction's node. */
   #here: string | undefined;
-  /** The version of the row at the last look, if another transaction had locked it. */
+  /** The row's version at the last check, if another transaction had the row locked then. */
   #lockedVersion: string | undefined;
 
   constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases, ownPin: OwnPin) {
@@ -48,28 +57,27 @@ export class LeasePinning {
     this.#rowWait = new RowWait(trx, wait);
   }
 
-  /** Resolves with true if the transaction has the lock now. */
+  /** Resolves with true if the transaction now holds the lock. */
   async tryAcquire(deadline: number): Promise<boolean> {
     this.#attempt = this.#try(deadline);
     return (await this.#attempt) !== undefined;
   }
 
-  /** Resolves when another attempt may succeed, and when the signal aborts. */
+  /** Resolves when another attempt may succeed, or when the signal aborts. */
   async waitTurn(signal: Signal): Promise<void> {
     if (this.#isPinnedByOther) return;
     await Promise.race([this.#claim.waitTurn?.(signal) ?? this.#pause(signal), this.#ownPin.next(signal)]);
   }
 
-  /** Gives the claim up when the transaction does not need it any more. */
+  /** Releases the claim once the transaction no longer needs it. */
   async leave(): Promise<void> {
     const isPinned = (await this.#attempt.catch(() => undefined)) === "pinned";
     const { ended } = this.#trx;
-    // A commit frees the lock. After a rollback the lease is there again, and nobody renews it.
+    // A commit releases the lease. A rollback restores it, and it would block other claims until it expires.
     if (isPinned) await ended?.catch(() => {});
     const isTold = !isPinned || ended !== undefined;
-    if (isTold || (await isRolledBack(this.#leases.provider, this.#wait.key, this.#id, this.#ttl, this.#here)))
-    // A lease that cannot be freed now ends by itself.
-    {
+    if (isTold || (await isRolledBack(this.#leases.provider, this.#wait.key, this.#id, this.#ttl, this.#here))) {
+      // If the release fails, the lease simply expires.
       await this.#claim.release().catch(() => {});
     }
   }
@@ -84,7 +92,7 @@ export class LeasePinning {
 
   async #try(deadline: number): Promise<"pinned" | "without lease" | undefined> {
     const ownPin = this.#ownPin;
-    // Each time: an earlier look may have failed.
+    // Evaluate this on every attempt, because an earlier check of the pin may have failed.
     const mayHold = !this.#hasLookedAtPin || (ownPin.claim !== undefined && ownPin.claim !== this.#id);
     if (mayHold && (await ownPin.holds(deadline))) return "without lease";
     this.#hasLookedAtPin = true;
@@ -97,7 +105,10 @@ export class LeasePinning {
     return holds ? "without lease" : undefined;
   }
 
-  /** Waits no longer for the answer than until another call in the same transaction may have taken the lock. */
+  /**
+   * Tries the lease, but stops waiting for the reply as soon as another call in the same transaction may have acquired
+   * the lock.
+   */
   #takeLease(deadline: number): Promise<FencingToken | undefined> {
     const answer = this.#claim.tryAcquire(deadline);
     const over = new AbortController();
@@ -105,20 +116,21 @@ export class LeasePinning {
       while (!this.#isPinnedByOther && !over.signal.aborted) await this.#ownPin.next(over.signal);
       return undefined;
     };
-    // Nobody may be waiting for it any more. The release of the claim undoes what it took.
+    // The reply may go unobserved. That is safe, because releasing the claim undoes whatever it acquired.
     answer.catch(() => {});
     return Promise.race([answer, elsewhere()]).finally(() => over.abort());
   }
 
-  /** Pins the lease. If it has ended before, takes it again for as long as it is free. */
+  /** Pins the lease. If the lease expired first, acquires it again and retries for as long as it is free. */
   async #pinLease(token: FencingToken, schema: string, deadline: number): Promise<boolean> {
     if (isOver(this.#wait, deadline)) return false;
     const pinning = this.#pinOnce(schema, deadline);
-    if (await (this.#trx.family.soleWriter === undefined ? this.#keptAlive(pinning, deadline) : pinning)) return true;
+    const isPinned = await (this.#trx.family.soleWriter === undefined ? this.#keptAlive(pinning, deadline) : pinning);
+    if (isPinned) return true;
     if (isOver(this.#wait, deadline)) return false;
     this.#ownPin.claim = undefined;
     const next = await this.#claim.tryAcquire(deadline);
-    // The row is as it was, and yet the transaction does not find it.
+    // The lease had not expired, yet the transaction could not see it, so its snapshot must be too old.
     if (next === token) throw tooLate(this.#wait.key);
     return next !== undefined && this.#pinLease(next, schema, deadline);
   }
@@ -127,17 +139,18 @@ export class LeasePinning {
     this.#here = await clusterNode(this.#trx);
     if (this.#here !== undefined) await this.#claim.renew(clusterTtl);
     if (isOver(this.#wait, deadline)) return false;
-    // Before the statement is sent: if its answer comes too late, the next call must not have the transaction wait for itself.
+    // Record the pin before sending it. If the reply is late, the next call must not make the transaction wait for
+    // itself.
     this.#ownPin.claim = this.#id;
-    // Not before the lease is taken: above READ COMMITTED the transaction goes on seeing what its first statement saw.
+    // Check permissions only after the lease is acquired: above READ COMMITTED, the first statement fixes the snapshot.
     if (!this.#hasRights) await this.#trx.checkRights(schema, this.#wait.table, this.#wait.key);
     this.#hasRights = true;
     return this.#ownPin.pin(schema, this.#id);
   }
 
   /**
-   * Renews the lease until the transaction has pinned it, or until the wait is over. The connection of the transaction may be busy for longer
-   * than the lease lasts, and the update would then lock the row of the next holder.
+   * Renews the lease until the transaction has pinned it or the wait is over. The transaction's connection may be busy
+   * for longer than the ttl, and the UPDATE would then lock the next holder's row.
    */
   #keptAlive(pinning: Promise<boolean>, deadline: number): Promise<boolean> {
     const over = new AbortController();
@@ -145,7 +158,7 @@ export class LeasePinning {
       while (!isOver(this.#wait, deadline)) {
         await delay(pinTtl / 4, { background: true, signal: over.signal });
         if (over.signal.aborted) return;
-        // The next one may succeed; without any, the lease ends as it would without this.
+        // Ignore a failure, because the next renewal may succeed. If none does, the lease just expires.
         await this.#claim.renew(this.#ttl).catch(() => {});
       }
     };
@@ -153,7 +166,10 @@ export class LeasePinning {
     return pinning.finally(() => over.abort());
   }
 
-  /** Resolves with true if a transaction has the lock, and had it at the last look: the lease is over, and its row locked. */
+  /**
+   * Whether the same transaction held the lock at this check and at the previous one. The sign of that is a free lease
+   * whose row is locked.
+   */
   async #isRowLocked(deadline: number): Promise<boolean> {
     const { provider } = this.#leases;
     const { key } = this.#wait;
@@ -175,13 +191,14 @@ WHERE ${family.quote("key")} = ? AND ${family.rowWait?.hasEnded}`;
     const count = await this.#rowWait.run(sql, [waited + this.#id, family.stored(key)]);
     if (count === 1) return true;
     this.#ownPin.claim = undefined;
-    // InnoDB keeps the row locked: its new holder could not renew the lease.
+    // Another claim got the lease first. InnoDB keeps the row locked anyway, so that holder cannot renew until this
+    // transaction rolls back.
     if (count === 0) throw overtaken(key);
     return false;
   }
 }
 
 function overtaken(key: string): LockBackendError {
-  const message = `somebody else took "${key}" while this transaction waited for its row: roll it back and repeat it`;
+  const message = `another client acquired "${key}" while this transaction waited for its row. Roll the transaction back and retry it`;
   return new LockBackendError(message, { key });
 }

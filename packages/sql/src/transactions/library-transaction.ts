@@ -7,9 +7,9 @@ import type { Begin } from "./scoped-transaction.js";
 import { transactionMode } from "./transaction-mode.js";
 import { beginByWrapper, type TransactionWrapper } from "./wrapper-transaction.js";
 
-/** How transactions begin on the `database` of `lockedTransaction`. */
+/** Describes how to begin a transaction on the `database` argument of `lockedTransaction`. */
 export interface Library {
-  /** `wrapper`: code of the application, which may do something else than begin a transaction. */
+  /** A `wrapper` is application code, which might not really begin a new transaction. */
   readonly kind: "knex" | "library" | "wrapper";
   readonly begin: Begin<unknown>;
 }
@@ -40,10 +40,14 @@ interface PostgresJs {
   begin(mode: string, scope: Scope): Promise<void>;
 }
 
-/** Recognizes a library by its methods. Throws `LockConfigError` for a transaction, an unknown object, and options that would have no effect. */
+/**
+ * Detects the library from the object's methods. Throws `LockConfigError` for an open transaction, an unknown object,
+ * or options that would be ignored.
+ */
 export function libraryOf(given: unknown, options: object | undefined, key: string): Library {
   if (options === undefined || typeof options === "object") return recognize(given, options, key);
-  // In JavaScript, a wrapper may take other values, such as TypeORM's "SERIALIZABLE". Only its parameters tell whether it reads those.
+  // In plain JavaScript, a wrapper may take options that are not an object, such as TypeORM's "SERIALIZABLE". Those
+  // cannot be proxied, so only its parameter count shows whether it reads them.
   const wrapper = given as TransactionWrapper;
   if (recognize(given, undefined, key).kind === "wrapper" && wrapper.transaction.length >= 2) {
     return { kind: "wrapper", begin: (scope) => wrapper.transaction(scope, options) };
@@ -62,7 +66,7 @@ function recognize(given: unknown, options: object | undefined, key: string): Li
     if (options !== undefined) checkFields("transaction", options, ["isolationLevel", "readOnly"]);
     return { kind: "knex", begin: (scope) => inKnex(given, scope, options, key) };
   }
-  // It has `rollback` outside of a transaction too.
+  // Test for MikroORM first, because its entity manager has `rollback` even outside a transaction.
   if (has("transactional", "isInTransaction")) return library(beginOnMikroOrm(given as MikroOrmManager, options));
   if (database["isTransaction"] || has("rollback") || has("savepoint", "unsafe")) throw nestedTransaction();
   if (has("transaction")) return byTransactionMethod(given, has, options);
@@ -73,13 +77,13 @@ function recognize(given: unknown, options: object | undefined, key: string): Li
   if (has("$queryRawUnsafe")) throw nestedTransaction();
   if (has("begin", "unsafe")) {
     const mode = transactionMode(options);
-    // postgres.js removes commas, which PostgreSQL does not need.
+    // postgres.js strips the commas from the mode, which is fine because PostgreSQL does not need them.
     return library((scope) => (given as PostgresJs).begin(mode, scope));
   }
   if (has("connect") && "totalCount" in database) {
     return library(beginOnPg(given as PgTransactionPool, transactionMode(options)));
   }
-  // A pool with callbacks has `promise` in mysql2, and a parameter in mariadb.
+  // Exclude callback pools: in mysql2 they have `promise`, and in mariadb their `getConnection` takes a parameter.
   if (has("getConnection", "query") && !has("promise") && (given as MysqlTransactionPool).getConnection.length === 0) {
     return library(beginOnMysql(given as MysqlTransactionPool, transactionMode(options)));
   }
@@ -129,7 +133,7 @@ function beginOnTypeorm(source: OptionsFirst, options: { readonly isolationLevel
 function beginOnMikroOrm(em: MikroOrmManager, options: { readonly propagation?: string } = {}): Begin<unknown> {
   return (scope) => {
     if (em.isInTransaction() && options.propagation !== "requires_new") throw nestedTransaction();
-    // Without `clear`, the task would get entities from the identity map, as they were before the lock was taken.
+    // Without `clear`, the identity map would give the task stale entities from before the lock was acquired.
     return em.transactional(scope, { clear: true, ...options });
   };
 }

@@ -9,30 +9,34 @@ import {
   withDeadline,
 } from "@dlock/core/adapter";
 
-/** The lock that a transaction wants, and how long it waits. */
+/** The lock that a transaction requests, and how long it waits for it. */
 export interface TransactionWait {
   readonly key: string;
   readonly table: string;
   readonly schema: string | undefined;
-  /** ms; 0: one try. */
+  /** In milliseconds. 0 means a single attempt. */
   readonly waitTimeout: number;
-  /** Monotonic ms at which the wait is over; infinite also for a single try, which may take as long as it takes. */
+  /** When the wait times out. It is infinite for a single attempt, which only the attempt timeout limits. */
   readonly end: number;
   readonly signal: Signal | undefined;
 }
 
-/** ms that one try may take, and for which a failing database is tried again, as in core. */
+/** Limits one attempt, and also how long a failing database is retried, as in core. */
 const attemptTimeout = defaultBackendTimeout;
-/** ms without an answer, after which nobody can say that the lock was held. */
+/**
+ * If the database was failing for this long when the wait ended, report that error: `LockTimeoutError` would wrongly
+ * claim that the lock was held.
+ */
 const longestSilence = 1_000;
-/** ms for which the answer to a statement is waited for that was sent in time: the transaction may have the lock. */
+/** Extra time for the reply to a statement that was sent before the deadline, because it may have acquired the lock. */
 const lateAnswer = 1_000;
-/** ms between two tries, at most. */
 const longestPause = 100;
 
 /**
- * Calls `attempt` until it resolves with true; it sends nothing after its deadline (monotonic ms). `turn` resolves when another try may succeed, and when its signal aborts. Rejects with
- * `LockTimeoutError` when the time is over, and with the reason of the signal.
+ * Calls `attempt` until it resolves with true. `attempt` must send nothing after its deadline. Between attempts it
+ * awaits `turn`, which must resolve when another attempt may succeed or when its signal aborts.
+ *
+ * Rejects with `LockTimeoutError` when the wait times out, and with the signal's reason when it aborts.
  */
 export async function tryUntilTaken(
   { key, waitTimeout, end, signal }: TransactionWait,
@@ -74,7 +78,7 @@ export async function tryUntilTaken(
   }
 }
 
-/** Settles as the promise does, or resolves with `undefined` when the signal aborts. */
+/** Settles like the promise, or resolves with `undefined` if the signal aborts first. */
 export function abortable<Value>(promise: Promise<Value>, signal: Signal | undefined): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     const stop = signal && onAbort(signal, () => resolve(undefined));
@@ -82,18 +86,25 @@ export function abortable<Value>(promise: Promise<Value>, signal: Signal | undef
   });
 }
 
-/** True if nothing may be sent in the transaction any more: its connection may have another one by now. `deadline`: monotonic ms. */
+/**
+ * Whether the call was aborted or timed out. Nothing may be sent after that, because the connection may already be in
+ * another transaction.
+ */
 export function isOver({ signal }: TransactionWait, deadline: number): boolean {
   return signal?.aborted === true || monotonicNow() >= deadline;
 }
 
-/** Returns the error for a database that did not answer in time. */
+/** Creates the error for a database that did not reply in time. */
 export function unanswered(key: string): LockBackendError {
-  return new LockBackendError(`no answer about "${key}"`, { key, retryable: true });
+  return new LockBackendError(`the database did not reply to the request for "${key}"`, { key, retryable: true });
 }
 
-/** Returns a `turn` for `tryUntilTaken` that is a pause, ever longer. */
+/** Returns a `turn` function for `retryUntilAcquired` that waits with exponential backoff. */
 export function pauses(): (signal: Signal) => Promise<void> {
   let turns = 0;
-  return (signal) => delay(backoff(turns++, longestPause), { background: false, signal });
+  return (signal) => {
+    const delayMs = backoff(turns, longestPause);
+    turns += 1;
+    return delay(delayMs, { background: false, signal });
+  };
 }

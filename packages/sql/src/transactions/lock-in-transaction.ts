@@ -7,7 +7,7 @@ import type { SqlProvider } from "../lock/strategy/sql-provider.js";
 import { partsOf } from "../lock/sql-provider.js";
 import { checkTable } from "../families/tables/table-name.js";
 import type { TransactionWait } from "./lock-attempts.js";
-import { type ApplicationTransaction, noTransaction } from "./executors/knex.js";
+import { type ApplicationTransaction, noOpenTransactionError } from "./executors/knex.js";
 import { shareLeases } from "./companion-leases.js";
 import { whileWaiting } from "./waiting-transactions.js";
 import { lockAdvisory } from "./own-lock.js";
@@ -17,36 +17,57 @@ import { TransactionRunner } from "./transaction-runner.js";
 
 /** The options of `lockInTransaction`. */
 export interface TransactionLockOptions {
-  /** ms to wait; 0: one try. Default: for ever. */
+  /** How long to wait for the lock, in milliseconds. 0 makes a single attempt. Default: no limit. */
   readonly waitTimeout?: number | undefined;
   /**
-   * Aborts the wait: the call rejects with the reason of the signal. Roll the transaction back then: on PostgreSQL it may still get the lock, and would
-   * keep it until it ends.
+   * Aborts the wait, and the call rejects with the signal's reason. Roll the transaction back afterwards: on PostgreSQL
+   * it may still get the lock, and would hold it until the transaction ends.
    */
   readonly signal?: Signal | undefined;
   /**
-   * The provider whose holders are excluded: its strategy, table and schema count. dlock uses its connections for what must not wait for the
-   * transaction. Only a knex needs none, and the strategy `advisory`.
+   * The provider whose holders this lock must exclude. dlock uses its strategy, table and schema, and its connections
+   * for statements that must run outside the transaction. It is required unless the transaction comes from knex or the
+   * strategy is `advisory`.
    */
   readonly locks?: SqlProvider | undefined;
-  /** The strategy of the provider whose holders are excluded. Default `version`. Not together with `locks`, like the next two. */
+  /**
+   * The strategy of the provider whose holders this lock must exclude. Default: `version`. Cannot be combined with
+   * `locks`.
+   */
   readonly strategy?: Strategy | undefined;
-  /** The table of that provider. Default `dlock_leases`. */
+  /** That provider's table. Default: `dlock_leases`. Cannot be combined with `locks`. */
   readonly table?: string | undefined;
-  /** The schema of that table. Default: the one that a provider with the same knex finds, whatever the transaction has set. */
+  /**
+   * The table's schema. Default: the schema that a provider on the same knex would use, regardless of the transaction's
+   * own settings. Cannot be combined with `locks`.
+   */
   readonly schema?: string | undefined;
 }
 
 type Take = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
 const takes: Readonly<Record<Strategy, Take>> = { version: lockLease, "for-update": lockRow, advisory: lockAdvisory };
 
-/** The keys that each transaction has locked. */
+/** The keys that each transaction has locked, for the message of a deadlock error. */
 const lockedKeys = new WeakMap<object, Set<string>>();
 
 /**
- * Takes the lock in the application's own transaction, whose commit or rollback gives it up. It excludes every holder of the key under the
- * same strategy and table. When it is not free in time, it rejects with `LockTimeoutError` and leaves the transaction as it was. When the transaction
- * waited for itself, the server has rolled it back, and the `LockBackendError` names the keys.
+ * Acquires a lock inside your own transaction. The lock is released when the transaction commits or rolls back. It
+ * excludes every other holder of the key that uses the same strategy and table.
+ *
+ * If the wait times out, the call rejects with `LockTimeoutError` and the transaction stays usable. After a deadlock
+ * the server has rolled the transaction back, and the call rejects with a `LockBackendError` that names the keys.
+ *
+ * @example
+ * ```ts
+ * import { lockInTransaction } from "@dlock/sql";
+ * import knex from "knex";
+ *
+ * const db = knex({ client: "pg", connection: "postgres://app@localhost/shop" });
+ * await db.transaction(async (trx) => {
+ *   await lockInTransaction(trx, "account:7", { waitTimeout: 5_000 });
+ *   await trx("account").where({ id: 7 }).decrement("balance", 10);
+ * });
+ * ```
  */
 export async function lockInTransaction(
   trx: ApplicationTransaction | SqlExecutor,
@@ -56,10 +77,10 @@ export async function lockInTransaction(
   checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema"]);
   const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...named } = options;
   const parts = locks === undefined ? undefined : partsOf(locks);
-  // They are those of the provider.
+  // The provider already determines the strategy, table and schema.
   if (parts !== undefined) checkFields("options beside locks", named, []);
   const { strategy = "version", table = defaultTable, schema } = parts?.settings ?? named;
-  // It may have begun since the executor was used last.
+  // A transaction may have begun since the executor was last used.
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
   checkOneOf("strategy", strategy, runner.family.strategies);
@@ -78,11 +99,11 @@ export async function lockInTransaction(
     throw runner.isDeadlocked ? deadlock(key, [...locked], error) : error;
   }
   locked.add(key);
-  // What was locked is free already.
-  if (!(await runner.isOpen())) throw noTransaction("no transaction");
+  // If the transaction has ended in the meantime, the lock is already free again.
+  if (!(await runner.isOpen())) throw noOpenTransactionError();
 }
 
-/** Resolves with the holders of the lock; with `undefined` where no provider is known that could tell. */
+/** Resolves with the lock's holders, or with `undefined` if there is no provider that could report them. */
 async function holdersOf(
   trx: TransactionRunner,
   wait: TransactionWait,
@@ -94,9 +115,9 @@ async function holdersOf(
   return value.provider.inspect(wait.key).finally(release);
 }
 
-/** Returns the error for a transaction that waited for itself, so that the server has rolled it back. */
+/** Creates the error for a transaction that the server rolled back to break a deadlock. */
 function deadlock(key: string, locked: readonly string[], cause: unknown): LockBackendError {
   const has = locked.length === 0 ? "" : ` has ${locked.map((one) => `"${one}"`).join(", ")} and`;
-  const message = `a deadlock: this transaction${has} waited for "${key}", whose holder waited for this transaction; the server has rolled this one back. Repeat it, and take locks in the same order everywhere`;
+  const message = `a deadlock: this transaction${has} waited for "${key}", whose holder waited for this transaction; the server has rolled this transaction back. Retry it, and acquire locks in the same order everywhere`;
   return new LockBackendError(message, { key, noEffect: true, cause });
 }

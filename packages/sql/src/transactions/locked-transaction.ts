@@ -7,36 +7,50 @@ import { workInScope } from "./scoped-transaction.js";
 import { TransactionAge } from "./transaction-age.js";
 import type { TransactionLibrary, TransactionOf } from "./transaction-of.js";
 
-/** The options of `lockedTransaction`: those of the lock, and of the transaction. */
+/** The options of `lockedTransaction`: the usual acquire options, plus options for the transaction. */
 export interface LockedTransactionOptions extends AcquireOptions {
-  /** ms of the hold that have to be left when COMMIT is sent; default a quarter of the ttl, at most 1 000. */
+  /**
+   * How many milliseconds the lock must still be valid for when COMMIT is sent. Default: a quarter of the ttl, at most
+   * 1,000.
+   */
   readonly margin?: number | undefined;
-  /** The options of the transaction, as the library has them, such as `{ isolationLevel: "serializable" }`. */
+  /** Transaction options in your library's own format, such as `{ isolationLevel: "serializable" }`. */
   readonly transaction?: object | undefined;
 }
 
 /**
- * A knex, a database of Drizzle, or two lines for another library: `{ transaction: (scope, options) => db.run(scope, options) }` begins a
- * transaction, calls `scope`, commits when that resolves and rolls back when it rejects, and tells of both.
+ * A knex instance, a Drizzle database, or a small wrapper for another library, such as `{ transaction: (scope, options)
+ * => db.run(scope, options) }`.
+ *
+ * The method must begin a transaction and call `scope`. It must commit if `scope` resolves, roll back if it rejects,
+ * and settle only afterwards, with the outcome.
  */
 export interface TransactionalDatabase<Transaction> {
   transaction<Result>(scope: (trx: Transaction) => Promise<Result>, config?: object): Promise<Result>;
   readonly isTransaction?: boolean | undefined;
 }
 
-/** Does the work under the lock, in the transaction. It must leave COMMIT and ROLLBACK to `lockedTransaction`. */
+/** The work to do while the lock is held and the transaction is open. It must not commit or roll back itself. */
 export type LockedTask<Transaction, Result> = (trx: Transaction, lock: Lock) => Result | PromiseLike<Result>;
 
 /**
- * Takes the lock, then begins a transaction, and commits it only while the hold is certain, with a margin. Else it rolls back
- * and rejects with `LockLostError`, which has a `result` only if the hold was lost during a COMMIT that succeeded.
- * A COMMIT without an answer is a `LockBackendError`: nobody knows. It refuses to run inside an open transaction, whose COMMIT would come after
- * the release.
+ * Acquires the lock, begins a transaction and runs the task. It commits only if the lock is certain to be held for at
+ * least `margin` more milliseconds. Otherwise it rolls back and rejects with `LockLostError`. That error has a `result`
+ * only if the lock was lost during a COMMIT that succeeded.
+ *
+ * If the COMMIT gets no reply, the outcome is unknown and the call rejects with `LockBackendError`. The call refuses to
+ * run inside an open transaction, because the outer COMMIT would come after the lock is released.
  *
  * @example
+ * ```ts
+ * import { lockedTransaction } from "@dlock/sql";
+ * import pg from "pg";
+ *
+ * const pool = new pg.Pool();
  * await lockedTransaction(locks, pool, "account:7", async (client) => {
  *   await client.query("UPDATE account SET balance = balance - 10 WHERE id = 7");
  * });
+ * ```
  */
 export function lockedTransaction<Library extends TransactionLibrary, Result>(
   locks: Locks,
@@ -44,6 +58,7 @@ export function lockedTransaction<Library extends TransactionLibrary, Result>(
   key: string,
   task: LockedTask<TransactionOf<Library>, Result>,
 ): Promise<Result>;
+/** Runs the task in a transaction under the lock, with options, and commits only while the lock is certainly held. */
 export function lockedTransaction<Library extends TransactionLibrary, Result>(
   locks: Locks,
   database: Library,
@@ -51,12 +66,20 @@ export function lockedTransaction<Library extends TransactionLibrary, Result>(
   options: LockedTransactionOptions | undefined,
   task: LockedTask<TransactionOf<Library>, Result>,
 ): Promise<Result>;
+/**
+ * Runs the task under the lock in a transaction of knex, Drizzle or a wrapper, and commits only while the lock is
+ * certainly held.
+ */
 export function lockedTransaction<Transaction, Result>(
   locks: Locks,
   database: TransactionalDatabase<Transaction>,
   key: string,
   task: LockedTask<Transaction, Result>,
 ): Promise<Result>;
+/**
+ * Runs the task under the lock in a transaction of knex, Drizzle or a wrapper, with options, and commits only while the
+ * lock is certainly held.
+ */
 export function lockedTransaction<Transaction, Result>(
   locks: Locks,
   database: TransactionalDatabase<Transaction>,
@@ -79,9 +102,9 @@ export async function lockedTransaction<Result>(
     const answer = new AnswerWatch(lock);
     const lost = (why: string) => () => new LockLostError(key, `was lost ${why}`);
     const work = async (trx: unknown, isOver: () => void) => {
-      // Some functions repeat the work.
+      // Some transaction functions retry the work, so the previous run may have left the timeout armed.
       answer.came();
-      // It may have waited long for a connection.
+      // The lock may have been lost while the transaction waited for a connection.
       lock.throwIfLost();
       let result: Result;
       try {
@@ -95,7 +118,7 @@ export async function lockedTransaction<Result>(
       isOver();
       await (kind === "knex" ? checkKnex(trx, key) : checkCommittable(trx, key, age));
       lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
-      answer.isDue(lost("during a COMMIT without an answer: whether it took effect is not known"));
+      answer.isDue(lost("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
     };
     await age?.beforeBegin();
@@ -103,7 +126,10 @@ export async function lockedTransaction<Result>(
   });
 }
 
-/** MikroORM would write its unit of work after the scope has returned, which is after the last check of the hold. */
+/**
+ * Flushes MikroORM's unit of work now. MikroORM would flush it after the scope returns, which is after the last check
+ * of the lock.
+ */
 async function flush(trx: unknown): Promise<void> {
   const em = Object(trx) as { readonly getUnitOfWork?: unknown; flush(): Promise<void> };
   if (typeof em.getUnitOfWork === "function") await em.flush();

@@ -2,17 +2,17 @@ import { LockConfigError } from "@dlock/core";
 import type { ApplicationTransaction } from "./executors/knex.js";
 import { outermostOf } from "./executors/knex-outermost.js";
 
-/** What a library knows about the transaction that it has handed to the scope. */
+/** What a library knows about the transaction that it passed to the scope. */
 interface Nesting {
   readonly isSavepoint: boolean;
-  /** Returns true if the transaction is certainly still open. */
+  /** Returns true only if the transaction is definitely still open. */
   isOpen(): boolean;
 }
 
 /** Where Prisma 7 keeps the transaction and its open savepoints. */
 const prismaScope = Symbol.for("prisma.client.transaction.scope_context");
 
-/** Mostly undocumented. Tests pin each member against its library. */
+/** Most of these members are undocumented, so tests check each one against the real library. */
 interface KnownTransaction {
   /** TypeORM */
   readonly queryRunner?: { readonly transactionDepth?: number; readonly isTransactionActive?: boolean };
@@ -30,7 +30,10 @@ interface KnownTransaction {
   readonly [prismaScope]?: { readonly scopeState?: { readonly stack?: readonly unknown[] } };
 }
 
-/** Returns what the library of a transaction knows, which works on every server and through every wrapper. */
+/**
+ * Reads the nesting state from the library's own transaction object. This works on every server and through any
+ * wrapper.
+ */
 export function nestingOf(given: unknown): Nesting {
   const trx = Object(given) as KnownTransaction;
   const { queryRunner, [prismaScope]: scope } = trx;
@@ -51,9 +54,10 @@ export function nestingOf(given: unknown): Nesting {
   return { isSavepoint: (trx.nestedIndex ?? 0) > 0, isOpen: () => false };
 }
 
-/** Returns the error for a transaction that is a part of another one. */
+/** Creates the error for a transaction that is nested inside another one. */
 export function nestedTransaction(): LockConfigError {
-  const accepted =
-    "the database or pool it belongs to: a savepoint commits nothing, so the lock would be released before the COMMIT. Call lockedTransaction outside of the open transaction, or lockInTransaction inside it";
-  return new LockConfigError("database", "a transaction", accepted);
+  const accepted = "the database or pool that the transaction belongs to";
+  const message =
+    "lockedTransaction cannot run inside an open transaction: a savepoint commits nothing, so the lock would be released before the COMMIT. Call lockedTransaction outside the transaction, or lockInTransaction inside it.";
+  return new LockConfigError("database", "a transaction", accepted, undefined, undefined, message);
 }

@@ -6,13 +6,19 @@ import { corruptRow } from "../families/tables/corrupt-row.js";
 import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms of the first wait in the server. Each lasts twice as long as the one before: a call that is given up leaves one behind. */
+/**
+ * The length of the first wait on the server. It starts short and doubles, because an aborted call leaves its current
+ * wait running.
+ */
 const firstWait = 200;
 
 /**
- * Takes a lock on the transaction's own connection, where it also waits: an application may have no other one left. Resolves with false where the lock
- * has to be taken in another way: `find` (by a deadline, monotonic ms) resolved with none, the server cannot wait for the transaction, or readers have
- * the lock, who have to hear of whoever waits.
+ * Acquires a lock directly on the transaction's connection, and also waits there, because the application may have no
+ * other connection left.
+ *
+ * Resolves with false if the caller must acquire the lock in another way. That happens if `find` returns no lock, if
+ * the server cannot wait on behalf of the transaction, or if readers hold the lock and need to be told that a writer is
+ * waiting.
  */
 export async function takeOwnLock(
   trx: TransactionRunner,
@@ -28,7 +34,7 @@ export async function takeOwnLock(
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
     const { take, names, prepare, wait: waiting } = lock;
-    // Nothing may be sent once the call is over: the connection may have another transaction by then.
+    // Send nothing after an abort, because the connection may already be in another transaction.
     const isTaken = async () => !signal?.aborted && (await trx.count(take, names)) > 0;
     if (await isTaken()) return true;
     const rest = waitTimeout === 0 ? 1 : Math.ceil(deadline - monotonicNow());
@@ -48,7 +54,10 @@ export async function takeOwnLock(
   return isPossible;
 }
 
-/** Takes a lock that can be had in no other way than on the transaction's own connection: where the server cannot wait, it asks again and again. */
+/**
+ * Acquires a lock that only the transaction's own connection can take. If the server cannot wait for it, this falls
+ * back to polling.
+ */
 export async function lockOnOwn(
   trx: TransactionRunner,
   wait: TransactionWait,
@@ -57,19 +66,29 @@ export async function lockOnOwn(
   let lock: OwnLock | undefined;
   const check = async (deadline: number) => {
     const level = await trx.strictIsolation();
-    if (level === undefined) return (lock = await find(deadline));
-    throw new LockConfigError("trx", level, "a transaction at READ COMMITTED, as this strategy waits inside of it");
+    if (level !== undefined) {
+      throw new LockConfigError(
+        "trx",
+        level,
+        "a transaction at READ COMMITTED, because this strategy waits inside the transaction",
+      );
+    }
+    lock = await find(deadline);
+    return lock;
   };
   if (await takeOwnLock(trx, wait, check)) return;
   await tryUntilTaken(wait, async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0, pauses());
 }
 
-/** The strategy `advisory` in a transaction: the lock that its holders take, taken until the transaction ends. */
+/**
+ * Implements the `advisory` strategy in a transaction. It takes the same advisory lock as the provider, but with
+ * transaction scope.
+ */
 export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { own } = trx.family;
   const id = trx.server?.advisoryLocks.idOf(wait.table, wait.key);
   if (own !== undefined && id !== undefined) return lockOnOwn(trx, wait, async () => own.number(id));
   const accepted =
-    "another one: MySQL and MariaDB free what GET_LOCK took with the connection, not with the transaction";
+    "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
   throw new LockConfigError("strategy", "advisory", accepted, wait.key);
 }

@@ -4,30 +4,36 @@ import type { CompanionLeases } from "./companion-leases.js";
 import { isOver, type TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms in which the transaction has to pin its lease. For as long, nobody can have a lock that a dead transaction had pinned. */
+/**
+ * The ttl of the lease, within which the transaction must pin it. It also bounds how long a crashed transaction blocks
+ * the lock.
+ */
 export const pinTtl = 2_000;
-/** With this begins what stands for the claim of a transaction that has waited for the row: it had no lease. */
+/** Prefixes the claim id of a transaction that got the lock by waiting for the row, and so never had a lease. */
 export const waited = "row/";
 
-/** The pins of one transaction. */
+/** The leases that one transaction has pinned. */
 interface Pins {
-  /** The last claim of each lease that it has pinned, or is about to pin. */
+  /** For each lease, the last claim that pinned it or is about to. */
   readonly claims: Map<string, string>;
-  /** Aborts when there is a further one. */
+  /** Aborts when another pin is added. */
   added: AbortController;
 }
 
 const pins = new WeakMap<object, Pins>();
 
-/** The pin that a transaction has on one lease, by this call or by another. A transaction that has pinned the lease must not wait for itself. */
+/**
+ * Tracks a transaction's pin on one lease (see `LeasePinning`), across all calls in that transaction. Without this, a
+ * second call for the same key would wait for its own transaction.
+ */
 export class OwnPin {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
   readonly #leases: CompanionLeases;
   readonly #pins: Pins;
-  /** The name of the lease among the pins; known once `holds` has found the schema. */
+  /** The lease's key in `Pins.claims`. It is set once `isHeld` has found the schema. */
   #name = "";
-  /** The claim that `holds` looked at last. */
+  /** The claim that `isHeld` checked last. */
   #seen: string | undefined;
 
   constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases) {
@@ -38,62 +44,68 @@ export class OwnPin {
     pins.set(trx.outermost, this.#pins);
   }
 
-  /** True if the transaction has pinned any lease, also that of another key. */
+  /** Whether the transaction has pinned a lease for any key. */
   get hasAny(): boolean {
     return this.#pins.claims.size > 0;
   }
 
-  /** The claim that has pinned the lease last, or is about to. */
+  /** The claim that pinned this lease last, or is about to. */
   get claim(): string | undefined {
     return this.#pins.claims.get(this.#name);
   }
 
   set claim(claim: string | undefined) {
     const { claims, added } = this.#pins;
-    if (claim === undefined) claims.delete(this.#name);
-    else {
+    if (claim === undefined) {
+      claims.delete(this.#name);
+    } else {
       claims.set(this.#name, claim);
       this.#pins.added = new AbortController();
       added.abort();
     }
   }
 
-  /** True if another call in the transaction than the one with this claim may have taken the lock since `holds` looked. */
+  /** Whether a different call in this transaction may have acquired the lock since the last `isHeld` check. */
   isNewTo(own: string): boolean {
     const { claim } = this;
     return claim !== undefined && claim !== own && claim !== this.#seen;
   }
 
-  /** Resolves when the transaction pins a further lease, or when the signal aborts. */
+  /** Resolves when the transaction pins another lease, or when the signal aborts. */
   next(signal: Signal): Promise<void> {
     return withAnySignal([signal, this.#pins.added.signal], (any) => new Promise((resolve) => onAbort(any, resolve)));
   }
 
-  /** Resolves with true if the transaction has the lock already. It asks, because a savepoint that was rolled back has undone its pins. */
+  /**
+   * Whether the transaction already holds the lock. This queries the database, because rolling back to a savepoint
+   * undoes pins.
+   */
   async holds(deadline: number): Promise<boolean> {
     const { key, table } = this.#wait;
     const { family } = this.#trx;
     const schema = await this.#leases.locate(deadline);
     this.#name = JSON.stringify([schema, table, key]);
-    const before = (this.#seen = this.claim);
+    const before = this.claim;
+    this.#seen = before;
     if (before === undefined) return false;
-    // Some libraries do not tell one transaction from the next, so the lease may be somebody else's by now. InnoDB would lock his row all the same.
+    // Some libraries use the same object for consecutive transactions, so the lease may have a new holder by now. Check
+    // from outside first, because InnoDB would lock that holder's row even if it does not match.
     const isKnown = family.soleWriter !== undefined || before.startsWith(waited);
     if (!isKnown && (await this.#leases.provider.last(key, deadline))?.claim !== before) return false;
     if (isOver(this.#wait, deadline)) return false;
     await this.#trx.checkRights(schema, table, key);
     if (family.soleWriter !== undefined) return this.pin(schema, before);
-    // An update would wait for that other holder.
+    // Use SKIP LOCKED, because an UPDATE would block if another transaction has the row.
     const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)} WHERE ${this.#pinnable} FOR UPDATE SKIP LOCKED`;
     const isOurs = await this.#finds(sql, [family.stored(key), before, before]);
-    // Whatever it counts: some connections do not count a row that the update leaves as it is.
+    // Ignore the result: some connections do not count a row that an UPDATE leaves unchanged.
     if (isOurs) await this.pin(schema, before);
     return isOurs;
   }
 
   /**
-   * Gives the lease up in the transaction, uncommitted. Resolves with false if the lease had ended before. A lease that is pinned already
-   * stays so: its claim stands in `owner` then.
+   * Pins the lease by releasing it in the transaction, uncommitted. Resolves with false if the claim had already lost
+   * the lease. It is idempotent, because a pinned row keeps the claim id in its `owner` column.
    */
   async pin(schema: string, claim: string): Promise<boolean> {
     const trx = this.#trx;
@@ -106,13 +118,16 @@ WHERE ${this.#pinnable}`;
     return pinned;
   }
 
-  /** A condition that is true of the lease of a key if it is the claim's, or if the claim has pinned it. */
+  /** An SQL condition that matches the key's lease if the claim holds it or has already pinned it. */
   get #pinnable(): string {
     const { family } = this.#trx;
     return `${family.quote("key")} = ? AND (claim = ? OR (claim = ${family.empty} AND owner = ?))`;
   }
 
-  /** Resolves with true if a statement finds or writes the lease. Rejects with `LockConfigError` where the transaction sees an older state. */
+  /**
+   * Whether the statement found or updated the lease. Rejects with `LockConfigError` if the transaction's snapshot is
+   * too old.
+   */
   async #finds(sql: string, bindings: readonly unknown[]): Promise<boolean> {
     try {
       return (await this.#trx.count(sql, bindings)) === 1;
@@ -122,7 +137,7 @@ WHERE ${this.#pinnable}`;
   }
 }
 
-/** The commit frees the lock, and those who wait for a notification hardly look by themselves. */
+/** Queues a NOTIFY for the commit that frees the lock. Waiters that rely on notifications poll only rarely. */
 export async function notify(trx: TransactionRunner, { key, table }: TransactionWait): Promise<void> {
   const { family, locks } = trx;
   if (family.notify !== undefined && locks?.settings.notify) {
@@ -131,7 +146,8 @@ export async function notify(trx: TransactionRunner, { key, table }: Transaction
 }
 
 export function tooLate(key: string, cause?: unknown): LockConfigError {
-  const accepted =
-    "a transaction that takes its lock, a single one, before it reads, or one at READ COMMITTED: this one goes on seeing what was there before";
-  return new LockConfigError("trx", "a snapshot", accepted, key, cause);
+  const accepted = "a transaction that takes a single lock before its first read, or a transaction at READ COMMITTED";
+  const message =
+    "The transaction reads a snapshot from before the lock was acquired. Take a single lock before the first read, or use READ COMMITTED.";
+  return new LockConfigError("trx", "a snapshot", accepted, key, cause, message);
 }

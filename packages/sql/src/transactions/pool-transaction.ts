@@ -4,7 +4,7 @@ interface PooledConnection {
   query(sql: string): Promise<unknown>;
 }
 
-/** A pool of `pg`, with only what is used here. */
+/** The members of a `pg` pool that dlock uses. */
 export interface PgTransactionPool {
   connect(): Promise<
     PooledConnection & {
@@ -15,15 +15,18 @@ export interface PgTransactionPool {
   >;
 }
 
-/** A pool of `mysql2/promise` or `mariadb`, with only what is used here. */
+/** The members of a `mysql2/promise` or `mariadb` pool that dlock uses. */
 export interface MysqlTransactionPool {
   getConnection(): Promise<PooledConnection & { release(): unknown; destroy(): void }>;
 }
 
-/** The loss of a connection on which nothing runs would be an uncaught error. The next statement fails with it. */
+/**
+ * Without an error listener, losing an idle connection would be an uncaught exception. The next statement reports the
+ * failure.
+ */
 const tolerate = (): void => {};
 
-/** Runs transactions on a pool of `pg`. `mode` is as `transactionMode` returns it. */
+/** Runs transactions on a `pg` pool. `mode` comes from `transactionMode`. */
 export function beginOnPg(pool: PgTransactionPool, mode: string): Begin<unknown> {
   return async (scope) => {
     const client = await pool.connect();
@@ -35,7 +38,7 @@ export function beginOnPg(pool: PgTransactionPool, mode: string): Begin<unknown>
   };
 }
 
-/** Runs transactions on a pool of `mysql2/promise` or `mariadb`. `mode` is as `transactionMode` returns it. */
+/** Runs transactions on a `mysql2/promise` or `mariadb` pool. `mode` comes from `transactionMode`. */
 export function beginOnMysql(pool: MysqlTransactionPool, mode: string): Begin<unknown> {
   const begin = mode === "" ? ["START TRANSACTION"] : [`SET TRANSACTION ${mode}`, "START TRANSACTION"];
   return async (scope) => {
@@ -44,7 +47,7 @@ export function beginOnMysql(pool: MysqlTransactionPool, mode: string): Begin<un
   };
 }
 
-/** `giveBack` gets false for a connection that may still be in the transaction, and so must not return to the pool. */
+/** `release` receives false if the connection may still be in the transaction, and so must not return to the pool. */
 async function transact(
   connection: PooledConnection,
   begin: readonly string[],

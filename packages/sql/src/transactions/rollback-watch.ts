@@ -1,16 +1,17 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
 import type { LeaseProvider } from "../lock/version/lease-provider.js";
 
-/** ms between two looks, at most. */
 const longestPause = 100;
 
-/** The last watch of each key. */
+/** The current watch for each key. */
 const watches = new WeakMap<LeaseProvider, Map<string, AbortController>>();
 
 /**
- * For libraries that do not tell when a transaction ends: resolves with true when the row is unlocked, and the lease still that of `claim`, as after a
- * rollback. Resolves with false after `ttl` ms, and when another transaction of this process has the lock. `here` is a condition that is true on the server
- * that knows of the transaction.
+ * Detects a rollback by polling, for libraries that do not report the end of a transaction. Resolves with true once the
+ * row is unlocked and the lease still belongs to `claim`. Resolves with false after a commit, after `ttl` milliseconds,
+ * or when another transaction in this process gets the lock.
+ *
+ * In a cluster, `nodeCondition` restricts the check to the node that runs the transaction.
  */
 export async function isRolledBack(
   provider: LeaseProvider,

@@ -3,12 +3,14 @@ import { hasCode } from "../families/transport/error-code.js";
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms of a wait for a row, at most. */
 const longestWait = 2_000;
-/** ms after which a transaction that asks again and again waits for the row instead: only then does the server see that two wait for each other. */
+/** After polling for this long, a transaction blocks on the row instead. */
 const patience = 1_000;
 
-/** Lets a transaction that waits for a lock wait for its row, now and then, so that the server finds deadlocks. */
+/**
+ * Makes a transaction that polls for a lock block on the row from time to time. The server can detect a deadlock only
+ * between transactions that are blocked.
+ */
 export class RowWait {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
@@ -19,7 +21,7 @@ export class RowWait {
     this.#wait = wait;
   }
 
-  /** True if it is time to wait for the row. */
+  /** Whether it is time to block on the row. */
   get isDue(): boolean {
     const now = monotonicNow();
     const { end, signal } = this.#wait;
@@ -31,7 +33,10 @@ export class RowWait {
     );
   }
 
-  /** Runs a statement that locks a row, and resolves with how many rows it found or wrote; with `undefined` when the wait was in vain. */
+  /**
+   * Runs a statement that locks a row. Resolves with its row count, or with `undefined` if the wait timed out or would
+   * not be safe.
+   */
   async run(sql: string, bindings: readonly unknown[]): Promise<number | undefined> {
     const { rowWait } = this.#trx.family;
     if (rowWait === undefined || (await this.#trx.count(rowWait.isHarmless)) === 0) return undefined;

@@ -1,32 +1,35 @@
-// Not the global one, which tests may have stopped.
+// Avoid the global function, which an application's tests may have replaced with a fake timer.
 import { setImmediate } from "node:timers";
 import { LockConfigError } from "@dlock/core";
 import { commitFailure } from "./commit-failure.js";
 import { type CommitProgress, watchCommit } from "./commit-hooks.js";
 import { nestedTransaction, nestingOf } from "./nesting.js";
 
-/** Begins a transaction, calls `scope`, and commits when that resolves. Most libraries have a function like this. */
+/** Begins a transaction, calls `scope`, and commits if it resolves. Most libraries have a function of this shape. */
 export type Begin<Transaction> = (scope: (trx: Transaction) => Promise<void>) => Promise<void>;
 
 /**
- * Does the work in a transaction, and resolves with its result after the COMMIT. Rejects with the error of the work after a rollback, and with
- * that of the library if the transaction did not begin. The work calls `isOver` when the statements of the application are over.
+ * Runs `work` in a transaction and resolves with its result after the COMMIT. If `work` fails, it rejects with that
+ * error after the rollback. If the transaction cannot begin, it rejects with the library's error. `work` must call
+ * `onTaskDone` when the application's statements have finished.
  */
 export async function workInScope<Transaction, Result>(
   library: Begin<Transaction>,
   work: (trx: Transaction, isOver: () => void) => Promise<Result>,
   key: string,
 ): Promise<Result> {
-  /** Of the last attempt: some functions repeat the work when its COMMIT was refused. */
+  /** The outcome of the last run. Some transaction functions run the work again after a rejected COMMIT. */
   let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
-  /** Settles when the statements of the last attempt are over. */
+  /** Resolves when the statements of the last run have finished. */
   let working: Promise<void> | undefined;
   let commit: CommitProgress | undefined;
   let isOpen = (): boolean => false;
   try {
     await begin(library, async (trx) => {
       let isOver = () => {};
-      working = new Promise((resolve) => (isOver = resolve));
+      working = new Promise((resolve) => {
+        isOver = resolve;
+      });
       try {
         const nesting = nestingOf(trx);
         if (nesting.isSavepoint) throw nestedTransaction();
@@ -43,44 +46,60 @@ export async function workInScope<Transaction, Result>(
     });
   } catch (error) {
     if (outcome === undefined) throw error;
-    // The library may have put another error around that of the work.
+    // Prefer the work's own error, because the library may have wrapped it.
     throw "error" in outcome ? outcome.error : commitFailure(error, key, commit?.state());
   } finally {
     commit?.stop();
-    // Some libraries reject as soon as the connection breaks. The lock has to stay for as long as the work goes on.
+    // Some libraries reject as soon as the connection breaks, but the lock must be held until the work has finished.
     await working;
   }
-  // A wrapper has joined an open transaction. The error lets its owner roll back what was written.
-  // After a COMMIT that was seen, an open transaction is the next one on the same connection.
+  // If the transaction is still open, a wrapper has joined an outer one, and the error lets its owner roll back. The
+  // exception is when a COMMIT was observed: then this is the next transaction on the same connection.
   if (commit?.state() !== "committed" && isOpen()) throw nestedTransaction();
   if (outcome && "result" in outcome) return outcome.result;
-  const accepted = "one that resolves after COMMIT, and calls the scope before";
-  throw new LockConfigError("transaction", "a function that resolved early", accepted);
+  const accepted = "a function that calls the scope and resolves only after the COMMIT";
+  const message =
+    "The transaction function resolved before the task had succeeded. It must await the scope, and resolve only after the COMMIT.";
+  throw new LockConfigError("transaction", "a function that resolved early", accepted, undefined, undefined, message);
 }
 
 /**
- * Begins a transaction. Throws `LockConfigError` for a database that ends it before the scope has awaited anything, as drivers without promises do:
- * then the scope does nothing.
+ * Begins a transaction, but guards against synchronous drivers, which end it before the scope has awaited anything. For
+ * those it throws `LockConfigError` and never runs the scope.
  */
 function begin<Transaction>(library: Begin<Transaction>, scope: (trx: Transaction) => Promise<void>): Promise<void> {
   let isOpen = () => {};
-  const open = new Promise<void>((resolve) => (isOpen = resolve));
+  const open = new Promise<void>((resolve) => {
+    isOpen = resolve;
+  });
   let scoped: Promise<void> | undefined;
-  const accepted = "one that waits for the task: this driver ends a transaction before the task has awaited anything";
-  const refuse = (cause?: unknown) => new LockConfigError("database", "synchronous", accepted, undefined, cause);
+  const accepted = "a driver that waits for the task";
+  const message =
+    "The database driver is synchronous: it ends the transaction before the task has awaited anything. Use a driver that waits for the task.";
+  const refuse = (cause?: unknown) =>
+    new LockConfigError("database", "synchronous", accepted, undefined, cause, message);
   let transaction: Promise<void>;
   try {
-    transaction = library((trx) => (scoped = open.then(() => scope(trx))));
+    transaction = library((trx) => {
+      scoped = open.then(() => scope(trx));
+      return scoped;
+    });
   } catch (error) {
     throw scoped === undefined ? error : refuse(error);
   }
   if (transaction === scoped) throw refuse();
-  if (scoped === undefined) isOpen();
-  else {
-    // It was called at once: perhaps by such a driver, behind an async function, which has refused the promise by the next turn.
+  if (scoped === undefined) {
+    isOpen();
+  } else {
+    // The callback was called synchronously, perhaps by a synchronous driver behind an async function. Such a driver
+    // has rejected the callback's promise by the next turn of the event loop, so wait until then.
     let isOver = false;
-    transaction.catch(() => (isOver = true));
-    setImmediate(() => isOver || isOpen());
+    transaction.catch(() => {
+      isOver = true;
+    });
+    setImmediate(() => {
+      if (!isOver) isOpen();
+    });
   }
   return transaction;
 }

@@ -1,7 +1,7 @@
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms for which connections are kept after their last use. */
+/** How long a resource keeps its connections after its last use. */
 const idle = 1_000;
 
 interface Closable {
@@ -14,24 +14,24 @@ interface Shared {
   timer: ReturnType<typeof setTimeout> | undefined;
 }
 
-/** By what all transactions on the same database have in common, then by name. */
+/** The open resources, by `TransactionRunner.databaseId` and then by name. */
 const resources = new WeakMap<object, Map<string, Shared>>();
 
-/** One use of a shared resource. */
+/** One reference to a shared resource. */
 export interface SharedResource<Value> {
   readonly value: Value;
-  /** To be called once. */
+  /** Must be called exactly once. */
   readonly release: () => void;
 }
 
-/** Returns a name that is the same for all transactions that use the same tables for the same `purpose`. */
+/** Returns a name that is equal for all transactions that use the same tables for the same `purpose`. */
 export function resourceName(purpose: string, { table, schema }: Pick<TransactionWait, "table" | "schema">): string {
   return JSON.stringify([purpose, schema ?? null, table]);
 }
 
 /**
- * Shares one resource, with connections of its own, among all transactions on a database that ask for the same name. It is closed soon after
- * the last use.
+ * Shares one reference-counted resource, which has its own connections, among all transactions on a database that use
+ * the same name. The resource is closed shortly after its last use.
  */
 export function shareResource<Value extends Closable>(
   trx: TransactionRunner,
@@ -53,6 +53,6 @@ export function shareResource<Value extends Closable>(
     }, idle);
     shared.timer.unref?.();
   };
-  // The name says which `open` made it.
+  // The cast is safe, because a given name is always used with the same kind of `open` function.
   return { value: shared.value as Value, release };
 }

@@ -8,21 +8,30 @@ import { isOver, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms that a connection beside the transaction has to find the table: it may get none while the application has all in transactions. */
+/**
+ * How long a companion connection gets to find the table. It may never connect if the application's transactions use
+ * all connections.
+ */
 const patience = 200;
-/** ms that it has to create the table; up to twice that, so that not all transactions give up at the same moment. */
+/**
+ * How long a companion connection gets to create the table. Jitter of up to the same amount keeps transactions from all
+ * failing together.
+ */
 const creation = 4_000;
 
-/** Connections beside transactions, which find a table and create it if it is missing. */
+/** Finds a table on companion connections, outside the transaction, and creates it if it is missing. */
 interface TableFinder {
-  /** Resolves with the schema of the table, which is there. `deadline`: monotonic ms. */
+  /** Makes sure that the table exists, and resolves with its schema. */
   locate(deadline: number, key: string): Promise<string>;
 }
 
-/** The schemas that are known, by what all transactions on a database have in common, then by the names of the tables. */
+/** The schemas found so far, by `TransactionRunner.databaseId` and then by table name. */
 const known = new WeakMap<object, Map<string, string>>();
 
-/** Resolves with the schema of the table that the transaction is to lock a row of. `deadline`: monotonic ms. */
+/**
+ * Finds the schema of the table in which the transaction will lock a row, and checks the transaction's permissions on
+ * it.
+ */
 export async function findSchema(
   trx: TransactionRunner,
   wait: TransactionWait,
@@ -37,7 +46,7 @@ export async function findSchema(
   if (schema === undefined) {
     const { value: finder, release } = share();
     const finding = finder.locate(deadline, wait.key).finally(release);
-    // Nobody may be waiting for it any more.
+    // Cache the result even if this call has stopped waiting for it.
     finding.then((found) => schemas.set(name, found)).catch(() => {});
     schema = await orFromCatalog(trx, wait, table, finding, deadline);
   }
@@ -50,7 +59,10 @@ export async function findSchema(
   }
 }
 
-/** Resolves with the schema that is being found where a provider would find it, and looks into the catalog if that takes too long. */
+/**
+ * Waits for the companion connection to find the schema. If that is slow, it queries the catalog on the transaction's
+ * own connection.
+ */
 async function orFromCatalog(
   trx: TransactionRunner,
   wait: TransactionWait,
@@ -62,11 +74,10 @@ async function orFromCatalog(
   const schema = isOver(wait, deadline) ? undefined : await onlySchema(trx, wait, table);
   if (schema !== undefined) return schema;
   if (!(await takesLongerThan(creation * (1 + Math.random()), finding)) || isOver(wait, deadline)) return finding;
-  const message = `the table ${table} is not known yet, and nobody answers beside the transaction, as when transactions have all connections of a pooler: call provider.createSchema() when the application starts`;
+  const message = `the table ${table} has not been located yet, and a second connection got no reply. This happens when transactions occupy all connections of a pooler. Call provider.createSchema() when the application starts`;
   throw new LockBackendError(message, { key: wait.key, noEffect: true });
 }
 
-/** Resolves with false when the promise settles within `ms`. */
 async function takesLongerThan(ms: number, promise: Promise<unknown>): Promise<boolean> {
   const settled = new AbortController();
   const end = () => settled.abort();
@@ -75,7 +86,10 @@ async function takesLongerThan(ms: number, promise: Promise<unknown>): Promise<b
   return !settled.signal.aborted;
 }
 
-/** Resolves with the schema of the only table of that name. With several, it depends on the provider which one is meant. */
+/**
+ * Finds the schema in the catalog, if exactly one table has this name. With several, only the provider can tell which
+ * one is meant.
+ */
 async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: string): Promise<string | undefined> {
   const { family } = trx;
   const rows = await trx.rows(family.own?.tables ?? "", [table]);
@@ -83,7 +97,7 @@ async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: 
   const [only] = names;
   const leases = trx.server?.leases(wait.table);
   if (only === undefined || names.length > 1 || leases === undefined) return undefined;
-  // The table of another strategy may be all that the role may use.
+  // The role may have access only to another strategy's table, and not to the lease table.
   const mayRead = trx.checkRights(only, wait.table, wait.key).then(() => true);
   if (!(await mayRead.catch(() => false))) return undefined;
   if (!(await isFoundByProvider(trx, wait, only))) return undefined;
@@ -92,8 +106,8 @@ async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: 
 }
 
 /**
- * Applies the rules of a provider to the search path, on the connection of the transaction. Rejects with the provider's `LockConfigError` for a path
- * that does not lead to the table.
+ * Checks, on the transaction's connection, that a provider's search path rules lead to this schema. Rejects with the
+ * provider's `LockConfigError` if the path does not lead to the table.
  */
 async function isFoundByProvider(trx: TransactionRunner, wait: TransactionWait, schema: string): Promise<boolean> {
   const { family, searchPath, prepare } = trx.source;
@@ -106,7 +120,8 @@ async function isFoundByProvider(trx: TransactionRunner, wait: TransactionWait, 
   const leadsThere = async (hasOwnPath: boolean) =>
     (await family.locate({ ...search, hasOwnPath, run: (sql) => trx.count(sql) })).schema === schema;
   if (prepare === undefined) return leadsThere(false);
-  // The provider uses the path that `prepare` sets, unless it finds a pooler. Only the provider can decide if the two paths differ.
+  // The provider uses the path that `prepare` sets, except behind a pooler. If the two paths disagree, leave the
+  // decision to the provider.
   try {
     return (await leadsThere(false)) && (await leadsThere(true));
   } catch (error) {

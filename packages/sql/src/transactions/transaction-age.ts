@@ -1,9 +1,12 @@
-// Not the global one, which tests may have stopped.
+// Avoid the global function, which an application's tests may have replaced with a fake timer.
 import { setTimeout } from "node:timers";
 import type { DoubtfulTransaction } from "../families/contract/transaction-family.js";
 import { firstRow } from "../families/transport/first-row.js";
 
-/** The time between the call and its BEGIN, at least. It separates a transaction that began just before the call from the call's own. */
+/**
+ * The minimum time between the call and its BEGIN. The gap distinguishes the call's own transaction from one that began
+ * just before the call.
+ */
 const minGapMs = 5;
 /** The server's clock may count in whole milliseconds, and NTP may slew each of the two clocks by 0.05 %. */
 const resolutionMs = 1;
@@ -13,27 +16,33 @@ const maxProbes = 5;
 /** Some fake timers replace the export of `node:timers` too. */
 const realSetTimeout = setTimeout;
 
-/** Monotonic ms. The server's clock goes on while fake timers stop `performance.now`, which would make every transaction look too old. */
+/**
+ * A monotonic clock that fake timers do not stop. They stop `performance.now` but not the server's clock, which would
+ * make every transaction look too old.
+ */
 const realNow = (): number => process.uptime() * 1_000;
 
 const age = `SELECT CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.transaction_timestamp()) AS text) AS ms`;
 
 /**
- * Finds out on PostgreSQL whether a transaction is older than the call that was to begin it. Then the call has made a savepoint or joined an open
- * transaction, whatever library or wrapper did that.
+ * Detects on PostgreSQL that a transaction is older than the call that was supposed to begin it. That means the call
+ * only created a savepoint or joined an open transaction, whichever library or wrapper was used.
  */
 export class TransactionAge {
   readonly #calledAt = realNow();
   #begunAt = this.#calledAt;
 
-  /** The transaction must begin after this has resolved. Waiting for the lock has often taken long enough. */
+  /** Must be awaited before BEGIN. It often resolves immediately, because acquiring the lock took long enough. */
   async beforeBegin(): Promise<void> {
     const remainingMs = this.#calledAt + minGapMs - realNow();
     if (remainingMs > 0) await new Promise((resolve) => realSetTimeout(resolve, remainingMs));
     this.#begunAt = realNow();
   }
 
-  /** To be called after the task: a query before it would take the snapshot, and make the task's own SET TRANSACTION fail. */
+  /**
+   * Call this only after the task. An earlier query would fix the snapshot and make the task's own SET TRANSACTION
+   * fail.
+   */
   async isOlder(trx: DoubtfulTransaction): Promise<boolean> {
     for (let probes = 0; probes < maxProbes; probes++) {
       const sentAt = realNow();
@@ -41,7 +50,8 @@ export class TransactionAge {
       const elapsedMs = realNow() - this.#begunAt;
       const ageMs = Number(row.ms);
       if (ageMs > elapsedMs * (1 + maxDrift) + resolutionMs) return true;
-      // The server read its clock some time between the request and the reply, so a slow reply proves neither.
+      // The server read its clock at some point between request and reply, so a slow reply is inconclusive and needs
+      // another probe.
       if (ageMs < sentAt - this.#calledAt) return false;
     }
     return false;

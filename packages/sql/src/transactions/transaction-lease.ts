@@ -8,8 +8,9 @@ import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
- * The strategy `version` in a transaction: it locks the row of the free lease, and so keeps everybody out until it ends. Where it cannot, or would not
- * see what the holder before it committed, a connection beside it takes the lease.
+ * Implements the `version` strategy in a transaction. The transaction locks the row of the free lease, which excludes
+ * all other claims until it ends. If it cannot do that, or would then not see the previous holder's commits, a
+ * companion connection acquires the lease and the transaction pins it.
  */
 export async function lockLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { family } = trx;
@@ -28,7 +29,8 @@ async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<
   const { soleWriter } = trx.family;
   const { value: leases, release } = shareLeases(trx, wait);
   const ownPin = new OwnPin(trx, wait, leases);
-  // With an earlier lock the transaction became the only one that writes: no lease can be taken now, not even by this process on another connection.
+  // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
+  // not even the companion, so it is enough to check that the key is free.
   if (soleWriter !== undefined && ownPin.hasAny) {
     const isFree = async (deadline: number) => {
       if (await ownPin.holds(deadline)) return true;

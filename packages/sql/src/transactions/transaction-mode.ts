@@ -2,13 +2,16 @@ import { checkFields, checkOneOf } from "@dlock/core/adapter";
 
 const isolationLevels = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];
 
-/** The option `transaction` for a library that has no such options of its own. */
+/** The `transaction` option for libraries that have no transaction options of their own. */
 interface ModeOptions {
   readonly isolationLevel?: unknown;
   readonly readOnly?: boolean | undefined;
 }
 
-/** Returns the clauses of BEGIN or SET TRANSACTION for these options; an empty string if there are none. Throws `LockConfigError`. */
+/**
+ * Builds the clauses for BEGIN or SET TRANSACTION, or an empty string if there are none. Throws `LockConfigError` for
+ * invalid options.
+ */
 export function transactionMode(options: ModeOptions = {}): string {
   checkFields("transaction", options, ["isolationLevel", "readOnly"]);
   const { isolationLevel, readOnly } = options;

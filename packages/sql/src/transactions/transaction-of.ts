@@ -1,7 +1,10 @@
-/** The first parameter of a callback, which a library calls with its transaction. */
+/** The type of a callback's first parameter, in which a library passes its transaction. */
 type Scoped<Scope> = Scope extends (trx: infer Transaction, ...rest: never[]) => unknown ? Transaction : unknown;
 
-/** A library that `lockedTransaction` takes although it has no `transaction(scope, options)`. */
+/**
+ * The libraries that `lockedTransaction` accepts even though they have no `transaction(scope, options)` method: Kysely,
+ * TypeORM, Sequelize, Prisma, MikroORM, postgres.js, and the pools of pg, mysql2 and mariadb.
+ */
 export type TransactionLibrary =
   | { readonly selectFrom: unknown; transaction(): unknown }
   | { readonly createQueryBuilder: unknown; readonly transaction: unknown }
@@ -12,7 +15,10 @@ export type TransactionLibrary =
   | { readonly totalCount: number; readonly connect: unknown }
   | { getConnection(): Promise<unknown> };
 
-/** What the task of `lockedTransaction` gets from a library. Where a method has overloads, TypeScript infers from the last one. */
+/**
+ * The transaction type that a library passes to the task of `lockedTransaction`. For an overloaded method, TypeScript
+ * infers it from the last overload.
+ */
 export type TransactionOf<Library> = Library extends {
   readonly selectFrom: unknown;
   transaction(): { execute(scope: infer Scope): unknown };

@@ -18,10 +18,10 @@ import type { TransactionRunner } from "./transaction-runner.js";
 
 const maxNamingMs = 1_000;
 
-/** The rows that each transaction has locked, by the name of the store and the key. */
+/** The rows that each transaction has locked, as the resource name followed by the key. */
 const lockedRows = new WeakMap<object, Set<string>>();
 
-/** The strategy `for-update` in a transaction: the row that its holders lock, locked in the same way. */
+/** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
 export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { source, family } = trx;
   const { own } = family;
@@ -34,7 +34,10 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   });
 }
 
-/** Takes the lock where a transaction must not wait for a row: MySQL and MariaDB may be set to roll it back when the wait is over. */
+/**
+ * Polls with NOWAIT instead of blocking, because MySQL and MariaDB can be configured to roll back the whole transaction
+ * on a lock wait timeout.
+ */
 async function lockAtOnce(
   trx: TransactionRunner,
   wait: TransactionWait,
@@ -48,11 +51,12 @@ async function lockAtOnce(
   const isNew = !mine.has(name);
   const rowWait = new RowWait(trx, wait);
   const attempt = async (deadline: number) => {
-    // Each time, since old rows are deleted. To look for a missing row would lock the gap into which others insert it.
+    // Ensure the row on every attempt, because the sweep deletes old rows. Locking a missing row would take a gap lock
+    // and block other sessions from inserting it.
     const schema = await rows.locate(deadline, wait.key);
     const ask = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
     const key = [trx.family.stored(wait.key)];
-    // A row that the transaction has locked is not free for anybody else.
+    // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
     if (!mine.has(name) && !(await rows.isFree(wait.key, deadline))) {
       if (!rowWait.isDue || !(await rowWait.run(ask(sql.wait.exclusive), key))) return false;
       mine.add(name);
@@ -64,7 +68,7 @@ async function lockAtOnce(
       if (isTaken) mine.add(name);
       return isTaken;
     } catch (error) {
-      // Somebody was faster.
+      // Another transaction locked the row first.
       if (!hasCode(error, locked)) throw error;
       await trx.checkOpen(wait.key);
       return false;
@@ -79,7 +83,10 @@ async function lockAtOnce(
   }
 }
 
-/** Inserts rows beside the transaction: for one that was inserted in it, everybody else would have to wait until it ends. */
+/**
+ * Inserts lock rows on a companion connection. A row inserted inside the transaction would block all other sessions
+ * until it ends.
+ */
 class CompanionRows {
   readonly #location: TableLocation;
   readonly #tokens: TokenTable;
@@ -92,7 +99,7 @@ class CompanionRows {
     this.#sql = sql;
   }
 
-  /** Resolves with the schema of the rows when that of the key is there. `deadline`: monotonic ms. */
+  /** Makes sure that the key's row exists, and resolves with the table's schema. */
   async locate(deadline: number, key: string): Promise<string> {
     const inserting = () => this.#ensure(key);
     await withDeadline(inserting, deadline, () => unanswered(key), { background: false });
@@ -100,8 +107,8 @@ class CompanionRows {
   }
 
   /**
-   * Inserts a row unless it is there. One insert of a key at a time: on MySQL a second insert waits for whoever has locked the row of the
-   * first. The calls that share it have deadlines of their own.
+   * Inserts the row if it is missing. Concurrent calls for a key share one insert, because on MySQL a second insert
+   * would block on the transaction that locks the new row. Each caller applies its own deadline.
    */
   #ensure(key: string): Promise<void> {
     const known = this.#ensuring.get(key);
@@ -111,13 +118,16 @@ class CompanionRows {
     return ensuring;
   }
 
-  /** Counts a token, because `inspect` shows the owner of the last one as the holder. Never rejects: the lock does not depend on it. */
+  /**
+   * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
+   * not depend on it.
+   */
   async nameHolder(key: string): Promise<void> {
     const holder = { key, claim: "", owner: "a transaction" };
     await this.#tokens.nextToken(holder, monotonicNow() + maxNamingMs).catch(() => {});
   }
 
-  /** Resolves with true if the row is there and nobody has locked it. */
+  /** Whether the row exists and is not locked. */
   async isFree(key: string, deadline: number): Promise<boolean> {
     const bindings = { key: storedKey(key) };
     return (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0;

@@ -10,36 +10,40 @@ import { serverFailure } from "../client/server-failure.js";
 import { sqliteTransactions } from "../families/sqlite/transaction.js";
 import { numbered } from "../families/tables/placeholders.js";
 import { hasCode } from "../families/transport/error-code.js";
-import { type ApplicationTransaction, knexExecutor, noTransaction } from "./executors/knex.js";
+import { type ApplicationTransaction, knexExecutor, noOpenTransactionError } from "./executors/knex.js";
 
-/** Runs statements in a transaction of the application's, and knows how to connect beside it. */
+/**
+ * Runs statements in the application's transaction, and knows how to open companion connections to the same database.
+ */
 export class TransactionRunner {
   readonly family: TransactionFamily;
-  /** `undefined`: an SQLite file. */
+  /** Undefined for SQLite. */
   readonly server: ServerFamily | undefined;
-  /** Identifies the transaction; a savepoint has that of the transaction around it. */
+  /** Identifies the transaction. For a savepoint, this is the enclosing transaction. */
   readonly outermost: object;
-  /** Settles when the transaction was committed or rolled back, for a savepoint that around it; `undefined`: nobody tells. */
+  /** Settles when the outermost transaction commits or rolls back. Undefined if the library does not report that. */
   readonly ended: Promise<unknown> | undefined;
   readonly #executor: Omit<SqlExecutor, "dialect">;
   readonly #client: KnexClient | undefined;
-  /** What the last statement said of that; `undefined`: nothing. */
+  /** Whether the transaction was open according to the last reply, or `undefined` if the reply did not tell. */
   #isOpen: boolean | undefined;
-  /** Settles when the transaction is marked; `undefined`: nothing was sent. */
+  /** Settles when the marker that `isOpen` checks has been set in the transaction. Undefined if no marker was sent. */
   #marked: Promise<unknown> | undefined;
-  /** True: the server has rolled the transaction back, since it waited for itself. */
-  isDeadlocked = false;
-  /** The provider that the caller handed in, if any. */
+  #isDeadlocked = false;
+  /** The provider that the caller passed as the `locks` option, if any. */
   readonly locks: ServerProvider | undefined;
 
-  /** Throws `LockConfigError` unless `trx` is an open transaction on a known driver, and for a provider on another kind of database. */
+  /**
+   * Throws `LockConfigError` if `trx` is not an open transaction on a supported driver, or if the provider uses a
+   * different kind of database.
+   */
   constructor(trx: ApplicationTransaction | SqlExecutor, locks?: ServerProvider) {
     const executor = isExecutor(trx) ? trx : knexExecutor(trx);
     this.#client = isExecutor(trx) ? undefined : (trx.client as KnexClient);
     this.server = isExecutor(trx)
       ? familyOfDialect("trx.dialect", trx.dialect)
       : serverFamilyOf(this.#client?.driverName);
-    if (executor.transaction === undefined) throw noTransaction("no transaction");
+    if (executor.transaction === undefined) throw noOpenTransactionError();
     if (locks !== undefined && locks.source.family !== this.server) {
       throw new LockConfigError(
         "locks",
@@ -54,56 +58,64 @@ export class TransactionRunner {
     this.locks = locks;
   }
 
-  /** The client of its knex. Throws `LockConfigError` where there is none: then the caller has to hand in a provider. */
+  /** Whether the server rolled the transaction back to break a deadlock. */
+  get isDeadlocked(): boolean {
+    return this.#isDeadlocked;
+  }
+
+  /** The knex client. Throws `LockConfigError` for other libraries, whose callers must pass a provider instead. */
   get client(): KnexClient {
     if (this.#client !== undefined) return this.#client;
     throw new LockConfigError("locks", undefined, "the provider of these locks, { locks: sqlProvider(pool) }");
   }
 
-  /** An object that is the same for all transactions on one database. */
+  /** Identifies the database: all transactions on it have the same object. */
   get home(): object {
     return this.locks?.provider ?? this.client.config;
   }
 
-  /** The pool that the connection of the transaction belongs to, as far as that is known. */
+  /** The pool that the transaction's connection came from, if known. */
   get pool(): TransactionPool | undefined {
     const config = this.#client?.config;
     if (config === undefined) return this.locks?.source.pool;
-    // The default of knex. Whoever waits has one of the connections.
+    // 10 is knex's default size. Each waiting transaction has a connection, so `size` waiters always mean a full pool.
     return { id: config, size: config.pool?.max ?? 10, isFull: () => true };
   }
 
-  /** The server, for connections beside the transaction. */
+  /** The server to open companion connections to. */
   get source(): ServerSource {
     return this.locks?.source ?? knexSource({ client: this.client });
   }
 
-  /** Returns the name of a table as it stands in a statement. */
+  /** Returns the quoted, schema-qualified name of a table. */
   tableIn(schema: string, table: string): string {
     return `${this.family.quote(schema)}.${this.family.quote(table)}`;
   }
 
-  /** Runs a statement, and resolves with how many rows it found or wrote. Placeholders are `?`. Rejects with an error of dlock. */
+  /**
+   * Runs a statement with `?` placeholders, and resolves with the number of rows found or written. Rejects with a dlock
+   * error.
+   */
   async count(sql: string, bindings: readonly unknown[] = []): Promise<number> {
     return (await this.#run(sql, bindings)).affected;
   }
 
-  /** Runs a statement, and resolves with the rows that it returned, as `count` does with their number. */
+  /** Like `count`, but resolves with the rows. */
   async rows(sql: string, bindings: readonly unknown[]): Promise<readonly Readonly<Record<string, unknown>>[]> {
     return (await this.#run(sql, bindings)).rows as readonly Readonly<Record<string, unknown>>[];
   }
 
   /**
-   * Rejects with `LockConfigError` when the transaction may not lock the row of the key. Asked beforehand: to be refused could end the
-   * transaction.
+   * Rejects with `LockConfigError` if the transaction is not allowed to lock the key's row. This is checked in advance,
+   * because a permission error could abort the transaction.
    */
   async checkRights(schema: string, table: string, key: string): Promise<void> {
     await this.family.checkRights?.((sql, bindings) => this.#run(sql, bindings), schema, table, key);
   }
 
   /**
-   * Resolves with the isolation level of a transaction that, having waited for its lock, would not see what the holder before it committed; with
-   * `undefined` for all others.
+   * Resolves with the isolation level if it is so strict that the transaction, after waiting for a lock, would not see
+   * the previous holder's commits. Otherwise resolves with `undefined`.
    */
   async strictIsolation(): Promise<string | undefined> {
     if (this.family.isolation === undefined) return undefined;
@@ -113,38 +125,42 @@ export class TransactionRunner {
   }
 
   /**
-   * Resolves with false if the transaction has ended, as MySQL and MariaDB end it at DDL and after a deadlock, and any server with its connection: what
-   * is locked or written then has no transaction around it, and most libraries do not tell.
+   * Checks that the transaction is still open. MySQL and MariaDB end a transaction on DDL and after a deadlock, and
+   * every server ends it when the connection closes. Later statements then run outside any transaction, and most
+   * libraries do not report that.
    */
   async isOpen(): Promise<boolean> {
     if (this.#marked !== undefined) return (await this.count(this.family.mark?.find ?? "")) > 0;
     if (this.family.isOpen === undefined) return true;
-    // After rows, drivers keep it to themselves.
+    // Drivers hide the transaction status after a result set, so run a statement that returns no rows.
     if (this.#isOpen === undefined) await this.#run("DO 0", []);
     return this.#isOpen ?? this.family.isOpen(this.#executor);
   }
 
   /**
-   * Rejects with `LockBackendError` if the transaction is over: a server may be set to roll it back when a lock was not free. What is locked after
-   * that is not kept.
+   * Rejects with `LockBackendError` if the transaction has ended. A server can be configured to roll back when a lock
+   * is not available, and locks acquired after that would be released immediately.
    */
   async checkOpen(key: string): Promise<void> {
     if (await this.isOpen()) return;
-    throw new LockBackendError(`the server has rolled the transaction back, since "${key}" was not free`, { key });
+    throw new LockBackendError(`the server has rolled the transaction back, because "${key}" was not free`, { key });
   }
 
   async #run(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
     const { mark } = this.family;
     try {
-      // Whoever tells of the end has no other connection for the same transaction.
-      if (mark !== undefined && this.ended === undefined) await (this.#marked ??= this.#send(mark.set, []));
+      // A library that reports the end of a transaction never moves it to another connection, so it needs no marker.
+      if (mark !== undefined && this.ended === undefined) {
+        this.#marked ??= this.#send(mark.set, []);
+        await this.#marked;
+      }
       const answer = await this.#send(sql, bindings);
       this.#isOpen = answer.isOpen;
       return answer;
     } catch (error) {
       this.#isOpen = undefined;
-      this.isDeadlocked ||= hasCode(error, this.family.deadlock);
-      // Not `retryable`: the transaction may be over.
+      this.#isDeadlocked ||= hasCode(error, this.family.deadlock);
+      // Drop `retryable`, because the error may have ended the transaction.
       const failure = serverFailure(error, "the transaction");
       if (failure instanceof LockConfigError) throw failure;
       const { message, noEffect } = failure as LockBackendError;
@@ -154,8 +170,9 @@ export class TransactionRunner {
 
   async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
     const answer = await this.#executor.run(this.server?.numbersPlaceholders ? numbered(sql) : sql, bindings);
-    // Some libraries know only now. What was locked without a transaction is free already.
-    if (this.#executor.transaction !== this.outermost) throw noTransaction("no transaction");
+    // Some libraries learn only from this reply that there is no transaction. A lock taken outside one is already free
+    // again.
+    if (this.#executor.transaction !== this.outermost) throw noOpenTransactionError();
     return answer;
   }
 }

@@ -1,17 +1,21 @@
 import { LockConfigError } from "@dlock/core";
 import type { Begin } from "./scoped-transaction.js";
 
-/** An object with a function that runs `scope` in a transaction. */
+/** An object with a method that runs `scope` in a transaction. */
 export interface TransactionWrapper {
   transaction(scope: (trx: unknown) => Promise<void>, config?: object): Promise<void>;
 }
 
-/** Options that change what a transaction sees or may write. A wrapper may read others later or never, such as a number of retries. */
+/**
+ * Matches the options that change what a transaction sees or may write. A wrapper may legitimately read others, such as
+ * a retry count, late or never.
+ */
 const modeOption = /isolation|read.?only|access.?mode|deferrable/i;
 
 /**
- * Runs transactions by the `transaction` method of an object. Before the scope runs, it rejects with `LockConfigError` if the method has not
- * read the options. The number of its parameters does not tell: it may have defaults, or pass the options to a library that ignores them.
+ * Runs transactions through an object's `transaction` method. If the method has not read the options by the time it
+ * calls the scope, this rejects with `LockConfigError`. A proxy records the reads, because the parameter count is
+ * unreliable: the method may have default values, or pass the options to a library that ignores them.
  */
 export function beginByWrapper(database: TransactionWrapper, options: object | undefined): Begin<unknown> {
   if (options === undefined) return (scope) => database.transaction(scope, undefined);
@@ -28,16 +32,17 @@ export function beginByWrapper(database: TransactionWrapper, options: object | u
     const dropped = given.find((name) => !read.has(name) && (takesNone || modeOption.test(name)));
     if (dropped === undefined) return undefined;
     const accepted =
-      "options that the database reads, but it ignored this one. Use the library's own name for it, and pass the library itself instead of a wrapper, or hand the options on: { transaction: (scope, options) => … }";
+      "options that the database reads, but it ignored this one. Use the library's own name for it, and pass the library itself instead of a wrapper, or forward the options: { transaction: (scope, options) => … }";
     return new LockConfigError("transaction", dropped, accepted);
   };
   return (scope) =>
     database.transaction((trx) => {
       const refusal = findRefusal();
-      // The very promise of the scope: a synchronous driver is recognized by returning it.
+      // Return the scope's promise itself, because `begin` detects a synchronous driver by getting that same promise
+      // back.
       if (refusal === undefined) return scope(trx);
       const refused = Promise.reject(refusal);
-      // A synchronous driver drops the promise, and its rejection would end the process.
+      // A synchronous driver discards the promise, and the unhandled rejection would crash the process.
       refused.catch(() => {});
       return refused;
     }, watched);

@@ -242,7 +242,9 @@ describe.each(all)("$title", (library) => {
 
   test("refuses to lock without a transaction, or without the provider where it takes one", async () => {
     const { provider } = await locksOf(library, "version");
-    await expect(lockInTransaction(library.db, "key", { locks: provider })).rejects.toThrow(/trx: "no transaction"/);
+    await expect(lockInTransaction(library.db, "key", { locks: provider })).rejects.toThrow(
+      /There is no open transaction/,
+    );
     await library.transaction((trx) =>
       expect(lockInTransaction(trx, "key")).rejects.toThrow(/locks is not set; expected the provider/),
     );
@@ -251,7 +253,7 @@ describe.each(all)("$title", (library) => {
     await library.native.transaction(async (connection) => {
       await library.executorOf(connection).run("COMMIT", []);
       const late = lockInTransaction(library.executorOf(connection), "key", { locks: provider });
-      await expect(late).rejects.toThrow(/trx: "no transaction"/);
+      await expect(late).rejects.toThrow(/There is no open transaction/);
     });
   });
 
@@ -267,7 +269,7 @@ describe.each(all)("$title", (library) => {
         // As after a deadlock, or a statement that commits by itself.
         await run("COMMIT");
         await expect(lockInTransaction(trx, newName("key"), { locks: provider })).rejects.toThrow(
-          /trx: "no transaction"/,
+          /There is no open transaction/,
         );
         await run("BEGIN");
       }
@@ -363,7 +365,7 @@ describe.each(all)("$title", (library) => {
       await trx.run(`ALTER TABLE ${place.table} ADD COLUMN even_more int`, []);
       await lockInTransaction(trx, newName("key"), { locks: provider });
     });
-    await expect(late).rejects.toThrow('trx: "no transaction"');
+    await expect(late).rejects.toThrow("There is no open transaction");
   });
 
   test("an update that leaves out a column says what is in the row", async () => {

@@ -186,14 +186,14 @@ test("sqlProvider refuses what it does not know", () => {
     () =>
       sqlProvider(where as never, given as never);
   expect(refused({ filename: "" })).toThrow(/filename: ""/);
-  expect(refused({ filename: ":memory:" })).toThrow(/filename.*nobody else would see/);
+  expect(refused({ filename: ":memory:" })).toThrow(/filename.*other processes cannot see/);
   expect(refused({ file: "./locks.db" })).toThrow(/only filename, driver/);
   expect(refused("./locks.db")).toThrow(LockConfigError);
   expect(refused({ filename: "./locks.db" }, { strategy: "for-update" })).toThrow(/the only strategy on SQLite/);
   expect(refused({ filename: "./locks.db" }, { notify: true })).toThrow(/only PostgreSQL has NOTIFY/);
   expect(refused({ filename: "./locks.db" }, { connections: 2 })).toThrow(/on SQLite there is one/);
   expect(refused({ filename: "./locks.db" }, { emit: "console" })).toThrow(/emit.*a function/);
-  expect(refused({ url: "sqlite:./locks.db" })).toThrow(/\{ filename \} names a file/);
+  expect(refused({ url: "sqlite:./locks.db" })).toThrow(/For an SQLite file, pass \{ filename \}/);
   expect(refused({ url: "postgres://db/app?strategy=advisory" })).toThrow(/in the second argument: sqlProvider/);
   expect(refused({ url: "postgres://db/app", table: "t" })).toThrow(/only url/);
   expect(refused({ filename: "./locks.db" }, { ...options, ttl: 1 })).toThrow(

@@ -81,7 +81,7 @@ describe.each(all)("on $name", (application) => {
     expect(error).toBeInstanceOf(RowConflictError);
     expect(error).toMatchObject({ code: "ROW_CONFLICT", table, key: { id: 1 }, attempts: 3 });
     expect(String(error)).toMatch(
-      /the row of product_\S+ with id 1 was changed by somebody else during each of 3 updates/,
+      /the row of product_\S+ with id 1 was changed by another writer during each of 3 updates/,
     );
     expect([calls, await row()]).toMatchObject([3, { stock: 10 }]);
   });

@@ -115,7 +115,7 @@ describe.each(all)("on $name", (application) => {
       await trx(table).insert({ id: 1 });
       await trx.rollback();
     });
-    await expect(ending).rejects.toThrow(/trx: "ended by the task" is not accepted/);
+    await expect(ending).rejects.toThrow(/The task committed or rolled back the transaction itself/);
     const trx = await knex.transaction();
     await expect(lockedTransaction(locks, trx, "key", () => {})).rejects.toThrow(LockConfigError);
     await trx.rollback();
@@ -145,7 +145,7 @@ describe.each(servers)("on $name", (application) => {
     expect(error).toBeInstanceOf(LockBackendError);
     // The others are asked before the COMMIT if the transaction is still there.
     const isAsked = application.name !== "postgres";
-    expect(String(error)).toMatch(isAsked ? /was rolled back/ : /no answer to the COMMIT .* not known/);
+    expect(String(error)).toMatch(isAsked ? /was rolled back/ : /the COMMIT .* got no reply: .* not known/);
     expect(error).toMatchObject({ key: "key", noEffect: isAsked, cause: expect.any(Error) as Error });
     expect(await read()).toEqual([]);
     expect((await locks.inspect("key")).holders).toEqual([]);
@@ -187,7 +187,7 @@ describe.each(servers)("on $name", (application) => {
     expect(error).toBeInstanceOf(LockLostError);
     const known =
       application.name === "postgres"
-        ? "during a COMMIT without an answer: whether it took effect is not known"
+        ? "during a COMMIT that got no reply: whether it took effect is not known"
         : "before its COMMIT: nothing was committed";
     expect(String(error)).toContain(`was lost ${known}`);
     expect(await watch.elapsed()).toBeLessThan(4_000);
@@ -234,7 +234,7 @@ describe.each(all.filter(({ name }) => name === "mariadb" || name === "mysql"))(
     for (const strategy of ["version", "for-update"] as const) {
       const trx = await knex.transaction();
       await trx.schema.alterTable(table, (columns) => columns.integer(`of_${strategy.length}`));
-      await expect(lockInTransaction(trx, "key", { strategy })).rejects.toThrow('trx: "no transaction"');
+      await expect(lockInTransaction(trx, "key", { strategy })).rejects.toThrow("There is no open transaction");
       await trx.rollback();
     }
   });

@@ -507,7 +507,7 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
           async (trx) => {
             await value(trx);
             await expect(lock(trx, key)).rejects.toThrow(
-              /trx: "a snapshot" is not accepted; expected a transaction that takes/,
+              /reads a snapshot from before the lock was acquired\. Take a single lock/,
             );
             await trx(table).where({ id: 1 }).update({ value: 3 });
           },
@@ -597,7 +597,7 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
       await knex.transaction(async (trx) => {
         const refused = lock(trx, key, { strategy: "advisory" });
         await expect(refused).rejects.toThrow(
-          /strategy: "advisory" is not accepted; expected another one: MySQL and MariaDB free/,
+          /strategy: "advisory" is not accepted; expected another strategy: MySQL and MariaDB release/,
         );
       });
     });
@@ -620,7 +620,7 @@ describe.each(places.filter(({ name }) => name === "sqlite"))("$title", (place) 
     const provider = sqlProvider(knex);
     onTestFinished(() => provider.close());
     const refused = knex.transaction((trx) => lock(trx, key, { locks: provider }));
-    await expect(refused).rejects.toThrow(/for an SQLite file, the option table instead/);
+    await expect(refused).rejects.toThrow(/For an SQLite file, pass the "table" option instead/);
   });
 
   test("a transaction that read or wrote before it asks for its lock is told so", async () => {
@@ -629,7 +629,7 @@ describe.each(places.filter(({ name }) => name === "sqlite"))("$title", (place) 
     await knex.transaction(async (trx) => {
       await value(trx);
       await expect(lock(trx, key)).rejects.toThrow(
-        /trx: "a snapshot" is not accepted; expected a transaction that takes its lock/,
+        /reads a snapshot from before the lock was acquired\. Take a single lock/,
       );
     });
     await knex.transaction(async (trx) => {

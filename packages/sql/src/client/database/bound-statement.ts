@@ -3,8 +3,8 @@ import type { ServerFamily } from "../../families/contract/server-family.js";
 import { putSchema } from "../../families/tables/schema-prefix.js";
 
 /**
- * Puts the schema and the placeholders of a family into a statement, in place of `{schema}` and of `:names`. `schema` is also bound as
- * `:schema`. `names`: the binding of each value.
+ * Replaces `{schema}` with the quoted schema, and each `:name` with the family's placeholder. The schema is also
+ * available as `:schema`. In the result, `names[i]` is the binding that `values[i]` came from.
  */
 export function bound(
   family: ServerFamily,
@@ -25,16 +25,17 @@ export function bound(
     const list = typeof value === "object" ? padded(value) : [String(value)];
     const made = list.map((one) => {
       names.push(name);
-      return numbered ? `$${values.push(one)}` : (values.push(one), "?");
+      values.push(one);
+      return numbered ? `$${values.length}` : "?";
     });
     places.set(name, made.join(", "));
     return made.join(", ");
   });
-  // The schema comes last: its name may look like a binding.
+  // Insert the schema last, because its name could contain something that looks like a binding.
   return { text: putSchema(text, family.quote(schema)), values, names };
 }
 
-/** Makes the length of a list a power of two: a server keeps a plan for each text, and not for ever so many. */
+/** Pads the array to a power of two. The server caches a plan for each distinct SQL text, and that cache is limited. */
 function padded(list: readonly string[]): readonly string[] {
   const length = 2 ** Math.ceil(Math.log2(list.length));
   return [...list, ...Array.from({ length: length - list.length }, () => list[0] ?? "")];

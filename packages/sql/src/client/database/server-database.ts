@@ -9,10 +9,9 @@ import { hasCode } from "../../families/transport/error-code.js";
 import { StallWarnings } from "./stall-warnings.js";
 import type { TableLocation } from "./table-location.js";
 
-/** ms that one statement may take, at least. */
 const shortestPatience = 3_000;
 
-/** A database on a server, on a few connections of its own. */
+/** Runs statements on a database server, using a small pool of dlock's own connections. */
 export class ServerDatabase implements Database {
   readonly #connector: Connector;
   readonly #family: ServerFamily;
@@ -23,8 +22,8 @@ export class ServerDatabase implements Database {
   readonly #stalls: StallWarnings;
 
   /**
-   * `urgent`: statements that must not wait for another round trip. They are run once on each new connection, where the driver prepares a
-   * statement on its first use.
+   * `warmUpStatements` are statements that cannot afford an extra round trip. If the driver prepares a statement on its
+   * first use, they are run once on each new connection.
    */
   constructor(
     connector: Connector,
@@ -36,7 +35,7 @@ export class ServerDatabase implements Database {
     this.#family = connector.source.family;
     this.#location = location;
     this.#stalls = new StallWarnings(connector);
-    // The warm-up is an empty renewal, and real ones wait behind it.
+    // The warm-up is a no-op renewal. Real renewals queue behind it, so its failure is reported like theirs.
     this.#pool = new ConnectionPool(connector, connections, (error) => this.#stalls.renewalFailed(error));
     this.#urgent = this.#family.preparesStatements ? urgent : [];
   }
@@ -48,19 +47,20 @@ export class ServerDatabase implements Database {
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     return this.#repeat(limits, this.#family.codes.collided, async (opened) => {
       const now = monotonicNow();
-      // The machine of the server may have vanished, which a connection does not tell: half of the time is for another attempt on another one.
+      // A connection cannot tell that the server's host has vanished, so keep half of the time for a retry on another
+      // one.
       const deadline = Math.min(limits.deadline, now + Math.max(shortestPatience, (limits.deadline - now) / 2));
       const schema = await this.#location.find(opened, deadline);
       const statements = sql.split(";\n").map((one) => this.#bind(opened, one, bindings, schema));
-      // A statement that was sent may come to its end: to cancel it would cost a connection.
+      // Do not pass the abort signal: cancelling a statement that was already sent would destroy the connection.
       const replies = await this.#stalls.watch(opened.connection.runAll(statements, deadline), opened, limits);
-      // After the statement with which the tables were found.
+      // The warm-up statements can be bound only after the tables have been located.
       if (this.#location.found) this.#pool.warmUp ??= this.#urgent.map((urgent) => this.#bind(opened, ...urgent));
       return replies.at(-1) ?? { rows: [], affected: 0 };
     });
   }
 
-  /** Creates tables once for all calls that miss them at the same time. */
+  /** Creates the tables. Concurrent calls with the same statements share one attempt (single-flight). */
   async create(statements: readonly string[], limits: CallLimits): Promise<void> {
     let cause: unknown;
     const late = () =>
@@ -69,17 +69,18 @@ export class ServerDatabase implements Database {
         noEffect: true,
         cause,
       });
-    for (let creating; (creating = this.#creating.get(statements)) !== undefined;) {
-      const others = creating;
+    for (;;) {
+      const others = this.#creating.get(statements);
+      if (others === undefined) break;
       try {
         return await withDeadline(() => others, limits.deadline, late, { background: false });
       } catch (error) {
-        // An error that will not pass is the same for all calls. One that was late need not be for the next call.
+        // A permanent error applies to every call. After a timeout, a call with a later deadline may still succeed.
         if (!isRetryable(error) || monotonicNow() >= limits.deadline) throw error;
         cause = error;
       }
     }
-    // Other processes may have come first, and each waits for those before it.
+    // Other processes may be creating the tables too, and each waits for the earlier ones, so retry timeouts as well.
     const { collided, createTimeout } = this.#family.codes;
     const create = (opened: Opened) => this.#location.create(opened, statements, limits.deadline);
     const creating = this.#repeat(limits, [...collided, ...createTimeout], create);
@@ -103,7 +104,7 @@ export class ServerDatabase implements Database {
     return this.#connector.close();
   }
 
-  /** Does the work on a connection of the pool, and again after a refusal with one of the `codes`. */
+  /** Runs `work` on a pooled connection. Errors with one of the `codes` are retried with exponential backoff. */
   async #repeat<Value>(limits: CallLimits, codes: Codes, work: (opened: Opened) => Promise<Value>): Promise<Value> {
     for (let refusals = 0; ; refusals++) {
       const opened = await this.#pool.take(limits);
@@ -119,7 +120,7 @@ export class ServerDatabase implements Database {
     }
   }
 
-  /** Behind a pooler nothing was set in the session, which then has the zone of whoever used it before. */
+  /** Behind a pooler the session keeps the time zone of its previous user, so the statement must not depend on it. */
   #bind({ direct, dialect }: Opened, sql: string, bindings: Bindings, schema?: string): BoundStatement {
     const statement = this.#location.bind(sql, bindings, schema);
     return direct ? statement : { ...statement, text: this.#family.session.standalone(dialect, statement.text) };

@@ -3,13 +3,16 @@ import type { CallLimits } from "../../families/contract/database.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { Connector, Opened } from "../connector.js";
 
-/** Longer than a statement waits for a locked row. */
+/** This is longer than a statement waits for a row lock, so a locked row is not mistaken for a full pooler. */
 const maxPoolerWaitMs = 1_500;
-/** The renewal of a short lease is reported sooner, but not within this time. */
+/** A slow renewal of a short lease is reported before `maxPoolerWaitMs`, but never sooner than this. */
 const minPoolerWaitMs = 250;
 const reportIntervalMs = 60_000;
 
-/** Warns of a full pooler and of a locked table. Both end holds, whose holders would only learn that they were not renewed in time. */
+/**
+ * Warns about a full pooler and about a locked table. Both make holders lose their locks, and without a warning the
+ * holders would only learn that a renewal was late.
+ */
 export class StallWarnings {
   readonly #connector: Connector;
   readonly #reportedAt = new Map<string, number>();
@@ -18,7 +21,9 @@ export class StallWarnings {
     this.#connector = connector;
   }
 
-  /** Settles as the statement does. Only a renewal has `slowFrom`. */
+  /**
+   * Passes on the outcome of the statement, and warns if it stalls. Only renewals set a slow threshold in their limits.
+   */
   watch<Value>(statement: Promise<Value>, { direct }: Opened, { slowFrom }: CallLimits): Promise<Value> {
     if (slowFrom !== undefined) statement.catch((error: unknown) => this.renewalFailed(error));
     if (direct) return statement;
@@ -35,7 +40,7 @@ export class StallWarnings {
   }
 
   #poolerIsSlow(): void {
-    const message = `statements wait at the connection pooler of ${this.#connector.source.value}: its pool is probably full. Renewals wait there too, so held locks are lost if that lasts for their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or the URL of the server itself`;
+    const message = `statements are waiting at the connection pooler of ${this.#connector.source.value}: its pool is probably full. Renewals wait there too, so held locks are lost if the delay exceeds their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or connect directly to the server`;
     this.#report({ code: "CONNECTIONS_TAKEN", message });
   }
 

@@ -7,21 +7,21 @@ import { bound } from "./bound-statement.js";
 
 interface TableName {
   readonly table: string;
-  /** The schema that was asked for, if any. */
+  /** The schema that the user configured, if any. */
   readonly schema: string | undefined;
   readonly emit: ProviderContext["emit"];
 }
 
 /**
- * Finds the schema of a provider's tables, on MySQL and MariaDB their database. It is found once, and stands in every statement from then
- * on, whatever role, search path or database a session has when the statement is sent.
+ * Finds the schema of a provider's tables (on MySQL and MariaDB, their database). The schema is resolved once and then
+ * written into every statement, so the session's current role, search path or database cannot redirect a statement.
  */
 export class TableLocation {
   readonly table: string;
   readonly #source: ServerSource;
   readonly #named: string | undefined;
   readonly #emit: ProviderContext["emit"];
-  /** The statements of the provider, a few dozen, of which only the values are missing. `names`: the binding of each value. */
+  /** Caches the bound text of the provider's few dozen statements. `names` lists the binding for each placeholder. */
   readonly #templates = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
   #known: string | undefined;
 
@@ -32,18 +32,21 @@ export class TableLocation {
     this.#emit = emit;
   }
 
-  /** The schema. Throws unless the tables were prepared. */
+  /** Throws if the tables have not been located yet. */
   get schema(): string {
-    if (this.#known === undefined) throw new Error("unreachable: nobody asks before the tables are there");
+    if (this.#known === undefined) throw new Error("unreachable: the schema was read before the tables were located");
     return this.#known;
   }
 
-  /** true: the tables are known to be there. */
+  /** Whether the tables are known to exist. */
   get found(): boolean {
     return this.#known !== undefined;
   }
 
-  /** Returns a statement as the driver takes it. `schema`: that of the table, while it is not known yet. A statement always has bindings of the same names. */
+  /**
+   * Converts a statement to the driver's format. Pass `schema` as long as the tables have not been located. Because the
+   * text is cached, a given statement must always be called with the same binding names.
+   */
   bind(sql: string, bindings: Bindings, schema: string = this.schema): BoundStatement {
     const template = schema === this.#known ? this.#templates.get(sql) : undefined;
     if (template !== undefined) {
@@ -51,23 +54,25 @@ export class TableLocation {
       return { text: template.text, values };
     }
     const { text, values, names } = bound(this.#source.family, sql, bindings, schema);
-    // The text for a list depends on its length.
+    // A statement with an array cannot be cached, because its text depends on the array's length.
     const hasList = Object.values(bindings).some((value) => typeof value === "object");
     if (schema === this.#known && !hasList) this.#templates.set(sql, { text, names });
     return { text, values };
   }
 
   /**
-   * Resolves with the schema, which does not change any more once the table is there. Rejects with `LockConfigError` where another process
-   * could find another one.
+   * Resolves with the schema, which is fixed once the table exists. Rejects with `LockConfigError` if the location is
+   * ambiguous, so that another process could pick a different table.
    */
   async find(opened: Opened, deadline: number): Promise<string> {
     if (this.#known !== undefined) return this.#known;
     const { schema, exists } = await this.#source.family.locate(this.#search(opened, deadline));
-    return exists ? (this.#known ??= schema) : schema;
+    if (!exists) return schema;
+    this.#known ??= schema;
+    return this.#known;
   }
 
-  /** Runs statements that create what is missing, in the schema where the table is or belongs. */
+  /** Runs the statements that create missing tables, in the schema where the lease table is or should be. */
   async create(opened: Opened, statements: readonly string[], deadline: number): Promise<void> {
     const { family } = this.#source;
     const search = this.#search(opened, deadline);
@@ -95,12 +100,13 @@ export class TableLocation {
     };
   }
 
-  /** Returns a function that asks the server about anything but the tables. */
+  /** Returns a query function for statements that do not refer to dlock's tables. */
   askOn({ connection, direct, dialect }: Opened, deadline: number): Ask {
     const { family } = this.#source;
     return async (sql, bindings) => {
       const { text, values } = bound(family, sql, bindings, "");
-      // Some poolers route a client by its first statement: this one has to look like all others.
+      // Some poolers route a client by its first statement, so this statement must have the same form as all later
+      // ones.
       const sent = direct ? text : family.session.standalone(dialect, text);
       return (await connection.run(sent, values, deadline)).rows;
     };

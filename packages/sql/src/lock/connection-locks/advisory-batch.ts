@@ -5,33 +5,35 @@ import { turnEnd } from "../leases/turn-end.js";
 import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 
-/** Locks in one request, at most. */
 const mostTogether = 128;
 
-/** A lock to take or to free. */
+/** A request to acquire or release one lock. */
 interface Step extends Omit<LockStep, "signal"> {
   readonly takes: boolean;
-  /** Gets the row about a lock to take. */
+  /** For an acquisition, receives the result row. */
   readonly resolve: (row: Row | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** Takes and frees the advisory locks of one session. All that is asked for until the server answers shares the next round trip. */
+/**
+ * Acquires and releases the advisory locks of one session. Requests that arrive while a batch is in flight share the
+ * next round trip.
+ */
 export class AdvisoryBatch {
   readonly #tokens: TokenTable;
   readonly #free: string;
   readonly #take: readonly string[];
-  #steps: Step[] = [];
+  readonly #steps: Step[] = [];
   #busy = false;
 
-  /** `free` and `take` are as `TogetherStatements` says. */
+  /** `releaseSql` and `acquireSql` are the family's statements for releasing and acquiring several locks together. */
   constructor(tokens: TokenTable, free: string, take: readonly string[]) {
     this.#tokens = tokens;
     this.#free = free;
     this.#take = take;
   }
 
-  /** Takes or frees a lock. Resolves with the row about a lock to take. */
+  /** Queues an acquisition or a release. An acquisition resolves with its result row. */
   add({ session, wanted, deadline }: LockStep, takes: boolean): Promise<Row | undefined> {
     return new Promise((resolve, reject) => {
       this.#steps.push({ session, wanted, deadline, takes, resolve, reject });
@@ -43,7 +45,7 @@ export class AdvisoryBatch {
 
   async #runAll(): Promise<void> {
     for (;;) {
-      // Callers that were answered together ask together.
+      // Let the callers that got their replies from the last batch queue their next requests first.
       await turnEnd();
       const steps = this.#steps.splice(0, mostTogether);
       if (steps.length === 0) break;
@@ -52,7 +54,10 @@ export class AdvisoryBatch {
     this.#busy = false;
   }
 
-  /** Settles each step. `again`: the session may have the locks that are to be taken from an attempt that failed, and would have them twice. */
+  /**
+   * Sends one batch and settles its steps. A retry first releases the locks that it acquires: advisory locks are
+   * reentrant, so the session could otherwise hold one twice after the failed attempt.
+   */
   async #run(steps: readonly Step[], again = false): Promise<void> {
     const taking = steps.filter(({ takes }) => takes);
     const freeing = again ? steps : steps.filter(({ takes }) => !takes);
@@ -73,7 +78,10 @@ export class AdvisoryBatch {
     }
   }
 
-  /** What the server refuses for one lock must not cost the others. After other trouble, each claim knows what to do. */
+  /**
+   * Retries the steps one by one, so that an error for one lock does not fail the others. An acquisition with a
+   * retryable error is rejected instead, because its claim handles the retry.
+   */
   async #failed(steps: readonly Step[], error: unknown): Promise<void> {
     for (const step of steps) {
       if (steps.length === 1 || (step.takes && isRetryable(error))) step.reject(error);

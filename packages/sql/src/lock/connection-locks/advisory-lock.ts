@@ -9,7 +9,7 @@ import type { LockSession } from "./lock-session.js";
 import type { ReaderTable } from "./reader-table.js";
 import type { TokenTable } from "./token-table.js";
 
-/** An advisory lock of a session, which the server knows by a number or a name. */
+/** A session-level advisory lock, which the server identifies by a number or a name. */
 export class AdvisoryLock implements LockPrimitive {
   readonly sharesSessions = true;
   readonly modes: Guarantees["modes"];
@@ -21,7 +21,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly readerTable: ReaderTable | undefined;
   readonly #batches = new WeakMap<LockSession, AdvisoryBatch>();
 
-  /** `readers`: where the server has shared locks. */
+  /** `readers` is given only if the server supports shared advisory locks. */
   constructor(table: string, tokens: TokenTable, readers: ReaderTable | undefined) {
     this.#statements = tokens.family.advisoryLocks;
     this.held = this.#statements.held;
@@ -36,7 +36,7 @@ export class AdvisoryLock implements LockPrimitive {
         try {
           await this.#isTaken(step, downgrade);
         } catch (error) {
-          // Nobody knows which of the two locks the session has now.
+          // The session may now hold either lock, and ending it is the only way to a known state.
           step.session.destroy();
           throw error;
         }
@@ -60,13 +60,13 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#takeThenCount(step);
   }
 
-  /** For while somebody keeps the table of leases: whether the lock is free can be told all the same. */
+  /** The fallback for when another session has locked the lease table. The advisory lock itself can still be tried. */
   async #takeThenCount(step: LockStep): Promise<TakenLock | undefined> {
     const { take, free } = this.#inMode(step);
-    // The session may have it from the attempt that failed, and would have it twice.
+    // The failed attempt may have acquired the lock. Release it first, or the session would hold it twice.
     await this.#tokens.runOn(step, free);
     if (!(await this.#isTaken(step, take))) return undefined;
-    // Not on this session, where the other locks that live by it would wait too.
+    // Use another connection, because waiting for the table here would block the session's other locks.
     return { token: await this.#countBeside(step) };
   }
 
@@ -82,12 +82,12 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   nextToken(step: LockStep): Promise<FencingToken> {
-    // Somebody may keep the table of leases: the other locks that live by this session would wait too.
+    // If the lease table is locked, a wait on a shared session would block that session's other locks too.
     const isAlone = step.wanted.mode === "exclusive" && !step.session.isShared;
     return isAlone ? this.#tokens.nextTokenOn(step) : this.#countBeside(step);
   }
 
-  /** Counts the token on another connection, and proves that the session still has the lock. */
+  /** Issues the token on another connection, then verifies that the session is alive and so still holds the lock. */
   async #countBeside(step: LockStep): Promise<FencingToken> {
     const { session, wanted, deadline } = step;
     const token = await this.#tokens.nextToken(wanted, deadline);
@@ -106,7 +106,8 @@ export class AdvisoryLock implements LockPrimitive {
 
   async readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
     const sql = this.#statements.readers?.(this.#table);
-    return (sql && (await this.readerTable?.show(sql, key, this.idOf(key), deadline))) || [];
+    if (!sql) return [];
+    return (await this.readerTable?.show(sql, key, this.idOf(key), deadline)) ?? [];
   }
 
   async #addReader({ session, wanted, deadline }: LockStep, token: FencingToken): Promise<void> {
@@ -114,7 +115,7 @@ export class AdvisoryLock implements LockPrimitive {
     await this.readerTable?.add(wanted, token, deadline, id.backend);
   }
 
-  /** Returns the batch of the session, if the lock can be taken and freed together with others. */
+  /** Returns the session's batch, or `undefined` if this lock cannot be batched. */
   #batchFor({ session, wanted: { mode } }: LockStep): AdvisoryBatch | undefined {
     const { together } = this.#statements;
     if (together === undefined || mode === "shared") return undefined;

@@ -10,14 +10,17 @@ import type { Revocations } from "./revocations.js";
 import type { SessionPool } from "./session-pool.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
-/** ms that a release without an answer is waited for before its session is ended from the side. */
+/** If a release gets no reply in this time, its session is terminated from another connection. */
 const releaseTimeout = 1_000;
-/** ms that a claim waits for a connection before its turn is about that. Where locks are held for a moment, one is free sooner. */
+/**
+ * How long an attempt waits for a connection before it leaves the waiting to `waitTurn`. If locks are held only
+ * briefly, a connection becomes free sooner.
+ */
 const briefWait = 200;
-/** ms that a server may be late with saying that it waited in vain: MySQL looks once a second. */
+/** How late the server may report a lock wait timeout. MySQL checks only once per second. */
 const imprecision = 1_500;
 
-/** The parts that all claims of a provider share. */
+/** The components that all claims of a provider share. */
 export interface ConnectionAccess {
   readonly pool: SessionPool;
   readonly primitive: LockPrimitive;
@@ -25,19 +28,22 @@ export interface ConnectionAccess {
   readonly revocations: Revocations;
 }
 
-/** The sessions on which one claim tries to take its lock and waits for it. A session that took the lock is returned. */
+/**
+ * Manages the sessions on which one claim tries and waits for its lock. The session that gets the lock goes to the
+ * claim.
+ */
 export class ClaimSessions {
-  /** The lock, as the claim wants it now. */
+  /** The lock that the claim is for. A downgrade changes its mode. */
   wanted: WantedLock;
   readonly #access: ConnectionAccess;
-  /** In `take`, the claim waits for a connection only for a moment; `wait` waits for one. */
+  /** Whether the claim will call `wait`. If so, `take` waits only briefly for a connection. */
   readonly #join: boolean;
   readonly #ttl: number;
   /** Aborts when the claim is released. */
   readonly #released: Signal;
-  /** Sessions that may have the lock although they were given up. */
+  /** Destroyed sessions that may still hold the lock on the server. */
   readonly #doubtful = new Set<LockSession>();
-  /** Monotonic ms at which the server says that it waited in vain, if it lives. */
+  /** When a healthy server must have replied to the current wait, at the latest with a timeout. */
   #answerDue = Number.POSITIVE_INFINITY;
 
   constructor(access: ConnectionAccess, wanted: WantedLock, join: boolean, ttl: number, released: Signal) {
@@ -48,12 +54,15 @@ export class ClaimSessions {
     this.#released = released;
   }
 
-  /** Monotonic ms since which the server owes an answer; `undefined`: it does not. */
+  /** Since when the server's reply has been overdue, or `undefined` if it is not. */
   get silentSince(): number | undefined {
     return monotonicNow() > this.#answerDue ? this.#answerDue : undefined;
   }
 
-  /** Resolves with the session that has the lock now; `undefined`: the lock was not free, or no connection was. */
+  /**
+   * Tries the lock once. Resolves with the session that holds it, or with `undefined` if the lock or a connection was
+   * not available.
+   */
   async take(deadline: number): Promise<(TakenLock & { readonly session: LockSession }) | undefined> {
     const { pool, primitive, tokens } = this.#access;
     await tokens.prepare({ deadline });
@@ -62,14 +71,14 @@ export class ClaimSessions {
     try {
       const taken = await primitive.take({ session, wanted: this.wanted, deadline });
       if (taken !== undefined) {
-        // From here on it is kept alive: the token may take as long as it likes.
+        // Registering the lock starts the heartbeats, so the session survives however long issuing the token takes.
         session.enter(this.wanted.id);
         return { ...taken, session };
       }
     } catch (error) {
       tokens.doubt(error);
       await this.abandon(session);
-      // The server has no room for another connection: the claim waits in the queue for those that there are.
+      // If the server is at its connection limit, queue for one of the open connections instead of failing.
       const canWait = !this.#join && pool.alive && monotonicNow() < deadline;
       if (canWait && isFull(error)) return this.take(deadline);
       throw error;
@@ -79,15 +88,16 @@ export class ClaimSessions {
   }
 
   /**
-   * Waits for the lock, and resolves with the session that has it; `undefined`: there is no connection to wait on, and `take` may find the lock
-   * free all the same.
+   * Waits for the lock and resolves with the session that holds it. Resolves with `undefined` if there was no
+   * connection to wait on; `take` may still find the lock free.
    */
   async wait(signal: Signal): Promise<LockSession | undefined> {
     const { pool, primitive, tokens } = this.#access;
     await tokens.prepare({ deadline: defaultDeadline(), signal });
     const find = () => pool.own(this.#ttl);
     for (let last = false; ; last = true) {
-      // Locks may live by every connection there is. One more needs only a place among them.
+      // Waiting needs a dedicated session, but held locks may occupy all of them. `take` only needs to share one, so
+      // return to it from time to time.
       const end = primitive.sharesSessions ? monotonicNow() + waitSlice : Number.POSITIVE_INFINITY;
       const session = await pool.wait(find, end, signal, last);
       if (session === undefined) return undefined;
@@ -95,30 +105,32 @@ export class ClaimSessions {
     }
   }
 
-  /** Frees the lock in its session. */
+  /** Releases the lock on the server. */
   free(session: LockSession): Promise<void> {
     return this.#access.primitive.free({ session, wanted: this.wanted, deadline: monotonicNow() + releaseTimeout });
   }
 
-  /** Gives back a session that does not have the lock. */
+  /** Returns a session that does not hold this lock to the pool. */
   leave(session: LockSession): void {
     session.leave(this.wanted.id);
     this.#access.pool.give(session);
   }
 
-  /** Gives up a session after a failure, when nobody knows whether it has the lock. */
+  /** Cleans up after a failure that left it unknown whether the session holds the lock. */
   async abandon(session: LockSession): Promise<void> {
     const { pool } = this.#access;
     const { id } = this.wanted;
     session.leave(id);
-    // Not even opened, it has done nothing; but it may never be.
+    // A session that has not opened yet cannot hold the lock, but it may never open.
     if (!session.used) {
       if (!session.empty) return;
-      // On a busy server it comes later than anybody waits for it, and then it is there for the next.
-      return session.isComing ? pool.give(session) : session.destroy();
+      // On a busy server, connecting can take longer than any caller waits. Keep the session for the next caller.
+      if (session.isComing) pool.give(session);
+      else session.destroy();
+      return;
     }
     if (!session.empty && !session.exclusive) {
-      // Others live by it: what was done has to be undone there.
+      // Destroying the session would lose its other locks, so try to release just this lock.
       session.enter(id);
       await this.free(session).catch(() => session.destroy());
       return this.leave(session);
@@ -127,7 +139,7 @@ export class ClaimSessions {
     session.destroy();
   }
 
-  /** Resolves when the sessions are over that may have the lock: they would refuse it to the claim itself. */
+  /** Waits until the abandoned sessions have ended. One that still held the lock would block this claim. */
   async settleDoubts(): Promise<void> {
     for (const session of this.#doubtful) {
       await session.confirmEnd();
@@ -138,15 +150,18 @@ export class ClaimSessions {
   async #find(deadline: number): Promise<LockSession | undefined> {
     const { pool, primitive } = this.#access;
     const find = () => (primitive.sharesSessions ? pool.share(this.wanted.id, this.#ttl) : pool.own(this.#ttl));
-    // Others may wait for a connection of their own, while this lock needs only a place in one.
+    // Do not queue behind claims that need a dedicated session if this lock can share one.
     const last = this.#join && !primitive.sharesSessions;
     const end = this.#join ? Math.min(deadline, monotonicNow() + briefWait) : deadline;
     const session = await pool.wait(find, end, this.#released, last);
     if (session !== undefined || this.#join) return session;
-    throw unserved(this.#released.aborted ? "the call was given up" : `all ${pool.size} connections are taken`);
+    throw unserved(this.#released.aborted ? "the call was aborted" : `all ${pool.size} connections are in use`);
   }
 
-  /** Resolves with false if it gave the connection to those who have none: whoever has the lock may need one more to come to its end. */
+  /**
+   * Waits for the lock on the session. Resolves with false if it yielded the session to a queued claim instead, because
+   * the current holder may need another connection to finish its work.
+   */
   async #waitOn(session: LockSession, signal: Signal): Promise<boolean> {
     const { pool, primitive, tokens } = this.#access;
     const enough = monotonicNow() + waitSlice / 2;
@@ -154,12 +169,12 @@ export class ClaimSessions {
       while (!(await this.#waitOnce(session, signal))) {
         if (monotonicNow() < enough || !pool.wanted) continue;
         this.leave(session);
-        // Or this claim would be the first to ask for one, and take it back.
+        // Let the woken claim run first, or this claim would take the session straight back.
         await nextTurn();
         return false;
       }
       session.enter(this.wanted.id);
-      // Other locks may live by it as well as by any.
+      // The wait is over, so other locks can share the session again.
       session.exclusive = !primitive.sharesSessions;
       return true;
     } catch (error) {

@@ -14,27 +14,26 @@ import { ClaimSessions, type ConnectionAccess } from "./claim-sessions.js";
 import type { LockSession } from "./lock-session.js";
 import { defaultDeadline } from "./token-table.js";
 
-/** ms. Rows that nobody has written for a day are tidied away. */
+/** The sweep deletes token rows that have not been written for a day, so a holder rewrites its row twice a day. */
 const rowKeptEvery = 12 * 60 * 60 * 1_000;
 
-/** A claim for a lock that lives by a connection. */
+/** A claim for a lock that is held for as long as its connection is alive. */
 export class ConnectionClaim implements SessionClaim {
   readonly ttl: number;
   revoked = false;
   readonly #access: ConnectionAccess;
   readonly #sessions: ClaimSessions;
-  /** Left out where the server cannot do it in one step. */
+  /** Undefined if the server cannot downgrade atomically. */
   readonly downgrade: SessionClaim["downgrade"];
   readonly #lost = new PlainSignal();
   readonly #steps = new ClaimSteps("the database");
-  /** The session that has the lock. */
+  /** The session that holds the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
-  /** The table of readers may have a row of this claim. */
   #mayBeShown = false;
-  /** The largest floor. If it is above the token, `inspect` shows it in place of that. */
+  /** The highest floor passed to `raise`. If it exceeds the token, `inspect` shows it instead of the token. */
   #floor: FencingToken = 0n;
-  /** Writes the row of the token again, by which `inspect` knows the holder. */
+  /** Periodically rewrites the token row, from which `inspect` reads the holder. */
   readonly #keepRow = new DeadlineTimer(() => this.#rowIsOld(), { background: true });
 
   constructor(access: ConnectionAccess, request: ClaimRequest, ttl: number) {
@@ -120,19 +119,22 @@ export class ConnectionClaim implements SessionClaim {
       return this.#token;
     }
     await this.#sessions.settleDoubts();
-    // The wait has taken the lock.
+    // `waitTurn` has already acquired the lock.
     if (this.#session !== undefined) return this.#hold(this.#session, undefined, deadline);
     const taken = await this.#sessions.take(deadline);
     this.#session = taken?.session;
     return taken && this.#hold(taken.session, taken.token, deadline);
   }
 
-  /** A release must not have to wait for a heartbeat, which may take as long as the hold is certain. */
+  /**
+   * Verifies the session with a heartbeat. It needs a deadline, because a heartbeat can take a whole ttl and `release`
+   * would have to wait for it.
+   */
   async #prove(deadline: number): Promise<void> {
     await withDeadline(async () => this.#session?.beat(), deadline, silent, { background: true });
   }
 
-  /** The lock is taken; makes it a hold with a token. `counted`: the token, if it came with the lock. */
+  /** Turns an acquired lock into a hold with a fencing token. `issuedToken` is set if the token came with the lock. */
   async #hold(session: LockSession, counted: FencingToken | undefined, deadline: number): Promise<FencingToken> {
     const { wanted } = this.#sessions;
     this.#mayBeShown ||= wanted.mode === "shared";
@@ -149,7 +151,7 @@ export class ConnectionClaim implements SessionClaim {
     }
   }
 
-  /** Gives up a lock of which the holder has not heard. */
+  /** Releases a lock that was acquired but never reported to the caller. */
   async #undo(): Promise<void> {
     const session = this.#session;
     this.#session = undefined;
@@ -178,7 +180,7 @@ export class ConnectionClaim implements SessionClaim {
 
   #rowIsOld(): void {
     this.#keepRow.set(monotonicNow() + rowKeptEvery);
-    // If it fails, only `inspect` may miss the holder, until the next time.
+    // A failure is harmless: at worst, `inspect` misses the holder until the next refresh.
     this.#access.tokens.raise(this.#sessions.wanted, this.#token ?? 0n).catch(() => {});
   }
 
@@ -208,7 +210,8 @@ export class ConnectionClaim implements SessionClaim {
       }
     }
     await this.#sessions.settleDoubts();
-    // The row outlives a session that has ended. The server has just confirmed that end, so it answers again. Nothing depends on the row, so nobody waits.
+    // The reader row outlives a terminated session. The server has just confirmed the termination, so it is reachable
+    // again. The row is only informational, so the release does not wait for the delete.
     if (this.#mayBeShown) void this.#access.primitive.readerTable?.remove(this.#sessions.wanted);
     this.#mayBeShown = false;
   }
@@ -219,5 +222,5 @@ function silent(): LockBackendError {
 }
 
 function ended(reason: unknown): LockBackendError {
-  return new LockBackendError("the connection that the lock lived by has ended", { retryable: true, cause: reason });
+  return new LockBackendError("the connection that held the lock has ended", { retryable: true, cause: reason });
 }

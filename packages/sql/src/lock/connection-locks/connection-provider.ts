@@ -28,10 +28,10 @@ const guarantees: Omit<Guarantees, "modes"> = {
   order: "none",
   waiting: "push",
 };
-/** Connections that locks may have, held or waited for. */
+/** The default limit on connections for held and awaited locks together. */
 const connectionsByDefault = 20;
 
-/** The strategy `for-update`. */
+/** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {
   const { connector, location, table } = parts;
   const { family } = connector.source;
@@ -40,7 +40,7 @@ export function openForUpdate(parts: StrategyParts): SqlProvider {
   return new ConnectionProvider(parts, tokens, new RowLock(rows, tokens, new ReaderTable(tokens, readers)));
 }
 
-/** The strategy `advisory`. */
+/** Creates the provider for the `advisory` strategy. */
 export function openAdvisory(parts: StrategyParts): SqlProvider {
   const { connector, location, table } = parts;
   const { family } = connector.source;
@@ -50,14 +50,14 @@ export function openAdvisory(parts: StrategyParts): SqlProvider {
   return new ConnectionProvider(parts, tokens, new AdvisoryLock(table, tokens, readers));
 }
 
-/** The provider of the strategies `for-update` and `advisory`: locks that live by connections. */
+/** The provider for the `for-update` and `advisory` strategies, whose locks last as long as their connections. */
 class ConnectionProvider implements SqlProvider {
   readonly guarantees: Guarantees;
   readonly capacityFor: LockProvider["capacityFor"];
   readonly #connector: Connector;
   readonly #access: ConnectionAccess;
   readonly #emit: StrategyParts["emit"];
-  /** Each ttl that was raised: it is reported once. */
+  /** The ttl values that have been rounded up, so that each is reported only once. */
   readonly #raised = new Set<number>();
 
   constructor({ connector, connections, emit, strategy }: StrategyParts, tokens: TokenTable, primitive: LockPrimitive) {
@@ -84,7 +84,7 @@ class ConnectionProvider implements SqlProvider {
     return keepProcessAlive(this.#inspect(key));
   }
 
-  /** Only the keys stand in the table. Whether a lock is held, its server has to be asked. */
+  /** The table only supplies the keys. Whether each lock is held takes another query to the server. */
   list(pattern: string): AsyncIterable<LockStatus> {
     const keys = this.#access.tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
     return listLocks(keys, pattern, (key) => this.inspect(key));
@@ -117,13 +117,13 @@ class ConnectionProvider implements SqlProvider {
     return { key, holders, waiters: [] };
   }
 
-  /** Returns the ttl in ms that the server can keep. */
+  /** Rounds the ttl up to whole seconds on servers whose idle timeout has no finer resolution. */
   #ttl({ ttl, key }: ClaimRequest): number {
     if (!this.#access.tokens.family.session.countsSeconds) return ttl;
     const raised = Math.ceil(ttl / 1_000) * 1_000;
     if (raised !== ttl && !this.#raised.has(ttl)) {
       this.#raised.add(ttl);
-      const message = `a ttl of ${ttl} ms is ${raised} ms on this server, which counts in seconds`;
+      const message = `a ttl of ${ttl} ms was rounded up to ${raised} ms, because this server counts in seconds`;
       this.#emit({ code: "TTL_RAISED", message, key });
     }
     return raised;

@@ -1,9 +1,9 @@
 import type { FencingToken, Guarantees, HolderStatus, LockMode, Signal } from "@dlock/core";
 import type { LockSession } from "./lock-session.js";
 
-/** A lock as a server knows it, and the claim that wants it. */
+/** Identifies a lock on the server, and the claim that requests it. */
 export interface WantedLock {
-  /** Two keys with one id exclude each other. */
+  /** The server's identifier for the lock. Two keys with the same id exclude each other. */
   readonly id: string;
   readonly key: string;
   readonly claim: string;
@@ -11,45 +11,50 @@ export interface WantedLock {
   readonly mode: LockMode;
 }
 
-/** One step of a claim, on the session of its lock. */
+/** The arguments of one operation on a lock's session. */
 export interface LockStep {
   readonly session: LockSession;
   readonly wanted: WantedLock;
-  /** Monotonic ms. */
   readonly deadline: number;
   /** Aborting destroys the session. */
   readonly signal?: Signal | undefined;
 }
 
-/** A lock that a session has taken. */
+/** The result of a successful acquisition. */
 export interface TakenLock {
-  /** The token of the hold, if it was counted together with taking the lock. Otherwise `nextToken` counts it. */
+  /** The fencing token, if it was issued together with the lock. Otherwise the caller gets it from `nextToken`. */
   readonly token?: FencingToken | undefined;
 }
 
 /**
- * A kind of lock that lives by a connection: an advisory lock, or a locked row. All of it runs on the session of the lock, unless it says
- * otherwise. Deadlines are monotonic ms.
+ * A kind of server lock that is tied to a connection: an advisory lock or a row lock. Operations run on the lock's own
+ * session unless their comment states otherwise. Deadlines are monotonic times.
  */
 export interface LockPrimitive {
   readonly modes: Guarantees["modes"];
-  /** Several locks can live by one session; never two claims of one lock, which would not exclude each other there. */
+  /**
+   * Whether one session can hold several locks. Two claims for the same lock never share a session, because both would
+   * get the lock.
+   */
   readonly sharesSessions: boolean;
-  /** The `id` of a key in `WantedLock`. */
+  /** Maps a key to its `LockTarget.id`. */
   idOf(key: string): string;
-  /** Takes the lock if it is free, and resolves with `undefined` if not. Does not wait. */
+  /** Tries the lock without waiting. Resolves with `undefined` if it is not free. */
   take(step: LockStep): Promise<TakenLock | undefined>;
-  /** Waits for the lock for a while, and resolves with false if it was not free by then. */
+  /** Waits for the lock for a limited time. Resolves with false on a timeout. */
   wait(step: LockStep): Promise<boolean>;
-  /** Resolves with the token of the hold. Proves last that the session still has the lock. */
+  /** Issues the fencing token, and afterwards verifies that the session still holds the lock. */
   nextToken(step: LockStep): Promise<FencingToken>;
   free(step: LockStep): Promise<void>;
-  /** Makes an exclusive lock a shared one, without a moment in between. */
+  /** Atomically converts an exclusive lock to a shared lock. */
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
-  /** Finds a row, on any connection, if somebody has the lock alone. */
+  /** A query, for any connection, that returns a row if the lock is held exclusively. */
   readonly held: string;
-  /** Deletes the row that shows a reader, as `free` does. Never rejects. `undefined`: the server has no shared locks of this kind. */
+  /**
+   * `remove` deletes a reader's row, as `release` does, and never rejects. Undefined if the server has no shared locks
+   * of this kind.
+   */
   readonly readerTable: { remove(wanted: WantedLock): Promise<void> } | undefined;
-  /** Resolves with those who share the lock. Asks on another connection. */
+  /** Lists the shared holders, using another connection. */
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]>;
 }

@@ -3,44 +3,46 @@ import { driftMargin, monotonicNow, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../families/contract/database.js";
 import type { Connector, Opened } from "../../client/connector.js";
 
-/** ms that an unused session stays open at most. */
 const longestUnused = 10_000;
-/** ms after which a session that is still being opened is not worth waiting for. */
+/** A session that is still opening after this long is not worth waiting for. */
 const longestOpening = 3_000;
 
 /**
- * A connection that locks live by. The server ends it when it was idle for `idle` ms, so that its locks go when this
- * process stands still or is out of reach; a heartbeat every third of that keeps it. By this process's clock it is
- * certain for a bit less, counted from before the last statement was sent that was answered.
+ * A connection that holds locks.
+ *
+ * The server ends the session after `idleTimeoutMs` without a statement, which frees its locks if this process stalls
+ * or becomes unreachable. A heartbeat at every third of that time keeps it alive. The client trusts the session for
+ * slightly less than the timeout, counted from when it sent the last statement that got a reply.
  */
 export class LockSession {
-  /** ms without a statement after which the server ends the session. */
+  /** The server ends the session after this long without a statement. */
   readonly idle: number;
   readonly #connector: Connector;
   readonly #ready: Promise<Opened>;
-  /** The function to call when a lock is lost, by the id of the lock. */
+  /** The registered locks: for each lock id, the callback to call if the session ends. */
   readonly #locks = new Map<string, (reason: unknown) => void>();
   readonly #since = monotonicNow();
   #opened: Opened | undefined;
   #over = false;
-  /** true: its server has taken writes. */
+  /** Whether the server has ever been seen to accept writes. */
   #wasPrimary = false;
   #beating: Promise<unknown> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** true: one claim needs it alone, since it waits on it or has a transaction open in it. */
+  /** Whether one claim needs the session to itself, because it is blocked in a wait or has a transaction open. */
   exclusive = false;
 
-  /** `ended` is called when the server has room for another connection. */
+  /** `onClosed` is called once the session no longer counts against the server's connection limit. */
   constructor(opened: Promise<Opened>, idle: number, connector: Connector, ended: () => void) {
     this.#ready = opened;
     this.idle = idle;
     this.#connector = connector;
     opened.then(
       (ready) => {
-        const { connection } = (this.#opened = ready);
+        this.#opened = ready;
+        const { connection } = ready;
         connection.onLost(() => {
           this.#end(connection.lost.reason);
-          // The server has one connection more until it was told.
+          // The connection counts against the server's limit until the server knows that it is closed.
           void connection.destroy().then(ended);
         });
         this.#schedule();
@@ -53,71 +55,74 @@ export class LockSession {
     );
   }
 
-  /** true: it is being opened, and that may still come to something. */
+  /** Whether the session is still opening and has not yet taken too long. */
   get isComing(): boolean {
     return !this.#over && this.#opened === undefined && monotonicNow() - this.#since < longestOpening;
   }
 
-  /** true: it has ended, or is so long unused that it may end at any moment. */
+  /** Whether the session has ended, or has been idle for so long that the server may end it soon. */
   get stale(): boolean {
     return this.#over || (this.#opened !== undefined && this.certainUntil - monotonicNow() < this.idle / 2);
   }
 
-  /** true: no lock lives by it, and none has a place in it. */
+  /** Whether no lock is registered, neither a held lock nor one that is being acquired. */
   get empty(): boolean {
     return this.#locks.size === 0;
   }
 
-  /** Monotonic ms up to which the server certainly keeps it and its locks. */
+  /** The time until which the server is guaranteed to keep the session and its locks. */
   get certainUntil(): number {
     const sent = this.#opened?.connection.acknowledged ?? Number.NEGATIVE_INFINITY;
     return this.#over ? Number.NEGATIVE_INFINITY : sent + this.idle - driftMargin(this.idle);
   }
 
-  /** true: several locks live by it, or have a place in it. */
+  /** Whether more than one lock is registered. */
   get isShared(): boolean {
     return this.#locks.size > 1;
   }
 
-  /** Returns true if the lock of this id lives by it, or has a place in it. */
   carries(id: string): boolean {
     return this.#locks.has(id);
   }
 
-  /** Keeps a place for a lock; `lost` is called when the session ends before it was left. */
+  /** Registers a lock that is held or being acquired. `onLost` is called if the session ends while it is registered. */
   enter(id: string, lost: (reason: unknown) => void = () => {}): void {
     this.#locks.set(id, lost);
     this.#schedule();
   }
 
-  /** Gives up the place of a lock. */
   leave(id: string): void {
     this.#locks.delete(id);
     if (this.empty) clearTimeout(this.#timer);
   }
 
-  /** To be called when nobody needs it now. It is closed before the server would end it, which is an error in the log of the server. */
+  /**
+   * Marks the session as unused. It is closed before the server's idle timeout, which would log an error on the server.
+   */
   release(): void {
     this.exclusive = false;
     clearTimeout(this.#timer);
     if (this.#over || this.#opened === undefined) return;
     this.#timer = setTimeout(
-      () => this.empty && !this.exclusive && this.close(),
+      () => {
+        if (this.empty && !this.exclusive) this.close();
+      },
       Math.min(this.idle / 3, longestUnused),
     );
     this.#timer.unref();
   }
 
-  /** Resolves with the connection when it is open. `deadline`: monotonic ms. */
+  /** Waits until the connection is open. */
   async opened(deadline: number): Promise<Opened> {
     if (this.#opened !== undefined) return this.#opened;
-    const late = () => new LockBackendError("no connection was open in time", { retryable: true, noEffect: true });
+    const late = () =>
+      new LockBackendError("no connection could be opened in time", { retryable: true, noEffect: true });
     return withDeadline(() => this.#ready, deadline, late, { background: true });
   }
 
   /**
-   * Runs statements, as `Connection.runAll` does. Where other locks live by this session they are not cut off at the deadline: the locks would
-   * go with it.
+   * Like `Connection.runAll`. On a shared session the deadline is extended and the signal is ignored, because
+   * cancelling a statement destroys the connection and would lose the other locks.
    */
   async runAll(statements: readonly BoundStatement[], deadline: number, signal?: Signal): Promise<readonly Reply[]> {
     const { connection } = await this.#assertAlive(await this.opened(deadline));
@@ -125,15 +130,15 @@ export class LockSession {
     return connection.runAll(statements, deadline, signal);
   }
 
-  /** Runs one statement, as `runAll` does. */
+  /** Like `runAll`, for a single statement. */
   async run(text: string, values: readonly unknown[], deadline: number, signal?: Signal): Promise<Reply> {
     const [reply] = await this.runAll([{ text, values }], deadline, signal);
     return reply ?? { rows: [], affected: 0 };
   }
 
   /**
-   * Resolves when the server has answered a heartbeat. There is one at a time, which is not cut off while its answer could still prove
-   * something.
+   * Sends a heartbeat and resolves on its reply. Concurrent calls share one heartbeat. It times out only after
+   * `idleTimeoutMs`, because until then a reply still proves that the session is alive.
    */
   beat(): Promise<unknown> {
     this.#beating ??= this.#ready
@@ -146,7 +151,10 @@ export class LockSession {
     return this.#beating;
   }
 
-  /** Rejects, and ends the session, if another server has taken the place of this one: it may grant the same locks. */
+  /**
+   * Ends the session and rejects if the server has become read-only. After a failover, the new primary may grant the
+   * same locks.
+   */
   async #ask({ connection }: Opened): Promise<void> {
     const { heartbeat } = this.#connector.source.family.session;
     const [role] = await connection.ask(heartbeat, monotonicNow() + this.idle);
@@ -159,8 +167,8 @@ export class LockSession {
   }
 
   /**
-   * Rejects if the server must have ended the session, because this process was stopped for so long: nothing is sent that the server would
-   * have to refuse.
+   * Rejects if this process was paused for so long that the server must have ended the session. This avoids sending a
+   * statement that is certain to fail.
    */
   async #assertAlive(opened: Opened): Promise<Opened> {
     const { connection } = opened;
@@ -169,26 +177,26 @@ export class LockSession {
     throw new LockBackendError("the session was idle for too long", { retryable: true, noEffect: true });
   }
 
-  /** true: it was opened, so that something may have been done on it. */
+  /** Whether the connection was ever open, so that statements may have run on it. */
   get used(): boolean {
     return this.#opened !== undefined;
   }
 
-  /** Ends it at once, with its locks. */
+  /** Ends the session immediately, which drops its locks. */
   destroy(): void {
-    this.#end(new Error("it was given up"));
+    this.#end(new Error("the session was abandoned"));
     this.#ready.then(({ connection }) => connection.destroy()).catch(() => {});
   }
 
-  /** Ends it, and resolves when the server says that it is over, with all its locks. */
+  /** Ends the session, and resolves when the server confirms that the session and its locks are gone. */
   async confirmEnd(): Promise<void> {
     this.destroy();
     if (this.#opened !== undefined) await this.#connector.end(this.#opened.id);
   }
 
-  /** Closes it in good order, when no lock lives by it. */
+  /** Closes the session gracefully. It must hold no locks. */
   close(): void {
-    this.#end(new Error("it was closed"));
+    this.#end(new Error("the connection was closed"));
     this.#ready.then(({ connection }) => connection.close()).catch(() => {});
   }
 
@@ -203,8 +211,10 @@ export class LockSession {
     clearTimeout(this.#timer);
     if (this.empty || this.#over || this.#opened === undefined) return;
     const next = this.#opened.connection.acknowledged + this.idle / 3 - monotonicNow();
-    // Whoever needs to know the outcome calls `beat` too.
-    const beat = () => void this.beat().catch(() => {});
+    const beat = () => {
+      // Errors can be ignored here: a claim that needs the outcome calls `heartbeat` itself.
+      this.beat().catch(() => {});
+    };
     this.#timer = setTimeout(beat, Math.min(Math.max(next, 1), 2 ** 31 - 1));
     this.#timer.unref();
   }

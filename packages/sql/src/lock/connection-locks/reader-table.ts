@@ -6,12 +6,12 @@ import { storedKey } from "../../families/tables/stored-key.js";
 import type { WantedLock } from "./lock-primitive.js";
 import { bindingsOf, type TokenTable } from "./token-table.js";
 
-/** Readers that leave between two sweeps, each of which searches the whole table. */
+/** The number of reader releases between sweeps. A sweep scans the whole table. */
 const sweepEvery = 512;
 
 /**
- * The table that shows people who reads: nothing depends on it. Rows of readers that died stay for a day or more; whoever shows
- * them has to know which of them live.
+ * The table from which `inspect` lists shared holders. Locking does not depend on it. The rows of crashed readers stay
+ * for a day or more, so a query that lists readers must filter out the dead ones.
  */
 export class ReaderTable {
   readonly statements: ReaderStatements;
@@ -23,24 +23,25 @@ export class ReaderTable {
     this.statements = statements;
   }
 
-  /** Adds a reader with its token. `backend`: PostgreSQL's number of the session. */
+  /** Records a reader and its token. On PostgreSQL, `backend` is the process ID of the reader's session. */
   async add(wanted: WantedLock, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
     const bindings = { ...bindingsOf(wanted), token: String(token), backend };
     await this.#tokens.query(this.statements.add, bindings, deadline);
   }
 
-  /** Deletes a reader. Never rejects. */
+  /** Deletes a reader's row. Never rejects. */
   async remove(wanted: WantedLock): Promise<void> {
     try {
       const deadline = monotonicNow() + 1_000;
       await this.#tokens.query(this.statements.remove, bindingsOf(wanted), deadline);
-      if (++this.#left % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
+      this.#left += 1;
+      if (this.#left % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
     } catch {
-      // Another sweep will.
+      // A later sweep deletes the row.
     }
   }
 
-  /** Resolves with the readers of a key that `sql` finds. `id`: the lock as the server knows it. */
+  /** Lists the readers of a key with the query `sql`. `id` is the server's identifier for the lock. */
   async show(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
     const { rows } = await this.#tokens.query(sql, { key: storedKey(key), id }, deadline);
     return rows.map(({ owner, token }) => {

@@ -5,7 +5,6 @@ import type { Bindings } from "../../families/contract/database.js";
 import { reservedKey } from "../../families/tables/stored-key.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
-/** Holds that one statement asks about. */
 const mostTogether = 500;
 
 interface Question {
@@ -14,12 +13,14 @@ interface Question {
 }
 
 /**
- * Asks holders to give their locks up. Nobody else can end such a hold, because its connection may carry other locks. The request is a row in the table
- * of leases, which is tidied away like any other.
+ * Requests that holders release their locks. Another process cannot end such a hold by force, because the holder's
+ * connection may carry other locks. A request is a row in the lease table, which the normal sweep deletes later.
  */
 export class Revocations {
   readonly #tokens: TokenTable;
-  readonly #questions = new Batch<Question>((questions) => void this.#ask(questions), mostTogether);
+  readonly #questions = new Batch<Question>((questions) => {
+    void this.#ask(questions);
+  }, mostTogether);
 
   constructor(tokens: TokenTable) {
     this.#tokens = tokens;
@@ -30,14 +31,14 @@ export class Revocations {
     await this.#tokens.statements.nextToken(run, { key: rowOf(key, token), claim: "", owner: "revocation" });
   }
 
-  /** Looks in the background, and calls `revoked` if the hold with this token is. */
+  /** Checks in the background whether the hold with this token was revoked, and calls `onRevoked` if so. */
   check(key: string, token: FencingToken, revoked: () => void): void {
     this.#questions.add({ row: rowOf(key, token), revoked });
   }
 
   async #ask(questions: readonly Question[]): Promise<void> {
     const rows = questions.map(({ row }) => row);
-    // The hold does not depend on the answer, and its next renewal asks again.
+    // Errors can be ignored: the hold does not depend on this check, and its next renewal checks again.
     const found = await this.#tokens.leases.remaining(rows, { deadline: defaultDeadline() }).catch(() => undefined);
     for (const { row, revoked } of questions) if (found?.has(row)) revoked();
   }

@@ -7,10 +7,14 @@ import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
-/** Releases between two sweeps, each of which searches the whole table of rows. */
+/** The number of releases between sweeps. A sweep scans the whole table of lock rows. */
 const sweepEvery = 512;
 
-/** A row that an open transaction has locked, which cannot give back a part of its lock: there is no downgrade. */
+/**
+ * A row lock held by an open transaction. A transaction cannot weaken a row lock, so there is no downgrade.
+ *
+ * On PostgreSQL a claim first takes the key's "gate", an advisory lock that stops readers from overtaking a writer.
+ */
 export class RowLock implements LockPrimitive {
   readonly sharesSessions = false;
   readonly modes: Guarantees["modes"] = ["exclusive", "shared"];
@@ -36,7 +40,8 @@ export class RowLock implements LockPrimitive {
     for (let tries = 1; ; tries++) {
       const { isLocked, token } = await this.#lockNow(step);
       if (isLocked) return { token };
-      // Who has the gate keeps it until there is a row: else all who come first could refuse each other. Others may lock a row past the gate.
+      // Keep the gate while inserting a missing row, or the first claims for a key could all make each other fail.
+      // Limit the tries, because other sessions can lock the row without the gate.
       const keepsGate = token !== undefined && tries < 3;
       const [row] = await this.#tokens.runAllOn(step, keepsGate ? [look, "ROLLBACK"] : [look, ...free]);
       if (!hasRow(row)) await this.#insert(step);
@@ -57,20 +62,24 @@ export class RowLock implements LockPrimitive {
     try {
       await this.#insert(step);
     } catch (error) {
-      // A session that has entered `alone` has to end.
+      // After a failure the session may still hold the lock that serializes inserts, so it has to be ended.
       if (this.#rows.alone !== undefined || !this.#tokens.isLockTimeout(error)) throw error;
     }
     return false;
   }
 
-  /** The proof comes last: a holder that died in between gets a token larger than that of the next holder, and must not have been one. */
+  /**
+   * Verifies the lock after issuing the token. A claim whose session has died in between may get a higher token than
+   * the next holder, so it must not be told that it holds the lock.
+   */
   async nextToken(step: LockStep): Promise<FencingToken> {
     const { session, wanted, deadline } = step;
     const token = await this.#tokens.nextToken(wanted, deadline);
-    if (wanted.mode === "exclusive") await session.run("SELECT 1", [], deadline);
-    else {
+    if (wanted.mode === "exclusive") {
+      await session.run("SELECT 1", [], deadline);
+    } else {
       await this.readerTable.add(wanted, token, deadline);
-      // Shows to others that this reader lives.
+      // The lock on its own row shows other sessions that this reader is alive.
       await this.#tokens.runAllOn(step, [this.readerTable.statements.lock, ...this.#rows.forget]);
     }
     return token;
@@ -80,18 +89,22 @@ export class RowLock implements LockPrimitive {
     await this.#tokens.runAllOn(step, this.#rows.free);
     if (step.wanted.mode === "shared") await this.readerTable.remove(step.wanted);
     void this.#tokens.leases.released();
-    if (++this.#taken % sweepEvery === 0) void this.#sweep();
+    this.#taken += 1;
+    if (this.#taken % sweepEvery === 0) void this.#sweep();
   }
 
   readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
     return this.readerTable.show(this.readerTable.statements.locked, key, key, deadline);
   }
 
-  /** Where there is a gate, the session keeps it from before the token is counted until the end of the hold. A token says that it has the gate. */
+  /**
+   * Tries to lock the row. If there is a gate, the session holds it from before the token is issued until the release.
+   * A token in the result therefore means that the session has the gate.
+   */
   async #lockNow(step: LockStep): Promise<TakenLock & { readonly isLocked: boolean }> {
     const { begin, takeGate, take, forget, free } = this.#rows;
     if (takeGate === undefined || step.wanted.mode === "shared") return { isLocked: await this.#takes("take", step) };
-    // A token has to be committed before anybody works with it.
+    // The token must be committed before the holder uses it.
     const statements = [begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
@@ -100,41 +113,45 @@ export class RowLock implements LockPrimitive {
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
-    // Somebody keeps the table of leases: whether the row is free can be told all the same. The session may have got the gate.
+    // Another session has locked the lease table, but the row can still be tried. First release the gate, which the
+    // session may have acquired.
     await this.#tokens.runAllOn(step, free);
     return { isLocked: await this.#takes("take", step) };
   }
 
-  /** Locks the row, for a token that is yet to be counted. */
+  /** Locks the row without issuing a token. */
   async #takes(how: "take" | "wait", step: LockStep): Promise<boolean> {
     const { begin, [how]: lock } = this.#rows;
     return hasRow((await this.#tokens.runAllOn(step, [begin, lock[step.wanted.mode]])).at(-1));
   }
 
-  /** Inserts the row in a transaction of its own: nobody ever waits for a row whose inserter has not committed. */
+  /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
   async #insert(step: LockStep): Promise<void> {
     const { insert, inserted, alone, look } = this.#rows;
-    if (alone === undefined) return void (await this.#tokens.runOn(step, insert));
+    if (alone === undefined) {
+      await this.#tokens.runOn(step, insert);
+      return;
+    }
     const gate = { ...step, wanted: { ...step.wanted, id: alone.idOf(step.wanted.key) } };
     await this.#tokens.runOn(gate, alone.enter);
-    // If something fails in here the session is ended, and what was entered with it.
+    // No `finally` is needed: after a failure the caller ends the session, which releases this insert lock.
     if (!hasRow(await this.#tokens.runOn(step, look))) {
       await this.#tokens.runOn(step, insert).catch((error: unknown) => {
-        // A transaction of the application does not enter.
+        // An application transaction may have inserted the row, because it does not take the insert lock.
         if (!hasCode(error, inserted)) throw error;
       });
     }
     await this.#tokens.runOn(gate, alone.leave);
   }
 
-  /** Deletes rows that no token is counted for any more: nothing depends on it. A row that is locked is left alone. */
+  /** Deletes the unlocked rows of keys that no longer have a token row. This is only housekeeping. */
   async #sweep(): Promise<void> {
     try {
       const { rows } = await this.#tokens.query(this.#rows.idle, {}, defaultDeadline());
       const keys = rows.map(({ key }) => textOf(key));
       if (keys.length > 0) await this.#tokens.query(this.#rows.remove, { keys }, defaultDeadline());
     } catch {
-      // The next one will.
+      // The next sweep deletes the rows.
     }
   }
 }

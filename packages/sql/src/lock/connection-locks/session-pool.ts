@@ -5,7 +5,7 @@ import { ConnectionQueue } from "../../client/connection-queue.js";
 import type { Connector, Opened } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
 
-/** The connections that locks live by, `size` at most. Whoever finds none free waits in the queue. */
+/** A pool of at most `size` sessions that hold locks. A claim that finds none available waits in a queue. */
 export class SessionPool {
   readonly #connector: Connector;
   readonly size: number;
@@ -14,23 +14,23 @@ export class SessionPool {
   readonly #queue: ConnectionQueue;
   #closed = false;
 
-  /** `strategy` names the option in the error for a server that does not offer what it takes. */
+  /** `strategy` is only used in the error for a server that cannot support it. */
   constructor(connector: Connector, size: number, strategy: string) {
     this.#connector = connector;
     this.size = size;
     this.#strategy = strategy;
-    const message = `all ${size} connections that locks may have are taken, and others wait for one: sections that wait for a further lock while they hold one may wait for each other. The option "connections" raises their number`;
+    const message = `all ${size} connections for locks are in use, and more calls are waiting for one. Critical sections that acquire a second lock while they hold one can deadlock. Raise the "connections" option`;
     this.#queue = new ConnectionQueue(connector.emit, message);
   }
 
-  /** Resolves if a connection can be opened and used. `deadline`: monotonic ms. */
+  /** Checks that a connection can be opened and is suitable for holding locks. */
   async check(deadline: number): Promise<void> {
     await (await this.#open(1_000, deadline)).connection.close();
   }
 
   /**
-   * Returns a session that other locks may live by too, and keeps a place in it for the lock of this `id`; `undefined`: none is free. Two
-   * claims of one lock never share a session: both would get the lock. `idle`: ms after which the server ends the session.
+   * Returns a shareable session and registers the lock `id` in it, or returns `undefined` if none is available. Two
+   * claims for the same lock never share a session, because both would get the lock.
    */
   share(id: string, idle: number): LockSession | undefined {
     if (this.#closed) throw new LockClosedError();
@@ -46,13 +46,13 @@ export class SessionPool {
     return session;
   }
 
-  /** Returns a session for the caller alone; `undefined`: none is free. */
+  /** Returns a session for the caller's exclusive use, or `undefined` if none is available. */
   own(idle: number): LockSession | undefined {
     if (this.#closed) throw new LockClosedError();
     const idlers = [...this.#sessions].filter((session) => !session.exclusive && session.empty);
     const found = idlers.find((session) => session.idle === idle && !session.stale) ?? this.#openAnother(idle);
     if (found === undefined) {
-      // Sessions with another `idle` have to make room.
+      // Close the unused sessions, which are stale or have a different idle timeout, to make room for a new one.
       for (const session of idlers) session.close();
       return undefined;
     }
@@ -60,14 +60,13 @@ export class SessionPool {
     return found;
   }
 
-  /** true: somebody waits for a session. */
   get wanted(): boolean {
     return !this.#queue.isEmpty;
   }
 
   /**
-   * Resolves with what `find` returns, as soon as that is a session. Resolves with `undefined` when the signal aborts or the deadline (monotonic ms) comes.
-   * `last`: those who wait come first.
+   * Waits until `find` returns a session. Resolves with `undefined` if the signal aborts or the deadline passes first.
+   * With `queueFirst`, the caller does not overtake claims that are already queued.
    */
   async wait(
     find: () => LockSession | undefined,
@@ -77,7 +76,7 @@ export class SessionPool {
   ): Promise<LockSession | undefined> {
     for (let waits = 0, since = monotonicNow(); ; waits++) {
       if (signal.aborted) {
-        // It may have been served in the same moment: then the next one is.
+        // This call may have been woken just as it was aborted, so pass the wake-up on.
         if (waits > 0) this.#queue.next();
         return undefined;
       }
@@ -87,13 +86,13 @@ export class SessionPool {
     }
   }
 
-  /** Takes back a session, for whoever needs one next. */
+  /** Returns a session to the pool and wakes the next queued claim. */
   give(session: LockSession): void {
     if (session.empty) session.release();
     this.#queue.next();
   }
 
-  /** Refuses all further calls. The connector closes what is open. */
+  /** Rejects all queued and future calls. The connector closes the open connections. */
   close(): void {
     this.#closed = true;
     this.#queue.reject(new LockClosedError());
@@ -103,11 +102,13 @@ export class SessionPool {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.alive && this.#queue.isPaused) return undefined;
     const opened = this.#open(idle, monotonicNow() + defaultBackendTimeout);
-    // The server has room: others may have been kept from asking.
     opened.then(
+      // The server accepts connections, so wake a claim that an earlier refusal may have held back.
       () => this.#queue.next(),
-      // While some sessions live, claims that want another one wait in the queue, as if there were no more.
-      (error: unknown) => this.alive && isRetryable(error) && this.#queue.pause(),
+      (error: unknown) => {
+        // As long as some sessions work, treat the pool as full and let claims queue for those.
+        if (this.alive && isRetryable(error)) this.#queue.pause();
+      },
     );
     const session = new LockSession(opened, idle, this.#connector, () => {
       this.#sessions.delete(session);
@@ -117,7 +118,6 @@ export class SessionPool {
     return session;
   }
 
-  /** true: at least one session can be used. */
   get alive(): boolean {
     return [...this.#sessions].some((session) => session.used && !session.stale);
   }
@@ -132,7 +132,7 @@ export class SessionPool {
     throw new LockConfigError(
       "strategy",
       this.#strategy,
-      "\"version\" behind a connection pooler such as pgbouncer or Pgpool-II, and on PGlite: this strategy's locks belong to a session, and the sessions there are not dlock's own. Or name the server itself",
+      '"version" behind a connection pooler such as pgbouncer or Pgpool-II, and on PGlite: this strategy\'s locks belong to a session, and dlock gets no dedicated session there. Alternatively, connect directly to the server',
     );
   }
 }

@@ -13,12 +13,12 @@ import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { LockStep, WantedLock } from "./lock-primitive.js";
 
-/** Statements beside the locks are few and short. */
+/** The pool for statements outside the lock sessions can be small, because they are few and short. */
 const connections = 2;
 
 type TokenRequest = Pick<WantedLock, "key" | "claim" | "owner">;
 
-/** The table of leases, as a counter of tokens for locks that do not live in it. */
+/** Uses the lease table only as a counter of fencing tokens, for the strategies whose locks are not stored in it. */
 export class TokenTable {
   readonly family: ServerFamily;
   readonly leases: LeaseTable;
@@ -28,7 +28,7 @@ export class TokenTable {
   readonly #besides: readonly OwnTable[];
   #ready = false;
 
-  /** `besides`: tables that the locks need beside that of the leases. */
+  /** `extraTables` are the tables that the strategy needs in addition to the lease table. */
   constructor(connector: Connector, location: TableLocation, besides: readonly OwnTable[] = []) {
     const { table } = location;
     this.family = connector.source.family;
@@ -39,14 +39,14 @@ export class TokenTable {
     this.#besides = besides;
   }
 
-  /** Creates the tables that are missing. */
+  /** Creates any missing tables. */
   async create(limits: CallLimits): Promise<void> {
     await this.leases.table.create(limits);
     this.#ready = false;
     await this.prepare(limits);
   }
 
-  /** Resolves when the tables are there; asks only if that is not known. */
+  /** Makes sure that the tables exist. It queries the server only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
     if (this.#ready) return;
     await this.leases.table.prepare(limits);
@@ -56,45 +56,53 @@ export class TokenTable {
     this.#ready = true;
   }
 
-  /** Has the next `prepare` look again, if an error says that a table is missing. */
+  /** If the error reports a missing table, makes the next `prepare` check the tables again. */
   doubt(error: unknown): void {
     if (this.#database.isMissingTable(error)) this.#ready = false;
   }
 
-  /** Runs an autocommit statement beside the locks. */
+  /** Runs an autocommit statement on a connection that holds no locks. */
   query(sql: string, bindings: Bindings, deadline: number): Promise<Reply> {
     return this.#withTables(() => this.#database.query(sql, bindings, { deadline }), deadline);
   }
 
-  /** Resolves with the next token, committed at once: counted in the transaction of the lock, it would be given again after a rollback. */
+  /**
+   * Issues and commits the next token on a separate connection. Inside the lock's transaction, a rollback would cause
+   * the same token to be issued again.
+   */
   nextToken(wanted: TokenRequest, deadline: number): Promise<FencingToken> {
     return this.#next((sql, bindings) => this.#database.query(sql, bindings, { deadline }), wanted, deadline);
   }
 
-  /** Resolves with the next token, counted on the session of the lock. */
+  /** Issues the next token on the lock's own session. */
   nextTokenOn(step: LockStep): Promise<FencingToken> {
     return this.#next((sql) => this.runOn(step, sql), step.wanted, step.deadline);
   }
 
-  /** Returns the token in the answer of a statement that takes a lock and counts; `undefined`: the lock was not free. */
+  /**
+   * Reads the result of a statement that both locks and issues a token. Returns `undefined` if the lock was not free.
+   */
   countedIn(row: Row | undefined, key: string): FencingToken | undefined {
     if (row?.["taken"] !== "t") return undefined;
     if (row["token"] === null) throw this.leases.corrupt(key, "version");
     return BigInt(textOf(row["token"]));
   }
 
-  /** Returns true if a statement ended because it had waited for a lock of the server for as long as it may. */
+  /** Whether a statement timed out while it waited for a lock on the server. */
   isLockTimeout(error: unknown): boolean {
     return hasCode(error, this.family.codes.lockTimeout);
   }
 
-  /** Runs a statement about the wanted lock on its session. */
+  /** Runs a statement on the lock's session, with the lock's bindings. */
   runOn({ session, wanted, deadline, signal }: LockStep, sql: string): Promise<Reply> {
     const { text, values } = this.#location.bind(sql, bindingsOf(wanted));
     return session.run(text, values, deadline, signal);
   }
 
-  /** Runs statements with the same bindings on the session of a lock, as `Connection.runAll` does. They may begin a transaction. */
+  /**
+   * Runs statements that share their bindings on the lock's session, like `Connection.runAll`. They may begin a
+   * transaction.
+   */
   runAllOn(
     step: LockStep,
     statements: readonly string[],
@@ -111,19 +119,19 @@ export class TokenTable {
   }
 
   /**
-   * Makes every later token exceed the floor. For a claim that holds, whoever has the last token: a claim that died may have
-   * got one late. The row then stays for another day at least.
+   * Makes every later token exceed `floor`, and keeps the row for at least another day. Only the holder may call this.
+   * It ignores who owns the last token, because a dead claim may have been issued one late.
    */
   async raise(wanted: TokenRequest, floor: FencingToken): Promise<void> {
     const bindings = { key: storedKey(wanted.key), floor: String(floor) };
     const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
     if ((await raise()).affected > 0) return;
-    // Tidied away during a hold of days.
+    // The row was swept during a hold that lasted for days, so create it again.
     await this.nextToken(wanted, defaultDeadline());
     await raise();
   }
 
-  /** Resolves with the owner of the last token, who is the holder if somebody has the lock alone. */
+  /** Resolves with the owner of the last token. While the lock is held exclusively, that owner is the holder. */
   async lastTokenOwner(key: string): Promise<HolderStatus | undefined> {
     const [row] = (await this.query(this.statements.last, { key: storedKey(key) }, defaultDeadline())).rows;
     if (row === undefined) return undefined;
@@ -139,7 +147,10 @@ export class TokenTable {
     }, deadline);
   }
 
-  /** Creates the tables when they turn out to be missing: a server may be another one, or empty, after its restart. */
+  /**
+   * Runs `work`, and creates the tables if they turn out to be missing: after a restart, the server may be empty or a
+   * different one.
+   */
   async #withTables<Value>(work: () => Promise<Value>, deadline: number): Promise<Value> {
     if (!this.#ready) await this.prepare({ deadline });
     try {
@@ -152,12 +163,12 @@ export class TokenTable {
   }
 }
 
-/** Returns all that a statement may name of a lock. */
+/** Returns every binding that a statement about a lock can use. */
 export function bindingsOf({ id, key, claim, owner }: Omit<WantedLock, "mode">): Bindings {
   return { id, gate: id, key: storedKey(key), claim, owner };
 }
 
-/** Monotonic ms until which a call without a deadline of its own waits: as long as core waits for a backend by default. */
+/** The deadline for a call that has none of its own. It matches core's default backend timeout. */
 export function defaultDeadline(): number {
   return monotonicNow() + defaultBackendTimeout;
 }

@@ -4,16 +4,17 @@ import { remainingOf } from "../../families/tables/corrupt-row.js";
 import { checkLimit, groupOf, isGroup, isReaderGroup, type SharingTerms } from "./holder-group.js";
 import type { Occupancy } from "./occupancy.js";
 
-/** The decision about a claim that wants to share a lease. */
+/** Whether a reader or a semaphore claim may join a lease. */
 export type Admission =
-  /** It may enter, into the holder group of this name. */
+  /** The claim may join the holder group with this name. */
   | { readonly join: string; readonly until?: undefined }
-  /** It may not enter before this time of the database, unless somebody leaves earlier. */
+  /** The claim must wait until this database time, unless a holder releases earlier. */
   | { readonly join?: undefined; readonly until: bigint };
 
 /**
- * Decides whether a claim may share a lease that looks like this. Readers and writers take turns: while a writer waits, new readers stay
- * outside if readers were last. Throws `LockConfigError` when those who hold have another limit.
+ * Decides whether a claim may share a lease in the given state. Readers and writers alternate: while a writer waits,
+ * new readers are held back if readers had the lease last. Throws `LockConfigError` if the current holders use a
+ * different limit.
  */
 export function decideAdmission(
   terms: SharingTerms,
@@ -29,13 +30,16 @@ export function decideAdmission(
   return reads || others < terms.limit ? { join: claim } : { until: first };
 }
 
-/** Returns the ms until a claim may enter, unless somebody leaves earlier. `perMs`: times of the database in a millisecond. */
+/**
+ * Returns the milliseconds until a claim may join, unless a holder releases earlier. `perMs` is the number of database
+ * time units in a millisecond.
+ */
 export function timeUntilAdmission(terms: SharingTerms, seen: Occupancy, perMs: bigint): number {
   try {
     const { until } = decideAdmission(terms, seen);
     return until === undefined ? 0 : remainingOf(Number(until - seen.clock) / Number(perMs));
   } catch (error) {
-    // A conflict of limits: the claim is told when it asks.
+    // The limits conflict. End the wait, so that the claim's next attempt reports the error.
     if (error instanceof LockConfigError) return 0;
     throw error;
   }

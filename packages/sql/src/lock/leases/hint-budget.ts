@@ -1,24 +1,22 @@
 import { monotonicNow } from "@dlock/core/adapter";
 
-/** Looks in vain that may follow one another at once. */
 const most = 10;
-/** ms until there may be one more: no oftener than those look who are told nothing. */
+/** Refills no faster than a waiter polls without notifications. */
 const refill = 100;
 
 /**
- * How often hints about one key may cause a look. Everybody in the database may give hints, so that one that was followed by nothing costs
- * the key a look; one that was right costs nothing, and is never late.
+ * A token bucket for the polls that notifications trigger for one key. Any database user can send a NOTIFY, so a poll
+ * that finds the lock still held costs a token. A poll that finds it free costs none, so real releases are not delayed.
  */
 export class HintBudget {
-  /** Monotonic ms at which all looks that were spent are there again. */
+  /** When the bucket will be full again. */
   #full = 0;
 
-  /** ms until a hint may cause a look. */
+  /** How long the next notification has to wait before it may trigger a poll. */
   get delay(): number {
     return Math.max(0, this.#full - monotonicNow() - (most - 1) * refill);
   }
 
-  /** To be called when a look that a hint had asked for found nothing new. */
   spend(): void {
     this.#full = Math.max(this.#full, monotonicNow()) + refill;
   }

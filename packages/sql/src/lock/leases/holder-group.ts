@@ -1,27 +1,29 @@
 import { type ClaimRequest, limitConflict } from "@dlock/core/adapter";
 
-/** The part of a request that says with whom a claim may share a lease. */
+/** The fields of a request that determine which claims it can share a lease with. */
 export type SharingTerms = Pick<ClaimRequest, "key" | "id" | "mode" | "limit">;
 
 /**
- * Returns the name of a new holder group, which stands in the lease in place of a claim's id for all who share it. The id of the first one
- * makes it another name than that of every group before.
+ * Returns the name for a new holder group: the readers or semaphore holders that share one lease. The lease stores this
+ * name instead of a claim id. It contains the first member's id, so it differs from the names of all earlier groups.
  */
 export function groupOf({ mode, limit, id }: Omit<SharingTerms, "key">): string {
   return mode === "shared" ? `shared/${id}` : `limit=${limit}/${id}`;
 }
 
-/** Returns true if a lease with this `claim` belongs to a holder group. */
+/** Whether the `claim` column of a lease names a holder group. */
 export function isGroup(claim: string): boolean {
   return /^(shared|limit=\d+)\//.test(claim);
 }
 
-/** Returns true if a lease with this `claim` belongs to readers. */
+/** Whether the `claim` column of a lease names a group of readers. */
 export function isReaderGroup(claim: string): boolean {
   return claim.startsWith("shared/");
 }
 
-/** Throws `LockConfigError` when those who hold the lease of this `claim` have another limit. */
+/**
+ * Throws `LockConfigError` if the lease's holders, named by its `claim` column, use a different limit than the request.
+ */
 export function checkLimit(request: Pick<SharingTerms, "key" | "limit">, claim: string): void {
   const used = Number(/^limit=(\d+)\//.exec(claim)?.[1] ?? 1);
   if (used !== request.limit) throw limitConflict(request, used);

@@ -16,19 +16,22 @@ import type { LeaseTable } from "./lease-table.js";
 import { asSeen, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
 
-/** The id of no claim, for who asks about no claim in particular. */
+/** Matches no claim, for queries that are not about a particular claim. */
 const noClaim = "";
-/** More readers than there can be. */
+/** The capacity of a reader group, which is larger than any real number of readers. */
 const unlimited = 2 ** 31;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
-/** Runs the statements about the holders who share leases. Claims that are given together want the same key. */
+/**
+ * Runs the statements for the holders table, which has a row for each holder of a shared lease. Claims that are passed
+ * in one call must have the same key.
+ */
 export class HolderRows {
   readonly #leases: LeaseTable;
   readonly #statements: HolderStatements;
   readonly #clock = new ServerClock();
-  /** Known as soon as the table is known to be there. */
+  /** The name of the group column, which differs between releases. It is set once the table is known to exist. */
   #groupColumn: string | undefined;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
@@ -36,7 +39,7 @@ export class HolderRows {
     this.#statements = statements;
   }
 
-  /** Units of the time in the table that are one millisecond. */
+  /** The number of database time units in a millisecond. */
   get perMs(): bigint {
     return this.#statements.perMs;
   }
@@ -46,12 +49,13 @@ export class HolderRows {
     this.#groupColumn = groupColumnOf(await this.#leases.table.ensure(this.#statements, limits));
     const { index } = this.#statements;
     if (index !== undefined) await this.#leases.table.query(putGroupColumn(index, this.#groupColumn), {}, limits);
-    // It could not be prepared when the connection was opened, and the first renewal has no round trip to lose.
+    // Warm up the renewal statement now. It could not be prepared when the connection was opened, and the first real
+    // renewal cannot afford an extra round trip.
     const renew = putGroupColumn(this.#statements.renew, this.#groupColumn);
     await this.#leases.table.query(renew, { key: "", claims: ["nobody"], ttl: 1 }, limits);
   }
 
-  /** Resolves with the state of the key as these claims see it. */
+  /** Reads the state of the claims' key, and inserts its lease row if there is none. */
   async look(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
     const { key, claims: ids } = this.#bindingsOf(claims);
     for (;;) {
@@ -66,18 +70,21 @@ export class HolderRows {
     }
   }
 
-  /** Throws `LockBackendError` when no token or no time can follow those that were seen. */
+  /** Throws `LockBackendError` if the rows contain a token or an expiry time that is out of range. */
   check(seen: Occupancy, key: string): void {
     checkOccupancy(seen, { key, leases: this.#leases.table.name, holders: this.#name }, this.perMs);
   }
 
-  /** Resolves with what is known of each key, by stored key. */
+  /** Reads the state of several keys. The result is indexed by stored key. */
   async occupancies(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, Occupancy>> {
     const rows = await this.#rows(keys, [noClaim], limits);
     return new Map(rows.map((row) => [textOf(row["key"]), occupancyOf(row)]));
   }
 
-  /** Adds claims to a group, in their order, as long as there is room. Resolves with the tokens of those that are in, by id. */
+  /**
+   * Adds the claims to a group, in order, until it is full. Resolves with the tokens of the admitted claims, by claim
+   * id.
+   */
   async join(
     requests: readonly ClaimRequest[],
     group: string,
@@ -107,13 +114,13 @@ export class HolderRows {
     return this.#tokensIn(await this.#use(limits, (run) => this.#statements.join(run, bindings)), key);
   }
 
-  /** Resolves with the tokens of those claims that are in the group, by id. */
+  /** Resolves with the tokens of the claims that are already in the group, by claim id. */
   async tokens(claims: readonly ClaimKey[], limits: CallLimits): Promise<ReadonlyMap<string, FencingToken>> {
     const { rows } = await this.#query(this.#statements.tokens, this.#bindingsOf(claims), limits);
     return this.#tokensIn(rows, claims[0]?.key ?? "");
   }
 
-  /** Restarts the time of the claims for `ttl` ms. Resolves with true if all of them hold. */
+  /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
   async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
     const { renew, renewedBesides } = this.#statements;
     const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
@@ -125,24 +132,28 @@ export class HolderRows {
     return (await this.#query(this.#statements.raise, bindings, limits)).affected > 0;
   }
 
-  /** Makes the lease of the claim that of a group, with the claim in it. Resolves with false if the claim has no lease. */
+  /**
+   * Converts the claim's exclusive lease to a group lease with the claim as its member. Resolves with false if the
+   * claim does not hold the lease.
+   */
   downgrade(claim: ClaimKey, group: string, limits: CallLimits): Promise<boolean> {
-    // The renewals of the hold wait for this statement: on a slow link, each round trip before it may cost the hold.
+    // Avoid a query for the column name. Renewals wait for the downgrade, so on a slow network each extra round trip
+    // could lose the lock.
     this.#groupColumn ??= groupColumnOf(this.#leases.table.found);
     return this.#use(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
   }
 
-  /** For `ttl` ms, readers that come from now on let the claim go first. */
+  /** Registers a waiting writer. For `ttl` milliseconds, new readers let it go first. */
   async wait(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.wait, { ...this.#bindings(claim), ttl }, limits);
   }
 
-  /** Deletes the rows of the claims, and leaves the lease as it is. */
+  /** Deletes the claims' rows without changing the lease. */
   async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits);
   }
 
-  /** Lets the lease end with the last of its holder group. */
+  /** Sets the lease to expire when the last member of its group expires. */
   async settle(key: string, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.settle, { key: this.#leases.stored(key) }, limits);
   }
@@ -152,7 +163,7 @@ export class HolderRows {
     await this.#query(this.#statements.sweep, {}, limits).catch(() => {});
   }
 
-  /** Resolves with all who are in a holder group. */
+  /** Lists the members of a holder group. */
   async holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
     const bindings = { key: this.#leases.stored(key), group };
     const { rows } = await this.#query(this.#statements.holders, bindings, limits);
@@ -166,7 +177,7 @@ export class HolderRows {
     }));
   }
 
-  /** Revokes or evicts the one in a holder group who has this token. */
+  /** Revokes or evicts the group member that has this token. */
   async end(
     how: "revoke" | "evict",
     key: string,
@@ -195,7 +206,7 @@ export class HolderRows {
   async #rows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
     const { rows } = await this.#query(this.#statements.look, { keys, claims }, limits);
     const stale = rows.filter((row) => Number(row["stale"]) > 0).map((row) => textOf(row["key"]));
-    // Stale rows were not counted. If they stay, the next look deletes them.
+    // The query has already ignored the stale rows. If this delete fails, the next read tries again.
     if (stale.length > 0) await this.#query(this.#statements.deleteStale, { keys: stale }, limits).catch(() => {});
     return rows;
   }

@@ -11,20 +11,20 @@ import type { LeaseTable } from "./lease-table.js";
 import type { Leases, Taken } from "./leases.js";
 import { revokedId } from "./revoked-claim.js";
 
-/** The number of times that a lease may look the same although it could not be joined: a transaction has locked it then. */
+/** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
 const mostRefusals = 4;
-/** Exits between two sweeps. */
+/** The number of release batches between sweeps. */
 const sweepEvery = 32;
 
-/** The time of a claim in a group, to restart. */
 interface HolderRenewal extends ClaimKey {
-  /** ms */
   readonly ttl: number;
 }
 
 /**
- * The table of holders who share leases: a row each, with a time of its own. The lease belongs to their holder group, and lasts as long as
- * the last one of them: hence whoever wants it alone need not know of them. Claims of one process on one key enter, renew and leave together.
+ * Implements shared locks and semaphores. Each holder has a row with its own expiry time. The lease belongs to the
+ * holder group and lasts as long as its last member, so an exclusive claim only has to check the lease.
+ *
+ * Joins, renewals and releases from one process for the same key are batched.
  */
 export class HolderTable implements Leases {
   readonly rows: HolderRows;
@@ -50,7 +50,7 @@ export class HolderTable implements Leases {
     return this.#entries.add(`${mode} ${limit} ${ttl} ${key}`, request, limits);
   }
 
-  /** Returns true if an attempt of this claim came so far that it may have a row, also if its last statement was never sent. */
+  /** Whether an attempt got far enough that the claim may have a row, even if its last statement was never sent. */
   mayHaveRow(request: ClaimRequest): boolean {
     return this.#written.has(request);
   }
@@ -65,7 +65,7 @@ export class HolderTable implements Leases {
     return this.rows.raise(request, floor, limits);
   }
 
-  /** Makes a claim that holds alone a reader. Resolves with false if it does not hold. A repeat is harmless. */
+  /** Converts an exclusive holder to a reader. Resolves with false if the claim does not hold the lock. Idempotent. */
   async downgrade(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
     if (await this.rows.downgrade(request, groupOf({ ...request, mode: "shared" }), limits)) return true;
     if ((await this.rows.look([request], limits)).present > 0) return true;
@@ -77,30 +77,34 @@ export class HolderTable implements Leases {
     return this.#exits.add(request.key, request, limits);
   }
 
-  /** Revokes or evicts the hold with this token, whether it shares its lease or not. */
+  /** Revokes or evicts the hold with this token, whether it is exclusive or shared. */
   async end(how: "revoke" | "evict", key: string, token: FencingToken, limits: CallLimits): Promise<void> {
     const group = await this.#leases.end(how, key, token, limits);
     if (group !== undefined) await this.rows.end(how, key, group, token, limits);
   }
 
-  /** Lets claims enter that want one key on the same terms, in their order. */
+  /** Admits a batch of claims that have the same key and options, in order. */
   async #enter(requests: readonly ClaimRequest[], limits: CallLimits): Promise<readonly Taken[]> {
     const tokens = new Map<string, FencingToken>();
-    // A claim may ask again before it has an answer.
+    // A claim may retry before it gets a reply, so it can appear in the batch twice.
     const claims = [...new Map(requests.map((request) => [request.id, request])).values()];
     let tried = false;
-    for (let [refusals, before] = [0, ""]; ;) {
+    let refusals = 0;
+    let before = "";
+    for (;;) {
       const waiting = claims.filter(({ id }) => !tokens.has(id));
       const [first] = waiting;
       if (first === undefined) break;
       const seen = await this.rows.look(waiting, limits);
       this.rows.check(seen, first.key);
       if (seen.present > 0) {
-        // An earlier attempt had no answer, and took effect.
+        // An earlier attempt took effect although its reply was lost.
         const found = await this.rows.tokens(waiting, limits);
         const present = waiting.filter(({ id }) => found.has(id));
         const renewed = present.length > 0 && (await this.rows.renew(present, first.ttl, limits));
-        if (renewed) for (const [id, token] of found) tokens.set(id, token);
+        if (renewed) {
+          for (const [id, token] of found) tokens.set(id, token);
+        }
         continue;
       }
       const { join } = decideAdmission(first, seen);
@@ -115,19 +119,23 @@ export class HolderTable implements Leases {
       for (const request of waiting) this.#written.add(request);
       const entered = await this.rows.join(waiting, join, seen, limits);
       for (const [id, token] of entered) tokens.set(id, token);
-      if (entered.size > 0 && this.#leases.acquired()) void this.rows.sweep(limits);
-      // Somebody else was faster: there may still be room.
+      if (entered.size > 0) {
+        const isSweepDue = this.#leases.acquired();
+        if (isSweepDue) void this.rows.sweep(limits);
+      }
+      // Another process changed the lease first. The group may still have room, so back off and retry.
       if (entered.size === 0) await delay(Math.random() * 2 ** refusals, { background: false });
     }
     return requests.map(({ id }) => ({ token: tokens.get(id) }));
   }
 
-  /** Takes claims on one key out of their group. The lease then ends with the last who is left. */
+  /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
   async #leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
     await this.rows.leave([...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))], limits);
     await this.rows.settle(claims[0]?.key ?? "", limits);
     await this.#leases.released();
-    if (++this.#exitCount % sweepEvery === 0) await this.rows.sweep(limits);
+    this.#exitCount += 1;
+    if (this.#exitCount % sweepEvery === 0) await this.rows.sweep(limits);
     return [];
   }
 }

@@ -8,30 +8,35 @@ interface Call<Item, Answer> {
   reject(error: unknown): void;
 }
 
-/** So many items go together. */
 const mostTogether = 1_024;
-/** ms after which the next ones wait no longer for an answer: it may never come. */
+/** The next batch waits at most this long for the previous reply, which may never arrive. */
 const slow = 250;
 
 /**
- * Asks one question at a time about a key: what is asked meanwhile goes together in the next one. Each question locks the row of the key, so that
- * several at once would only wait for one another.
+ * Sends one request at a time for each key, and batches the calls that arrive in the meantime. Each request locks the
+ * key's row, so concurrent requests would only wait for each other.
  */
 export class KeyBatch<Item, Answer> {
   readonly #ask: (items: readonly Item[], limits: CallLimits) => Promise<readonly Answer[]>;
   readonly #waiting = new Map<string, Call<Item, Answer>[]>();
 
-  /** `ask` resolves with an answer for each item. */
+  /** `runBatch` must resolve with one result for each item. */
   constructor(ask: (items: readonly Item[], limits: CallLimits) => Promise<readonly Answer[]>) {
     this.#ask = ask;
   }
 
-  /** `alike`: the key, and whatever else has to be the same for items that go together. */
+  /**
+   * Calls are batched only if they have the same `groupKey`, which consists of the lock key and any options that must
+   * match.
+   */
   add(alike: string, item: Item, limits: CallLimits): Promise<Answer> {
     return new Promise((resolve, reject) => {
       const waiting = this.#waiting.get(alike);
       const call = { item, limits, resolve, reject };
-      if (waiting !== undefined) return void waiting.push(call);
+      if (waiting !== undefined) {
+        waiting.push(call);
+        return;
+      }
       this.#waiting.set(alike, [call]);
       void this.#serve(alike);
     });
@@ -42,13 +47,14 @@ export class KeyBatch<Item, Answer> {
       const [first, ...others] = this.#waiting.get(alike) ?? [];
       if (first === undefined) break;
       const { deadline } = first.limits;
-      // Those who share a deadline have to lose little by it.
+      // A batch uses its earliest deadline, so combine only calls that lose little time by that.
       const little = Math.max(0, deadline - monotonicNow()) / 8;
       const together = [first];
       const later: Call<Item, Answer>[] = [];
       for (const call of others) {
         const isAlike = Math.abs(call.limits.deadline - deadline) <= little;
-        (isAlike && together.length < mostTogether ? together : later).push(call);
+        if (isAlike && together.length < mostTogether) together.push(call);
+        else later.push(call);
       }
       this.#waiting.set(alike, later);
       const answered = new PlainSignal();

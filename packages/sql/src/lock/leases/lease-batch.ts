@@ -1,12 +1,15 @@
 import { Batch, isRetryable } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 
-/** What is asked of the database about leases, for one or for several at a time. */
+/** A lease operation that can run for a single item or for a batch. */
 export interface LeaseStatement<Item, Answer> {
   one(item: Item, limits: CallLimits): Promise<Answer>;
-  /** Waits for nobody's row. Resolves with an answer for each item; `undefined`: it is asked for alone, which tells why. Not every database has it. */
+  /**
+   * Runs a batch without waiting for locked rows, and resolves with one result for each item. An item whose result is
+   * `undefined` is retried with `runOne`, which finds out why. Not every database supports this.
+   */
   readonly all: ((items: readonly Item[], limits: CallLimits) => Promise<readonly (Answer | undefined)[]>) | undefined;
-  /** Items share a statement only if this is the same for them. */
+  /** Items are batched only if this returns the same value for them. */
   alike?(item: Item): number | string;
 }
 
@@ -16,31 +19,39 @@ interface Call<Item, Answer> {
   readonly resolve: (answer: Answer | Promise<Answer>) => void;
 }
 
-/** So many leases share a statement. */
 const mostTogether = 128;
-/** Calls whose deadlines are within so many ms share the earliest of them. */
+/** Deadlines are grouped into buckets of this size. A batch uses the earliest deadline in its bucket. */
 const deadlineStep = 10;
 
-/** Asks together about the leases of one process that are asked for at the same time. */
+/** Combines concurrent operations on different leases into one statement. */
 export class LeaseBatch<Item, Answer> {
   readonly #statement: LeaseStatement<Item, Answer>;
-  readonly #batch = new Batch<Call<Item, Answer>>((calls) => void this.#run(calls), mostTogether);
+  readonly #batch = new Batch<Call<Item, Answer>>((calls) => {
+    void this.#run(calls);
+  }, mostTogether);
   #unanswered = 0;
 
   constructor(statement: LeaseStatement<Item, Answer>) {
     this.#statement = statement;
   }
 
-  /** Shares a statement with all that is asked in this turn of the event loop. */
+  /** Batches the item with all others that are added in this turn of the event loop. */
   add(item: Item, limits: CallLimits): Promise<Answer> {
     return new Promise((resolve) => this.#batch.add({ item, limits, resolve }));
   }
 
-  /** Asks at once if nobody else waits for an answer to `ask`: a caller who is alone need not wait for others. */
+  /**
+   * Like `add`, but sends immediately if no other `run` call is in flight, so that a lone caller pays no batching
+   * delay.
+   */
   ask(item: Item, limits: CallLimits): Promise<Answer> {
     if (this.#statement.all === undefined) return this.#statement.one(item, limits);
-    const answer = this.#unanswered++ === 0 ? this.#statement.one(item, limits) : this.add(item, limits);
-    const answered = (): void => void this.#unanswered--;
+    const isAlone = this.#unanswered === 0;
+    this.#unanswered += 1;
+    const answer = isAlone ? this.#statement.one(item, limits) : this.add(item, limits);
+    const answered = (): void => {
+      this.#unanswered -= 1;
+    };
     answer.then(answered, answered);
     return answer;
   }
@@ -67,7 +78,8 @@ export class LeaseBatch<Item, Answer> {
     const items = calls.map(({ item }) => item);
     await all(items, { deadline, slowFrom, atOnce }).then(
       (answers) => calls.forEach((call, at) => call.resolve(answers[at] ?? alone(call))),
-      // What the server refuses for one lease must not cost the others. After other trouble, core asks again for all of them together.
+      // After a permanent error, run each item separately, so that one bad lease does not fail the others. After a
+      // retryable error, core retries all of them together.
       (error: unknown) =>
         calls.forEach((call) => call.resolve(isRetryable(error) ? Promise.reject(error as Error) : alone(call))),
     );

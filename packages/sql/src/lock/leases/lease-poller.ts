@@ -2,27 +2,27 @@ import { type Signal } from "@dlock/core";
 import { monotonicNow, delay, onAbort } from "@dlock/core/adapter";
 import { HintBudget } from "./hint-budget.js";
 
-/** ms between two looks at a lease that lasts. */
+/** The delay between polls of a lease that stays held. It grows exponentially from `minMs` to `maxMs`. */
 export interface PollInterval {
-  /** At first. */
   readonly shortest: number;
-  /** After a while. */
   readonly longest: number;
 }
 
-/** Resolves with what there is to see of some keys; a key that is left out is free. `deadline`: monotonic ms. */
+/** Reads the current state of several keys. A key that is missing from the result is free. */
 export type Look<Seen = number> = (keys: readonly string[], deadline: number) => Promise<ReadonlyMap<string, Seen>>;
 
 interface Wait<Seen> {
   readonly key: string;
-  /** ms until the wait may be over, by what was seen. */
+  /** Computes from the polled state how many milliseconds the wait is expected to last. */
   timeLeft(seen: Seen): number;
-  /** ms from a hint to the look; `undefined`: the wait ends without one. Is called once for each hint. */
+  /**
+   * Called once for each notification. Returns the delay until the next poll, or `undefined` to end the wait without
+   * one.
+   */
   hintDelay(): number | undefined;
-  /** Monotonic ms of the next look. */
   due: number;
   pause: number;
-  /** A look found the lease held. */
+  /** Whether any poll found the lease held. */
   held: boolean;
   end(error?: unknown): void;
 }
@@ -31,19 +31,18 @@ interface Wait<Seen> {
 interface KeyWaits<Seen> {
   readonly waits: Set<Wait<Seen>>;
   readonly budget: HintBudget;
-  /** A hint has asked for a look that is still to come. */
+  /** Whether a notification has requested a poll that has not started yet. */
   hinted: boolean;
 }
 
-/** Keys that one look asks for, at most. */
 const mostKeys = 512;
-/** ms: looks that are due so soon after one another are one. */
+/** Polls that are due within this time of each other are combined. */
 const together = 5;
-/** ms that a look may take. */
 const lookTimeout = 1_000;
 
 /**
- * The waits of this process for leases to end: one look for all that are due, one at a time, with jitter, at the latest when a lease ends.
+ * Polls the leases that this process is waiting for. One query covers all waits that are due, and only one query runs
+ * at a time. Each wait backs off with jitter, but is polled no later than when its lease expires.
  */
 export class LeasePoller<Seen = number> {
   readonly #look: Look<Seen>;
@@ -59,14 +58,14 @@ export class LeasePoller<Seen = number> {
     this.#pollInterval = pollInterval;
   }
 
-  /** Monotonic ms at which the look was sent that has no answer yet; `undefined`: there is none. */
+  /** When the poll in flight was sent, or `undefined` if there is none. */
   get unansweredSince(): number | undefined {
     return this.#unansweredSince;
   }
 
   /**
-   * Resolves when no `timeLeft` is left by what is seen of the key, or when the signal aborts: with true if the lease was held meanwhile.
-   * Rejects when looking fails.
+   * Resolves when `timeLeft` returns zero or less for the key's state, or when the signal aborts. The result tells
+   * whether any poll found the lease held. Rejects if a poll fails.
    */
   wait(
     key: string,
@@ -86,7 +85,7 @@ export class LeasePoller<Seen = number> {
         end: (error) => {
           this.#remove(wait);
           stop();
-          // The last one leaves nothing that keeps the process alive.
+          // Cancel the timer after the last wait, or it would keep the process alive.
           if (this.#waits.size === 0) this.#sleep.abort();
           if (error === undefined) resolve(wait.held);
           else reject(error);
@@ -101,23 +100,28 @@ export class LeasePoller<Seen = number> {
   }
 
   /**
-   * Takes a hint that the lease of a key was given up, which anybody may give: a hint about a key that nobody here waits for costs nothing,
-   * and many hints cost no more looks than the budget of the key has left. Without a key, looks at all that is waited for.
+   * Handles a notification that a key's lease was released. Any database user can send one, so keys without local
+   * waiters are ignored and the resulting polls are rate-limited for each key. Without a key, it polls all waits
+   * immediately.
    */
   wake(key?: string): void {
-    if (key === undefined) for (const wait of this.#waits) wait.due = 0;
-    else if (!this.#takeHint(this.#byKey.get(key))) return;
-    this.#sleep.abort();
+    if (key === undefined) {
+      for (const wait of this.#waits) wait.due = 0;
+      this.#sleep.abort();
+      return;
+    }
+    const isSooner = this.#takeHint(this.#byKey.get(key));
+    if (isSooner) this.#sleep.abort();
   }
 
-  /** Changes the time between looks, after a look at once. */
+  /** Changes the interval and polls all waits immediately. */
   set pollInterval(pollInterval: PollInterval) {
     this.#pollInterval = pollInterval;
     for (const wait of this.#waits) wait.pause = pollInterval.shortest;
     this.wake();
   }
 
-  /** Returns false if nobody waits for the key, or the looks are to come anyway. */
+  /** Reschedules the key's waits after a notification. Returns true if any of them is now due sooner. */
   #takeHint(waits: KeyWaits<Seen> | undefined): boolean {
     if (waits === undefined || waits.hinted) return false;
     const [now, soonest] = [monotonicNow(), waits.budget.delay];
@@ -128,7 +132,7 @@ export class LeasePoller<Seen = number> {
         wait.end();
         continue;
       }
-      // A look that is put off costs no budget: it is expected to find the lease taken.
+      // A delayed poll is expected to find the lease held, so it does not count against the rate limit.
       waits.hinted ||= later === 0;
       const due = now + Math.max(later, soonest);
       isSooner ||= due < wait.due;
@@ -147,7 +151,9 @@ export class LeasePoller<Seen = number> {
   #remove(wait: Wait<Seen>): void {
     this.#waits.delete(wait);
     const waits = this.#byKey.get(wait.key)?.waits;
-    if (waits?.delete(wait) && waits.size === 0) this.#byKey.delete(wait.key);
+    if (waits === undefined) return;
+    const wasWaiting = waits.delete(wait);
+    if (wasWaiting && waits.size === 0) this.#byKey.delete(wait.key);
   }
 
   async #run(): Promise<void> {
@@ -165,15 +171,22 @@ export class LeasePoller<Seen = number> {
   async #ask(): Promise<void> {
     const soon = monotonicNow() + together;
     const keys = new Set<string>();
-    const due = [...this.#waits].filter((wait) => wait.due <= soon && keys.size < mostKeys && keys.add(wait.key));
-    // A hint that comes during the look asks for another look.
+    const due: Wait<Seen>[] = [];
+    for (const wait of this.#waits) {
+      if (wait.due <= soon && keys.size < mostKeys) {
+        keys.add(wait.key);
+        due.push(wait);
+      }
+    }
+    // Reset the schedule first, so that a notification that arrives during this poll triggers another one.
     for (const wait of due) wait.due = Number.POSITIVE_INFINITY;
-    const hinted = [...keys].filter((key) => this.#clearHint(key));
+    const hinted = [...keys].filter((key) => this.#byKey.get(key)?.hinted);
+    for (const key of hinted) this.#clearHint(key);
     this.#unansweredSince = monotonicNow();
     try {
       const leases = await this.#look([...keys], monotonicNow() + lookTimeout);
       for (const wait of due) this.#tell(wait, leases.get(wait.key));
-      // For those who still wait the hint was wrong.
+      // If a key still has waiters, its notification was a false alarm.
       for (const key of hinted) this.#byKey.get(key)?.budget.spend();
     } catch (error) {
       for (const wait of due) wait.end(error);
@@ -182,12 +195,9 @@ export class LeasePoller<Seen = number> {
     }
   }
 
-  /** Returns true if there was a hint. */
-  #clearHint(key: string): boolean {
+  #clearHint(key: string): void {
     const waits = this.#byKey.get(key);
-    const hinted = waits?.hinted ?? false;
     if (waits) waits.hinted = false;
-    return hinted;
   }
 
   #tell(wait: Wait<Seen>, seen: Seen | undefined): void {

@@ -14,27 +14,30 @@ import { PreparedTable } from "./prepared-table.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
 import { turnEnd } from "./turn-end.js";
 
-/** Releases between two sweeps. A sweep deletes more rows than that many acquisitions can have added. */
+/** The number of releases between sweeps. A sweep can delete more rows than that many acquisitions add. */
 const sweepEvery = 100;
-/** Acquisitions without a sweep after which one starts anyway: holds of `once` and `expireIn` end without a release. Fewer than a sweep deletes. */
+/**
+ * A sweep also starts after this many acquisitions, because holds from `once` and `expireIn` end without a release.
+ * This too is less than a sweep can delete.
+ */
 const maxUnswept = 120;
-/** ms that a waiter gives a release of its own process, at most: the answer may never come. */
+/** How long an attempt waits for a release from this process to finish. The reply to that release may never arrive. */
 const releaseTime = 50;
 
-/** The last time that a lease was taken. */
+/** The most recent acquisition of a lease. */
 export interface LastAcquisition {
   readonly claim: string;
   readonly version: string;
 }
 
-/** The table of leases: one row per key, one statement per step. */
+/** Implements exclusive locks on the lease table, with one row for each key and one statement for each operation. */
 export class LeaseTable implements Leases {
   readonly table: PreparedTable;
   readonly #statements: LeaseStatements;
   readonly #takes: LeaseBatch<Attempt, Taken>;
   readonly #renewals: LeaseBatch<OwnLease, boolean>;
   readonly #releases: LeaseBatch<OwnLease, boolean>;
-  /** The last release of each key, while it is under way. Never rejects. */
+  /** The latest release in flight for each key. These promises never reject. */
   readonly #releasing = new Map<string, Promise<unknown>>();
   #released = 0;
   #unswept = 0;
@@ -50,7 +53,8 @@ export class LeaseTable implements Leases {
 
   async take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {
     if (turn === turns.newcomer) {
-      // The next waiter of this process asks as soon as the one before it holds. If it overtook that one's release, it would have to queue.
+      // The next local waiter starts its attempt as soon as the previous one gets the lock. If that attempt overtook
+      // the previous holder's release, it would have to join the queue.
       await turnEnd();
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, timeForRelease(limits)]);
@@ -71,20 +75,24 @@ export class LeaseTable implements Leases {
   async giveUp({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
     const lease = { key: this.stored(key), claim: id };
     const releasing = this.#releases.ask(lease, limits);
-    const forget = (): boolean => this.#releasing.get(key) === over && this.#releasing.delete(key);
+    const forget = (): void => {
+      if (this.#releasing.get(key) === over) this.#releasing.delete(key);
+    };
     const over: Promise<unknown> = releasing.then(forget, forget);
     this.#releasing.set(key, over);
     if (!(await releasing)) await this.#wrote(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
     await this.released();
   }
 
-  /** Counts a release, of whatever kind of lock has its tokens here, and tidies up from time to time. Never rejects. */
+  /** Counts a release of any lock that gets its tokens from this table, and sweeps periodically. Never rejects. */
   async released(): Promise<void> {
     this.#released += 1;
     if (this.#released % sweepEvery === 0) await this.#sweep();
   }
 
-  /** Counts an acquisition, and tidies up in the background if releases have not done so. Returns true if it does. */
+  /**
+   * Counts an acquisition, and starts a background sweep if releases have not triggered one. Returns true if it did.
+   */
   acquired(): boolean {
     this.#unswept += 1;
     if (this.#unswept < maxUnswept) return false;
@@ -97,20 +105,21 @@ export class LeaseTable implements Leases {
     return this.table.sweep();
   }
 
-  /** A key as the table has it. */
+  /** Converts a key to the form in which the table stores it. */
   stored(key: string): string {
     return this.#statements.stored(key);
   }
 
   /**
-   * Resolves with the ms until each lease ends unless it is renewed, by stored key; a lease that is left out, or has zero or less, is free.
+   * Resolves with the milliseconds until each lease expires, by stored key. A lease is free if it is missing or has
+   * zero or less.
    */
   async remaining(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, number>> {
     const { rows } = await this.table.query(this.#statements.remaining, { keys }, limits);
     return new Map(rows.map((row) => [textOf(row["key"]), remainingOf(row["remaining"])]));
   }
 
-  /** Resolves with the holder of the lease, or with the name of the group that shares it. */
+  /** Resolves with the lease's exclusive holder, or with the name of the group that shares it. */
   async holder(key: string, limits: CallLimits): Promise<HolderStatus | { readonly group: string } | undefined> {
     const [lease] = (await this.table.query(this.#statements.holder, { key: this.stored(key) }, limits)).rows;
     if (lease === undefined) return undefined;
@@ -121,7 +130,9 @@ export class LeaseTable implements Leases {
     return { owner, mode: "exclusive", fencingToken, since: tokenTime(fencingToken), expiresIn };
   }
 
-  /** Revokes or evicts the lease if one claim has it alone, with this token. Resolves with the name of the group if several share it. */
+  /**
+   * Revokes or evicts an exclusive holder with this token. If a group shares the lease, resolves with its name instead.
+   */
   async end(
     how: "revoke" | "evict",
     key: string,
@@ -139,8 +150,8 @@ export class LeaseTable implements Leases {
   }
 
   /**
-   * Finds the keys that have a lease, a part at a time; `all`: also those that had one lately, but none that is stored cut: the server
-   * knows the lock of a connection by the hash of its whole key.
+   * Yields the keys that have a lease, one page at a time. With `includeFree` it also yields recently used keys, but
+   * skips truncated ones: the server identifies a connection lock by the hash of its full key.
    */
   async *keys(limits: () => CallLimits, all: boolean = false): AsyncGenerator<readonly string[], void> {
     for (let after = ""; ;) {
@@ -149,7 +160,8 @@ export class LeaseTable implements Leases {
       );
       const last = rows.at(-1);
       const next = last === undefined ? after : textOf(last["position"] ?? last["key"]);
-      // Also ends at a key of another program that does not survive as text, and would come again forever.
+      // This also stops at a key from another program that cannot be decoded losslessly, which would otherwise be
+      // returned forever.
       if (next === after) return;
       const found = rows.map((row) => textOf(row["key"]));
       yield found.filter((key) => this.stored(key) === key || (!all && nameOfCut(key) !== undefined));
@@ -158,8 +170,9 @@ export class LeaseTable implements Leases {
   }
 
   /**
-   * Resolves with the claim and the version of the last acquisition of a key; `unlocked`: unless a transaction has the row locked, or this condition is
-   * not met. Servers only.
+   * Resolves with the claim and version of the key's last acquisition. If an SQL condition is passed as
+   * `ifUnlockedAnd`, it resolves with `undefined` when a transaction has locked the row or the condition is false. Not
+   * available on SQLite.
    */
   async last(key: string, limits: CallLimits, unlocked?: string): Promise<LastAcquisition | undefined> {
     const sql = `${this.#statements.last}${unlocked === undefined ? "" : ` AND ${unlocked} FOR UPDATE SKIP LOCKED`}`;
@@ -168,7 +181,8 @@ export class LeaseTable implements Leases {
   }
 
   /**
-   * Ends the lease that it sees, and no later one, also when a statement is late. Resolves with false if there is none, or none any more.
+   * Ends the current lease, but never a later one, even if a statement is delayed. Resolves with false if the lease is
+   * already gone.
    */
   async evict(key: string, limits: CallLimits): Promise<boolean> {
     const stored = this.stored(key);
@@ -176,21 +190,21 @@ export class LeaseTable implements Leases {
       const [lease] = (await this.table.query(this.#statements.holder, { key: stored }, limits)).rows;
       const claim = lease && textOf(lease["claim"]);
       if (lease === undefined || claim === undefined || (seen !== undefined && claim !== seen)) return false;
-      // Without a version, this hold could not be told from a later one.
+      // Without a version, this hold cannot be distinguished from a later one.
       if (lease["token"] === null) throw this.corrupt(key, "version");
       const bindings = { key: stored, claim, version: textOf(lease["token"]) };
       if (await this.#wrote(this.#statements.evict, bindings, limits)) return true;
-      // Its version was raised, or another reader joined it.
+      // The version changed because it was raised or another reader joined. Retry as long as the holder is the same.
       seen = claim;
     }
   }
 
-  /** Returns the token in a column. Throws `LockBackendError` if it has something else. */
+  /** Parses a token column. Throws `LockBackendError` if the value is not a valid token. */
   tokenIn(value: unknown, key: string): FencingToken {
     return tokenIn(textOf(value), this.table.name, key);
   }
 
-  /** The error for a row whose column has a value that dlock never wrote. */
+  /** Creates the error for a column value that dlock cannot have written. */
   corrupt(key: string, column: "version" | "expires"): LockBackendError {
     return corruptRow(this.table.name, key, column);
   }

@@ -7,16 +7,16 @@ import type { LeaseStatement } from "./lease-batch.js";
 import type { Taken } from "./leases.js";
 import type { PreparedTable } from "./prepared-table.js";
 
-/** ms after which a holder asks again for its own row. */
+/** The delay before a holder retries when its own row is locked. */
 const lockedRowPause = 20;
 
-/** The attempt of a claim to take a lease alone. */
+/** One attempt to acquire an exclusive lease. */
 export interface Attempt {
   readonly request: ClaimRequest;
   readonly turn: Turn;
 }
 
-/** Takes leases: one, or several in one statement. */
+/** Creates the operation that acquires exclusive leases, singly or in a batch. */
 export function leaseTaker(table: PreparedTable): LeaseStatement<Attempt, Taken> {
   const { statements } = table;
   const bindingsOf = (
@@ -36,12 +36,13 @@ export function leaseTaker(table: PreparedTable): LeaseStatement<Attempt, Taken>
     const { token, clock, holder, corrupt } = await statements.take(run, bindingsOf(attempt, deadline));
     if (clock !== undefined) table.clock.learn(clock, askedAt);
     if (token !== undefined) return { token };
-    // The statement was late by a clock that was set forward, or of which too little was known: it is sent again until it is late by this
-    // process's clock too.
+    // The server considered the deadline passed, because its clock jumped forward or our estimate of it was poor.
+    // Resend until the deadline has passed on the local clock too.
     if (clock !== undefined && clock >= deadline) return take(run, attempt, until);
     if (corrupt !== undefined) throw corruptRow(table.name, attempt.request.key, corrupt);
     if (holder === attempt.request.id) {
-      // The claim holds, and its row was skipped because another statement has locked it. A refusal would be wrong.
+      // This claim already holds the lease, but its row was skipped because another statement has it locked. Reporting
+      // the lock as unavailable would be wrong.
       await delay(lockedRowPause, { background: false });
       return take(run, attempt, until);
     }

@@ -2,18 +2,18 @@ import type { CallLimits } from "../../families/contract/database.js";
 import type { LeaseStatement } from "./lease-batch.js";
 import type { PreparedTable } from "./prepared-table.js";
 
-/** The lease of a claim. */
+/** Identifies the lease that a claim holds. */
 export interface OwnLease {
-  /** The stored key. */
+  /** The key in its stored form. */
   readonly key: string;
   readonly claim: string;
-  /** ms, for a renewal. */
+  /** The new ttl in milliseconds. Only renewals have it. */
   readonly ttl?: number;
 }
 
-/** Renews or releases leases, by the statement for `one` or that for `all`. The answer is true for a lease that was still the claim's. */
+/** Creates the operation that renews or releases leases. Its result is true if the claim still held the lease. */
 export function leaseUpdate(table: PreparedTable, one: string, all?: string): LeaseStatement<OwnLease, boolean> {
-  /** Resolves with no answers if any lease was not written: the statement does not tell which. */
+  /** Resolves with no results if any lease was not updated, because the row count does not tell which one. */
   async function updateAll(sql: string, leases: readonly OwnLease[], limits: CallLimits): Promise<readonly true[]> {
     const [keys, claims] = [leases.map(({ key }) => key), leases.map(({ claim }) => claim)];
     const { affected } = await table.query(sql, { keys, claims, ttl: leases[0]?.ttl ?? 0 }, limits);

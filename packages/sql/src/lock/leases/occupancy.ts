@@ -3,27 +3,30 @@ import type { Row } from "../../families/contract/database.js";
 import { corruptRow, isTooLate } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 
-/** A lease and those who share it, in the database's own unit of time, at one moment. */
+/** A snapshot of a lease and its holder group. Times are in the database's own unit. */
 export interface Occupancy {
-  /** The id of the claim that has the lease, or the name of the holder group. */
+  /** The id of the claim that holds the lease, or the name of the holder group. */
   readonly claim: string;
   readonly version: bigint;
   readonly expires: bigint;
   readonly clock: bigint;
-  /** The number of claims in the holder group. For a claim that is not among them, they are others. */
+  /** The number of members in the holder group. Admission uses it only for claims that are not members. */
   readonly others: number;
-  /** The number of rows in the group whose time has ended; `undefined`: the database does not say. A renewal may still be on its way to one. */
+  /**
+   * The number of expired rows in the group, if the database reports it. A renewal for such a row may still be in
+   * flight.
+   */
   readonly ended?: number | undefined;
-  /** When the first and the last of them end. */
+  /** The earliest and the latest expiry time among the members. */
   readonly first: bigint;
   readonly last: bigint;
-  /** The time until which somebody waits to write. */
+  /** Until when a waiting writer has precedence over new readers. */
   readonly writers: bigint;
-  /** The number of claims that ask and are in the group already. */
+  /** How many of the queried claims are already members. */
   readonly present: number;
 }
 
-/** Reads a row that `HolderStatements.look` has found. */
+/** Parses a row from the query that reads a lease together with its holders. */
 export function occupancyOf(row: Row): Occupancy {
   const number = (column: string, missing = 0n) => {
     const written = textOf(row[column]);
@@ -31,7 +34,7 @@ export function occupancyOf(row: Row): Occupancy {
   };
   return {
     claim: textOf(row["claim"]),
-    // Text that is not a number becomes a value that no token and no time can follow: `checkOccupancy` refuses it.
+    // A value that is not a number is mapped to one that is out of range, so that `checkOccupancy` rejects it.
     version: number("version", -1n),
     expires: number("expires", largestToken),
     clock: number("clock"),
@@ -45,8 +48,8 @@ export function occupancyOf(row: Row): Occupancy {
 }
 
 /**
- * Throws `LockBackendError` when no token or no time can follow those of the lease, or of whoever shares it. `names` are for the message;
- * `perMs`: times of the database in a millisecond.
+ * Throws `LockBackendError` if the version or an expiry time is out of range. The key and the table names are only for
+ * the message. `perMs` is the number of database time units in a millisecond.
  */
 export function checkOccupancy(
   { present, version, expires, clock, last, writers }: Occupancy,
@@ -56,12 +59,12 @@ export function checkOccupancy(
   const countable = version >= 0n && (version < largestToken || present > 0);
   if (!countable) throw corruptRow(leases, key, "version");
   const isCorrupt = (time: bigint) => isTooLate(time, clock, perMs);
-  // The lease lasts as long as the last of those who share it: theirs comes first.
+  // Check the holders first: the lease's expiry is derived from theirs, so a damaged holder row is the root cause.
   if (isCorrupt(last) || isCorrupt(writers)) throw corruptRow(holders, key, "holderExpires");
   if (isCorrupt(expires)) throw corruptRow(leases, key, "expires");
 }
 
-/** The bindings of a statement that writes the lease only if it still is as it was seen. */
+/** Returns the bindings for a compare-and-swap, which writes the lease only if it still matches this snapshot. */
 export function asSeen({ claim, version, expires }: Occupancy): {
   readonly seen: string;
   readonly version: string;

@@ -6,7 +6,8 @@ import type { LeaseStatements, RunStatement } from "../../families/contract/stat
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
 /**
- * A table of leases that is there when a statement is sent: it is created when it is missing, and refused when it is not one of dlock's.
+ * Makes sure that the lease table exists before a statement runs. It creates a missing table, and rejects a table that
+ * is not dlock's.
  */
 export class PreparedTable {
   readonly name: string;
@@ -22,27 +23,27 @@ export class PreparedTable {
     this.name = name;
   }
 
-  /** What `exists` found when the table was prepared. */
+  /** The row that the `exists` query returned when the table was prepared. */
   get found(): Row | undefined {
     return this.#found;
   }
 
-  /** Creates the table if it is missing. Rejects with `LockConfigError` if this release does not understand it. */
+  /** Creates the table if it is missing. Rejects with `LockConfigError` if this release does not support its layout. */
   async create(limits: CallLimits): Promise<void> {
     this.#found = await this.#ensure(this.statements, limits);
     if (await this.#hasLayout(limits)) return;
-    // Somebody has emptied it.
+    // The layout row is missing, so the table must have been emptied. Insert the row again.
     await this.#explained(this.statements.mark, limits);
     await this.#hasLayout(limits);
   }
 
-  /** Creates another table beside this one, if it is missing. Resolves with what `exists` finds. */
+  /** Creates a related table if it is missing. Resolves with the row from its `exists` query. */
   async ensure(table: CreatedTable, limits: CallLimits): Promise<Row | undefined> {
     await this.prepare(limits);
     return this.#ensure(table, limits);
   }
 
-  /** Resolves when the table is there. Asks the database only if that is not known. */
+  /** Makes sure that the table exists. It queries the database only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
     if (this.#ready) return;
     await this.create(limits);
@@ -51,18 +52,21 @@ export class PreparedTable {
     this.#ready = true;
   }
 
-  /** Resolves when the database has answered and the table is there, whatever was known before. */
+  /** Like `prepare`, but always queries the database, which proves that it is reachable. */
   async reach(limits: CallLimits): Promise<void> {
     this.#ready = false;
     await this.prepare(limits);
   }
 
-  /** Runs one statement on tables that are there. */
+  /** Runs one statement, after making sure that the table exists. */
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     return this.use(limits, (run) => run(sql, bindings));
   }
 
-  /** Runs the statements of one step on tables that are there. If one is missing, `create` makes what belongs beside this one, and the step begins again. */
+  /**
+   * Runs the statements of one operation. If a table turns out to be missing, it recreates the lease table, calls
+   * `create` for any related tables, and restarts the operation.
+   */
   async use<Value>(
     limits: CallLimits,
     step: (run: RunStatement) => Promise<Value>,
@@ -74,17 +78,17 @@ export class PreparedTable {
         return await step((sql, bindings) => this.#database.query(sql, bindings, limits));
       } catch (error) {
         if (!this.#database.isMissingTable(error)) throw this.explain(error);
-        // It is made anew: it may be gone with the file it was in, or this is another server.
+        // The SQLite file may have been deleted, or this may be a different server.
         this.#ready = false;
         await create?.();
       }
     }
   }
 
-  /** Returns the error to reject with: `LockConfigError` where the table has other columns than dlock's. */
+  /** Translates an error about unexpected columns to a `LockConfigError`. Other errors are returned unchanged. */
   explain(error: unknown): unknown {
     if (!this.#database.isForeignTable(error)) return error;
-    const accepted = `a table of dlock's, with columns as schema() makes them, or a name that is free in ${this.#database.place}`;
+    const accepted = `a table with the columns that schema() creates, or a name that is not yet used in ${this.#database.place}`;
     return new LockConfigError("table", this.name, accepted, undefined, error);
   }
 
@@ -92,25 +96,31 @@ export class PreparedTable {
     return this.#database.close();
   }
 
-  /** Deletes old rows: nothing depends on it. Never rejects. */
+  /** Deletes old rows. This is only housekeeping, so it never rejects. */
   async sweep(): Promise<void> {
     const deadline = monotonicNow() + this.statements.sweepFor;
     await this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
   }
 
-  /** Looks first: PostgreSQL and MySQL refuse the statement to whoever has no right to create anything, even where the table is there. */
+  /**
+   * Checks before it creates: PostgreSQL and MySQL reject `CREATE` from a role without that privilege, even if the
+   * table exists.
+   */
   async #ensure({ exists, schema }: CreatedTable, limits: CallLimits): Promise<Row | undefined> {
     const [found] = (await this.#database.query(exists, {}, limits)).rows;
     if (found !== undefined) return found;
-    if (this.#database.create) await this.#database.create(schema, limits);
-    // All at once: a table that is there has all that belongs to it.
-    else await this.#database.query(schema.join(";\n"), {}, limits);
-    // The first release may have been faster, with a column of its own.
+    if (this.#database.create) {
+      await this.#database.create(schema, limits);
+    } else {
+      // Use one transaction, so that a table never exists without the other objects that belong to it.
+      await this.#database.query(schema.join(";\n"), {}, limits);
+    }
+    // Query again: a process running 0.1.0 may have created the table first, with a different column name.
     return (await this.#database.query(exists, {}, limits)).rows[0];
   }
 
   /**
-   * Resolves with false if the table does not say which layout it has. Rejects with `LockConfigError` for the layout of another release.
+   * Resolves with false if the layout row is missing. Rejects with `LockConfigError` if it names a different layout.
    */
   async #hasLayout(limits: CallLimits): Promise<boolean> {
     const askedAt = monotonicNow();
@@ -119,7 +129,7 @@ export class PreparedTable {
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), askedAt);
     const [found, { layout }] = [Number(row["layout"]), this.statements];
     if (found === layout) return true;
-    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that knows layout ${found}, which it has in ${this.#database.place}`;
+    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${found}, which the table has in ${this.#database.place}`;
     throw new LockConfigError("table", this.name, accepted);
   }
 

@@ -1,6 +1,9 @@
 const mark = "revoked/";
 
-/** Returns the id under which a claim stands in the tables once its hold is revoked. No renewal finds it then, also none of an earlier release. */
+/**
+ * Returns the id under which a revoked claim is stored. Renewals no longer match the row, not even those of older
+ * releases.
+ */
 export function revokedId(id: string): string {
   return mark + id;
 }

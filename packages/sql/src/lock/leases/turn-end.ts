@@ -1,9 +1,12 @@
 import { nextTick } from "node:process";
 
-// Bound at load: fake timers replace it, and CommonJS looks for it at each call.
+// Capture it at load time: fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
 const afterStep = nextTick;
 
-/** Resolves when the callers that were answered together have run as far as they can without another answer. */
+/**
+ * Resolves when the pending promise callbacks have run, so callers that got their replies together have sent their next
+ * requests.
+ */
 export function turnEnd(): Promise<void> {
   return new Promise((resolve) => afterStep(resolve));
 }

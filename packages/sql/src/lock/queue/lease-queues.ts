@@ -6,26 +6,32 @@ import { LeasePoller } from "../leases/lease-poller.js";
 import type { Place } from "./place.js";
 import type { QueueRows, QueueView } from "./queue-rows.js";
 
-/** The longest pause of the poller, so that places are written again in time. A place asks for shorter ones. */
+/**
+ * Only an upper bound, so that queue entries are refreshed before they expire. Each entry requests shorter delays
+ * itself.
+ */
 const pollInterval = { shortest: 2_000, longest: 2_000 };
-/** ms without queues after the database has refused one of their statements: the table or a right is missing. */
+/**
+ * Queueing is disabled for this long after a permanent error, which means that the table or a permission is missing.
+ */
 const refusalPause = 60_000;
-/** ms that the deletion of a place may take. */
 const leaveTimeout = 1_000;
 
 /**
- * The places of this process in the queues of leases. One look serves all that are due; it also writes the places and the marks. Whatever
- * goes wrong there ends a place: its claim then polls, and ignores the queue.
+ * Manages this process's entries in the wait queues of leases. One poll serves all entries that are due. It also writes
+ * their rows, and marks the leases as having a queue.
+ *
+ * The queue only provides fairness. After any error the entry is dropped, and its claim falls back to plain polling.
  */
 export class LeaseQueues {
   readonly poller: LeasePoller<QueueView>;
   readonly #rows: QueueRows;
-  /** The places that wait now, by stored key. */
+  /** The entries that are currently waiting, by stored key. */
   readonly #waiting = new Map<string, Set<Place>>();
   #isTold = false;
   #refusedUntil = 0;
 
-  /** `beforeLook` is called before each look of the poller. What it throws ends the waits. */
+  /** `beforePoll` is called before each poll. If it throws, the waits fail with that error. */
   constructor(rows: QueueRows, beforeLook: () => void) {
     this.#rows = rows;
     this.poller = new LeasePoller((keys, deadline) => {
@@ -38,13 +44,13 @@ export class LeaseQueues {
     return this.#refusedUntil === 0 || monotonicNow() >= this.#refusedUntil;
   }
 
-  /** true: the poller gets a hint for every release from now on. */
+  /** Set this to true once the poller receives a notification for every release. */
   set isTold(isTold: boolean) {
     this.#isTold = isTold;
     this.poller.wake();
   }
 
-  /** As `LeasePoller.wait`, until it is the turn of the place. */
+  /** Like `LeasePoller.wait`, but resolves when it is the entry's turn. */
   async wait(place: Place, signal: Signal): Promise<boolean> {
     const places = this.#waiting.get(place.key) ?? new Set();
     this.#waiting.set(place.key, places.add(place));
@@ -57,23 +63,30 @@ export class LeaseQueues {
       if (isRetryable(error)) throw error;
       return true;
     } finally {
-      if (places.delete(place) && places.size === 0) this.#waiting.delete(place.key);
+      const wasWaiting = places.delete(place);
+      if (wasWaiting && places.size === 0) this.#waiting.delete(place.key);
     }
   }
 
-  /** Lets the place see its queue once, and writes nothing. Never rejects. `deadline`: monotonic ms. */
+  /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
   async peek(place: Place, deadline: number): Promise<void> {
-    const views = await this.#noted(this.#rows.look([place.key], { deadline })).catch(() => void this.leave(place));
+    const views = await this.#noted(this.#rows.look([place.key], { deadline })).catch(() => {
+      void this.leave(place);
+    });
     const view = views?.get(place.key);
     if (view !== undefined) place.see(view, this.#isTold);
   }
 
-  /** Gives up the place. `holds`: the claim has the lease, so it has passed whoever was still ahead. Never rejects: places end by themselves. */
+  /**
+   * Removes the entry from its queue. If the claim got the lease (`holdsLease`), the entries that it overtook are
+   * deleted too. Never rejects, because entries expire anyway.
+   */
   leave(place: Place, holds: boolean = false): Promise<void> {
-    return (place.left ??= this.#delete(place, holds && place.ahead > 0));
+    place.left ??= this.#delete(place, holds && place.ahead > 0);
+    return place.left;
   }
 
-  /** To be called when this process has released the lease of a stored key: its own waiters need no announcement. */
+  /** Wakes the local waiters after this process has released the stored key, unless a notification will do that. */
   released(key: string): void {
     if (!this.#isTold) this.poller.wake(key);
   }
@@ -99,6 +112,7 @@ export class LeaseQueues {
     await Promise.allSettled(deletions.map((deletion) => this.#noted(deletion)));
   }
 
+  /** Passes on the outcome of the call, and disables queueing for a while after a permanent error. */
   async #noted<Answer>(call: Promise<Answer>): Promise<Answer> {
     try {
       return await call;

@@ -4,56 +4,65 @@ import { type EnteringPlace, placeTtl } from "../../families/contract/statements
 import { isReaderGroup } from "../leases/holder-group.js";
 import type { QueueView } from "./queue-rows.js";
 
-/** ms that a hand-off is taken to last, where nothing else tells. */
+/** The assumed duration of a hand-off from one claim to the next, when there is no measurement. */
 const handOff = 10;
 
-/** ms of a hold in which the next claim does not look, but tries: this saves the hand-off a round trip. */
+/**
+ * For this long after a hold begins, the next claim sends attempts instead of polls. That saves the hand-off a round
+ * trip.
+ */
 const shortHold = 16;
 
-/** ms before the expected end of a short hold from which tries follow one another without a pause. A timer may be as late as this. */
+/** This close to the expected end of a short hold, attempts are sent back to back, because a timer can be this late. */
 const lastMoment = 2;
 
-/** ms from a release until the next claim is taken to have the lease. */
+/** The assumed time from a release until the next claim holds the lease. */
 const takeTime = 2;
 
-/** Returns the longest pause (ms) between two looks of a claim behind so many others. */
+/** The longest delay between polls for a claim with `ahead` entries in front of it. */
 const longestPause = (ahead: number): number => 100 + handOff * ahead;
 
 /**
- * Returns the ms for which a lease has to stay free before a claim passes the others ahead of it: they may be dead. That is longer than
- * the pause of the first one.
+ * How long a lease must stay free before a claim overtakes the entries ahead of it, whose processes may have died. This
+ * is longer than the poll delay of the first entry.
  */
 const patience = (ahead: number): number => (ahead === 0 ? 0 : Math.min(200 + 50 * ahead, 2_000));
 
-/** The place of one claim in the queue of a lease. It decides when the claim looks again, and when it may take the lease. */
+/**
+ * One claim's entry in the wait queue of a lease. It decides when the claim polls next, and when it may acquire the
+ * lease.
+ */
 export class Place implements EnteringPlace {
-  /** The stored key. */
+  /** The key in its stored form. */
   readonly key: string;
   readonly claim: string;
   ticket = "0";
-  /** The last statement that wrote the row; `undefined`: there was none. Never rejects. */
+  /** The last statement that wrote the entry's row, if any. Never rejects. */
   writing: Promise<unknown> | undefined;
-  /** Set once the claim has left the queue. Never rejects. */
+  /** Set when the claim leaves the queue, and resolves when its row has been deleted. Never rejects. */
   left: Promise<void> | undefined;
-  /** The number of places before this one, at the last look. */
+  /** The number of entries ahead of this one at the last poll. */
   ahead = 0;
-  /** How the claim may take the lease, by the last look. */
+  /** The priority with which the claim may acquire the lease, as of the last poll. */
   #turn: Turn = turns.newcomer;
-  /** Monotonic ms from which the row has to be written again. */
+  /** When the row must be rewritten so that it does not expire. */
   #due = 0;
-  /** The number of releases that have to come before the one which frees the lease for this claim. */
+  /** How many releases must happen before the release that frees the lease for this claim. */
   #releases = 0;
-  /** The queue at the first look. A version is the time of an acquisition, in µs. */
+  /** The state of the queue at the first poll. The version is the time of an acquisition, in microseconds. */
   #start: { readonly version: number; readonly ahead: number } | undefined;
-  /** Monotonic ms until which tries take the place of looks. */
+  /** Until this time, the claim sends attempts instead of polls. */
   #earlyUntil = 0;
-  /** Monotonic ms at which the hold before this claim ends, if it lasts as long as those before it. */
+  /** When the current hold will end if it lasts as long as the previous holds did on average. */
   #expectedEnd = 0;
-  /** An announcement has ended a wait without a look. Anybody can announce, so this happens once. */
+  /**
+   * Whether a notification has ended a wait without a poll. Any user can send notifications, so this is allowed only
+   * once.
+   */
   #hasTrusted = false;
-  /** An announcement has said that the claim moves up to the front. This causes one look. */
+  /** Whether a notification has indicated that this entry is now first. That triggers one extra poll. */
   #hasHeardOfFront = false;
-  /** The state of the lease, and since when (monotonic ms) it has been seen in this state. */
+  /** The last observed state of the lease, and when it was first seen in that state. */
   #lease = { version: "", free: false, since: 0 };
 
   constructor(key: string, claim: string) {
@@ -65,65 +74,79 @@ export class Place implements EnteringPlace {
     return this.left === undefined;
   }
 
-  /** The row has to be written. */
   get isDue(): boolean {
     return this.isInQueue && this.#due <= monotonicNow();
   }
 
-  /** How the claim may take the lease now. */
+  /** The priority with which the claim may acquire the lease now. */
   get turn(): Turn {
     if (!this.isInQueue) return turns.alone;
     return this.#turn === turns.beforeOthers && monotonicNow() < this.#earlyUntil ? turns.early : this.#turn;
   }
 
-  /** The hold before this claim is expected to end before a timer would fire. */
+  /** Whether the current hold is expected to end sooner than a timer could fire. */
   get isHoldEnding(): boolean {
     const left = this.#expectedEnd - monotonicNow();
     return left > 0 && left < lastMoment;
   }
 
-  /** To be called with each statement that writes the row. */
+  /** Records a statement that writes the row, and schedules the next refresh. */
   written(statement: Promise<unknown>): void {
     this.writing = statement.catch(() => {});
     this.#due = monotonicNow() + placeTtl / 3;
   }
 
-  /** Returns the ms until the next look; 0: the claim should try. `isTold`: releases are announced. */
+  /**
+   * Updates the entry from a poll. Returns the milliseconds until the next poll, or 0 if the claim should make an
+   * attempt now. `isSubscribed` means that releases arrive as notifications.
+   */
   see(view: QueueView, isTold: boolean): number {
     const now = monotonicNow();
     this.#note(view, now);
     const { free, since } = this.#lease;
     const left = free ? patience(this.ahead) - (now - since) : view.remaining;
     const isNext = this.ahead === 0 || left <= 0;
-    // Others may come while the lease is still held.
+    // Only a free lease counts: while it is still held, more claims may join the queue.
     const isAlone = free && view.length === (view.places.has(this.claim) ? 1 : 0);
     this.#turn = !isNext ? turns.newcomer : isAlone ? turns.alone : turns.beforeOthers;
     if (left <= 0) return 0;
     if (!free) {
-      // The attempt finds its own hold, or learns that it has to ask readers for precedence.
+      // Make an attempt now: it either finds that this claim already holds the lease, or that it must request
+      // precedence over readers.
       if (view.holder === this.claim || isReaderGroup(view.holder)) return 0;
       if (isTold) return left;
       if (this.ahead === 0) this.#expect(view, now);
       if (this.turn === turns.early) return 0;
     }
-    // The first one is late by an eighth of the hold at most. The others expect to wait as long as the first one has, and look a little
-    // sooner. The second one has to know that it is first before the next hold ends.
+    // The first entry polls often enough to be late by at most an eighth of the hold. The others estimate their wait
+    // from how long the first has waited, and poll a little earlier. The second must learn that it has become first
+    // before the next hold ends.
     const holds = this.ahead === 1 ? 0.5 : 0.7 * this.ahead;
     const pause = this.ahead === 0 ? (now - since) / 8 : (holds * view.longestWait) / view.length;
     return Math.min(left, Math.max(1, pause), longestPause(this.ahead));
   }
 
-  /** Counts a release that was announced. Returns what `Wait.hintDelay` says: some of those ahead may have left. */
+  /**
+   * Counts a release notification. Returns the delay until the next poll, or `undefined` if the claim should make an
+   * attempt without one. Even an entry far back polls eventually, because entries ahead of it may have left.
+   */
   hearRelease(): number | undefined {
-    const before = Math.max(0, this.#releases--);
-    if (this.#turn !== turns.newcomer && !this.#hasTrusted) return void (this.#hasTrusted = true);
+    const before = Math.max(0, this.#releases);
+    this.#releases -= 1;
+    if (this.#turn !== turns.newcomer && !this.#hasTrusted) {
+      this.#hasTrusted = true;
+      return undefined;
+    }
     if (before !== 1 || this.#hasHeardOfFront) return handOff * before;
-    // A look during the next hold, so that none stands between its release and the try.
+    // Poll once during the next hold, so that no poll is needed between its release and this claim's attempt.
     this.#hasHeardOfFront = true;
     return takeTime;
   }
 
-  /** A claim that has moved up to the front knows that the key is in demand, and how long it is held. */
+  /**
+   * Predicts when the current hold ends. An entry that has moved up to the front has seen how long the key is typically
+   * held.
+   */
   #expect({ version, age }: QueueView, now: number): void {
     if (!this.#start?.ahead) return;
     const period = (Number(version) - this.#start.version) / 1_000 / this.#start.ahead;
@@ -133,7 +156,7 @@ export class Place implements EnteringPlace {
 
   #note({ version, remaining, length, places }: QueueView, now: number): void {
     const [own, free] = [places.get(this.claim), remaining <= 0];
-    // Somebody has passed this place, or it has ended.
+    // The row has expired, or a claim that overtook this entry has deleted it. Write it again.
     if (own === undefined) this.#due = 0;
     else this.ticket = own.ticket;
     if (version !== this.#lease.version || free !== this.#lease.free) this.#lease = { version, free, since: now };

@@ -8,35 +8,39 @@ import { textOf } from "../leases/column-text.js";
 import { LeaseBatch } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
 
-/** A lease and its queue, at one moment. */
+/** A snapshot of a lease and its wait queue. */
 export interface QueueView {
-  /** The claim or the holder group that had the lease last. */
+  /** The claim or holder group that held the lease last. */
   readonly holder: string;
   /** Changes with each acquisition. */
   readonly version: string;
-  /** ms since the last acquisition, unless the version was raised. */
+  /** Milliseconds since the last acquisition. It is meaningless if the version was raised. */
   readonly age: number;
-  /** ms until the lease ends; 0: it is free. */
+  /** Milliseconds until the lease expires, or 0 if it is free. */
   readonly remaining: number;
-  /** The lease is held, and does not keep newcomers out yet. */
+  /**
+   * Whether the lease is held but not yet marked as having a queue. The mark keeps newcomers from jumping the queue.
+   */
   readonly unmarked: boolean;
-  /** The number of places. */
+  /** The number of entries in the queue. */
   readonly length: number;
-  /** ms for which the first of them has waited. */
+  /** How long the first entry has waited. */
   longestWait: number;
-  /** The first place and those of this process, by claim. `ahead` counts the places before one. */
+  /**
+   * The first entry and the entries of this process, by claim id. `ahead` is the number of entries in front of each.
+   */
   readonly places: Map<string, { readonly ahead: number; readonly ticket: string }>;
 }
 
-/** Exits between two sweeps, which delete the places of processes that died long ago. */
+/** The number of departures between sweeps, which delete the entries of processes that died long ago. */
 const sweepEvery = 128;
 
-/** Runs the statements about queues. All keys are stored keys. */
+/** Runs the statements for the wait queues. All keys are in their stored form. */
 export class QueueRows {
   readonly #table: PreparedTable;
   readonly #statements: QueueStatements;
   readonly #sweep: string;
-  /** Tells the places of this provider from those of others. */
+  /** Distinguishes this provider's entries from those of other providers. */
   readonly #process = randomUUID();
   readonly #exits = new LeaseBatch<EnteringPlace, true>({
     one: (place, limits) => this.#delete([place], limits).then(() => true),
@@ -44,21 +48,21 @@ export class QueueRows {
   });
   #exitCount = 0;
 
-  /** `sweep`: that of the table of holders. */
+  /** Queue entries are rows in the holders table, so `sweep` is that table's sweep statement. */
   constructor(table: PreparedTable, statements: QueueStatements, sweep: string) {
     this.#table = table;
     this.#sweep = sweep;
     this.#statements = statements;
   }
 
-  /** Writes the places, or restarts their time. */
+  /** Inserts the entries, or renews them if they exist. */
   async enter(places: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
     const { enter, textInJson = String } = this.#statements;
     const json = JSON.stringify(places.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
     await this.#query(enter, { places: json, process: this.#process }, limits);
   }
 
-  /** Resolves with the view of each key that has a lease. */
+  /** Resolves with a snapshot for each key that has a lease row. */
   async look(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueView>> {
     const { rows } = await this.#query(this.#statements.look, { keys, process: this.#process }, limits);
     const views = new Map<string, QueueView>();
@@ -81,20 +85,25 @@ export class QueueRows {
     return views;
   }
 
-  /** Makes the leases refuse newcomers. */
+  /** Marks the leases as having a queue, so that newcomers cannot acquire them. */
   async mark(keys: readonly string[], limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.mark, { keys }, limits);
   }
 
-  /** Deletes the places before this one. A claim that lives writes its place again, with the same ticket. */
+  /**
+   * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same ticket, and so
+   * keeps its position.
+   */
   async pass({ key, ticket }: EnteringPlace, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.pass, { key, ticket }, limits);
   }
 
   async leave(place: EnteringPlace, limits: CallLimits): Promise<void> {
-    // In the next turn of the event loop: a claim that has the lease hands it to its caller first.
+    // `add` defers the delete to the next turn of the event loop, so a claim that got the lease returns to its caller
+    // first.
     await this.#exits.add(place, limits);
-    if (++this.#exitCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
+    this.#exitCount += 1;
+    if (this.#exitCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
   }
 
   async #delete(places: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
@@ -102,9 +111,13 @@ export class QueueRows {
     await this.#query(this.#statements.leave, bindings, limits);
   }
 
-  /** Does not create a missing table of holders: the first release makes it at its first reader, and cannot use that of a later one. */
+  /**
+   * Never creates a missing holders table. Release 0.1.0 creates it for its first reader, and cannot use one that a
+   * later release created.
+   */
   #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
-    const missing = () => Promise.reject(new LockBackendError("there is no table of holders", { retryable: false }));
+    const missing = () =>
+      Promise.reject(new LockBackendError("the holders table does not exist", { retryable: false }));
     return this.#table.use(
       limits,
       (run) => run(putGroupColumn(sql, groupColumnOf(this.#table.found)), bindings),

@@ -2,20 +2,27 @@ import type { LockProvider, LockStatus } from "@dlock/core";
 import type { Claim, ClaimRequest, LeaseClaim } from "@dlock/core/adapter";
 
 /**
- * Locks in an SQL database. Every method rejects with `LockConfigError` for what people have to change, and with `LockBackendError` when
- * the database fails.
+ * A provider that keeps locks in an SQL database. Its methods reject with `LockConfigError` if the configuration has to
+ * be fixed, and with `LockBackendError` if the database fails.
  */
 export interface SqlProvider extends LockProvider {
-  /** Creates the tables, which the first call would do anyway. Harmless when repeated, also by several processes at once. */
+  /**
+   * Creates the tables now instead of on first use. It is idempotent, and several processes may call it concurrently.
+   */
   createSchema(): Promise<void>;
+  /** Starts one request for a lock. Core calls this; applications use the methods of `Locks`. */
   claim(request: ClaimRequest): Claim;
+  /** Resolves with the key's current holders. SQL providers do not report waiters. */
   inspect(key: string): Promise<LockStatus>;
+  /** Checks that the database is reachable, and creates any missing tables that exclusive locks need. */
   connect(): Promise<void>;
+  /** Closes dlock's own connections. A pool or knex instance that you passed in stays open. */
   close(): Promise<void>;
 }
 
-/** The provider of the strategy `version`, which can end the lease of another holder. */
+/** The provider for the `version` strategy, which can also end another holder's lease. */
 export interface VersionProvider extends SqlProvider {
   claim(request: ClaimRequest): LeaseClaim;
+  /** Ends the key's current lease, regardless of who holds it. Resolves with false if the lock was not held. */
   forceRelease(key: string): Promise<boolean>;
 }

@@ -11,10 +11,10 @@ import { sqliteHolders } from "../../families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
 import { LeaseProvider } from "./lease-provider.js";
 
-/** Reading disturbs no writer, so waiters look often. */
+/** Reads do not block SQLite's writer, so waiters can poll frequently. */
 const settings = { exclusion: "host", failover: "none", pollInterval: { shortest: 5, longest: 50 } } as const;
 
-/** The strategy `version` on an SQLite file. */
+/** Creates the provider for the `version` strategy on an SQLite file. */
 export function openFile(source: FileSource, options: SqlOptions): LeaseProvider {
   const { table, emit } = sqliteSettingsOf(options);
   const holders = sqliteHolders(table);

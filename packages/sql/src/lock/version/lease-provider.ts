@@ -20,18 +20,18 @@ import type { ReleaseListener } from "./release-listener.js";
 import type { LeaseAccess } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
 
-/** The pace of those who are told when to look. */
+/** While notifications arrive, polling is only a fallback and can be slow. */
 const listeningInterval: PollInterval = { shortest: 2_000, longest: 2_000 };
 
-/** What depends on the database. */
+/** The settings that differ between SQLite and servers. */
 interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
   readonly pollInterval: PollInterval;
-  /** Only a server has these two, if the options ask for them. */
+  /** These two are set only on a server, and only if the `notify` or `queue` option is on. */
   readonly listener?: ReleaseListener | undefined;
   readonly queueRows?: QueueRows | undefined;
 }
 
-/** The provider of the strategy `version`. */
+/** The provider for the `version` strategy. */
 export class LeaseProvider implements VersionProvider {
   readonly guarantees: Guarantees;
   readonly #access: LeaseAccess;
@@ -71,18 +71,21 @@ export class LeaseProvider implements VersionProvider {
     return new VersionClaim(this.#access, request);
   }
 
-  /** As `claim`, for a transaction: it ignores the queue, because it also waits for the row, and could not keep a place meanwhile. */
+  /**
+   * Like `claim`, but bypasses the queue. It is for transactions, which also block on the row and could not refresh a
+   * queue entry meanwhile.
+   */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim({ ...this.#access, queues: undefined }, request);
   }
 
-  /** Resolves when the tables are there. `deadline`: monotonic ms. */
+  /** Makes sure that the lease table exists. */
   prepare(deadline: number): Promise<void> {
     return this.#access.leases.table.prepare({ deadline });
   }
 
-  /** As `LeaseTable.last`. `deadline`: monotonic ms. */
+  /** See `LeaseTable.lastAcquisition`. */
   last(key: string, deadline: number, unlocked?: string): Promise<LastAcquisition | undefined> {
     return this.#access.leases.last(key, { deadline }, unlocked);
   }
@@ -136,21 +139,25 @@ export class LeaseProvider implements VersionProvider {
     return keepProcessAlive(this.#access.leases.table.close());
   }
 
-  /** Sees to it that releases are heard of, where they can be: from then on there is less to look for. */
+  /** Subscribes to release notifications, if they are enabled, so that the pollers can slow down. */
   #listen(): void {
     const { leasePoller, groupPoller, queues } = this.#access;
     this.#listener?.start({
-      released: (key) => [leasePoller, groupPoller, queues?.poller].forEach((poller) => poller?.wake(key)),
-      // To set the pace looks once more at all that is waited for: nothing was heard until now.
+      released: (key) => {
+        for (const poller of [leasePoller, groupPoller, queues?.poller]) poller?.wake(key);
+      },
+      // Setting the interval also polls every wait once, which catches releases from before the subscription.
       listening: (listens) => {
-        leasePoller.pollInterval = groupPoller.pollInterval = listens ? listeningInterval : this.#pollInterval;
+        const interval = listens ? listeningInterval : this.#pollInterval;
+        groupPoller.pollInterval = interval;
+        leasePoller.pollInterval = interval;
         if (queues) queues.isTold = listens;
       },
     });
   }
 }
 
-/** As long as core waits for a backend by default. */
+/** The deadline matches core's default backend timeout. */
 function defaultLimits(): CallLimits {
   return { deadline: monotonicNow() + 10_000 };
 }

@@ -4,20 +4,25 @@ import type { Connection } from "../../client/connection.js";
 import type { Connector } from "../../client/connector.js";
 import { storedKeyLength } from "../../families/tables/stored-key.js";
 
-/** Gets what `ReleaseListener` hears. */
+/** Receives the events of a `ReleaseListener`. */
 export interface ReleaseHandler {
-  /** The lease of this stored key was given up, says whoever may connect to the database. */
+  /** Reports that the lease of this stored key was released. Any database user can send this, so it may be false. */
   released(key: string): void;
-  /** true: every release from now on is heard; false: it is not. */
+  /** Reports whether every release from now on will be delivered. */
   listening(listens: boolean): void;
 }
 
-/** ms that connecting and each statement may take. */
+/** The timeout for connecting and for each statement. */
 const listenTimeout = 10_000;
-/** ms from one proof that the connection lives to the next: a dead link says as little as a server with nothing to announce. */
+/**
+ * How often the connection is checked. Without a check, a dead connection looks the same as one with no notifications.
+ */
 const proofInterval = 5_000;
 
-/** PostgreSQL: hears of releases by `LISTEN` on one connection, made when somebody waits, and made again when it breaks. */
+/**
+ * Receives release notifications from PostgreSQL with `LISTEN`. It connects when the first claim waits, and reconnects
+ * after a failure.
+ */
 export class ReleaseListener {
   readonly #connector: Connector;
   readonly #channel: string;
@@ -30,8 +35,8 @@ export class ReleaseListener {
   }
 
   /**
-   * Listens in the background until the connector is closed; a second call does nothing. Throws `LockConfigError` once it is known that
-   * nothing could be heard.
+   * Listens in the background until the connector is closed. Later calls start nothing new, but throw `LockConfigError`
+   * once it is known that notifications cannot be received.
    */
   start(handler: ReleaseHandler): void {
     if (this.#refusal) throw this.#refusal;
@@ -40,7 +45,7 @@ export class ReleaseListener {
     void this.#keepListening(handler);
   }
 
-  /** Resolves if a connection can be opened on which releases are heard. */
+  /** Checks that a connection can be opened that is able to receive notifications. */
   async check(): Promise<void> {
     const opened = await this.#open();
     await opened.connection.close();
@@ -55,15 +60,17 @@ export class ReleaseListener {
         connection.onNotification((_, key) => {
           if (key.length <= storedKeyLength) handler.released(key);
         });
-        // Until it fails. To LISTEN again on the same connection loses nothing.
+        // Repeat LISTEN as the health check until it fails. Repeating it on the same connection loses no notifications.
         for (;;) {
           await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeout);
           if (!listens) handler.listening(true);
-          [listens, failures] = [true, 0];
+          listens = true;
+          failures = 0;
           await delay(proofInterval, { background: true, signal: connection.lost });
         }
       } catch {
-        // Waiters go on looking meanwhile. A server that refuses to tell, as a replica does, would keep the connection.
+        // Waiters fall back to polling. Destroy the connection, because a server that rejects LISTEN (a replica) would
+        // leave it open.
         void connection?.destroy();
         if (listens) handler.listening(false);
       }
@@ -75,7 +82,8 @@ export class ReleaseListener {
     const opened = await this.#connector.open(monotonicNow() + listenTimeout, { alone: true });
     if (opened.direct) return opened;
     await opened.connection.close();
-    const accepted = "a connection of its own to PostgreSQL: through a transaction pooler LISTEN hears nothing";
-    throw (this.#refusal = new LockConfigError("notify", true, accepted));
+    const accepted = "a direct connection to PostgreSQL, because LISTEN receives nothing through a transaction pooler";
+    this.#refusal = new LockConfigError("notify", true, accepted);
+    throw this.#refusal;
   }
 }

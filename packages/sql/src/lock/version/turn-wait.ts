@@ -12,39 +12,42 @@ import type { Occupancy } from "../leases/occupancy.js";
 import type { LeaseQueues } from "../queue/lease-queues.js";
 import { Place } from "../queue/place.js";
 
-/** The tables of one database, and who looks at them. All claims of a provider share them. */
+/** The tables and pollers that all claims of a provider share. */
 export interface LeaseAccess {
   readonly leases: LeaseTable;
   readonly holders: HolderTable;
-  /** For claims that want a lease alone: they need not look at who shares it. */
+  /** For exclusive claims, which only need to read the lease and not its holders. */
   readonly leasePoller: LeasePoller;
-  /** For claims that share leases. */
+  /** For readers and semaphore claims. */
   readonly groupPoller: LeasePoller<Occupancy>;
-  /** For claims that want a lease alone and wait in order; `undefined`: they poll. */
+  /** For exclusive claims that wait in FIFO order. If it is undefined, they use `leasePoller`. */
   readonly queues: LeaseQueues | undefined;
 }
 
-/** ms that a call without a deadline waits for the database before it rejects; core calls again. */
+/** The timeout for a call that has no deadline of its own. Core retries after it. */
 export const callTimeout = 1_000;
 const longestPause = 100;
-/** ms that an attempt must have left for a further try: a statement that is cut off costs its connection. */
+/**
+ * An attempt sends another try only if this much time is left, because a statement that times out destroys its
+ * connection.
+ */
 const timeForTry = 250;
 
-/** The wait of one claim until another try may succeed. */
+/** Decides how one claim waits between its attempts: in the queue, by polling, or behind readers. */
 export class TurnWait {
   readonly #access: LeaseAccess;
   readonly #request: ClaimRequest;
   readonly #shares: boolean;
   readonly #steps: ClaimSteps;
-  /** The number of times in a row that the lease looked free and could not be taken. */
+  /** How many times in a row the lease appeared to be free but could not be acquired. */
   #races = 0;
-  /** The claim or the holder group that had the lease at the last try, as far as that is known. */
+  /** The claim or holder group that held the lease at the last try, if known. */
   #holder: string | undefined;
-  /** Readers may have been asked to let the claim go first. */
+  /** Whether the claim may have a row that makes new readers wait for it. */
   #announced = false;
-  /** `undefined`: the claim does not queue. */
+  /** Undefined if the claim does not use the queue. */
   readonly #queues: LeaseQueues | undefined;
-  /** Is made when the claim is refused. */
+  /** Created when the first try fails. */
   #place: Place | undefined;
 
   constructor(access: LeaseAccess, request: ClaimRequest, shares: boolean, steps: ClaimSteps) {
@@ -55,34 +58,35 @@ export class TurnWait {
     this.#queues = request.join && !shares && access.queues?.isAvailable ? access.queues : undefined;
   }
 
-  /** Monotonic ms since which the database owes an answer; `undefined`: it does not. */
+  /** When the poll that is still waiting for a reply was sent, or `undefined` if there is none. */
   get silentSince(): number | undefined {
     const { groupPoller, leasePoller } = this.#access;
     const queuePoller = this.#place?.isInQueue ? this.#queues?.poller : undefined;
     return (queuePoller ?? (this.#shares ? groupPoller : leasePoller)).unansweredSince;
   }
 
-  /** How the claim may take the lease now. */
+  /** The priority with which the claim may acquire the lease now. */
   get turn(): Turn {
     return this.#place?.turn ?? (this.#queues === undefined ? turns.alone : turns.newcomer);
   }
 
-  /** To be called after each try. */
+  /** Must be called with the result of each try. */
   tried({ token, holder }: Taken): void {
     const { key, id } = this.#request;
     this.#holder = holder;
     if (this.#queues && token === undefined) this.#place ??= new Place(this.#access.leases.stored(key), id);
-    // The row that asks readers for precedence takes the place of the one in the queue.
+    // Behind readers, the claim writes a waiting-writer row, which replaces its queue entry.
     if (this.#place && (token !== undefined || this.#isBehindReaders)) {
       void this.#queues?.leave(this.#place, token !== undefined);
     }
   }
 
-  /** Resolves with true when a claim that was refused should try again within the same attempt. `deadline`: monotonic ms. */
+  /** Decides whether a claim whose try failed should try again within the same attempt. */
   async triesAgain(deadline: number): Promise<boolean> {
     const place = this.#place;
     if (place?.turn === turns.newcomer && !this.#holder) {
-      // The lease is free, and has a mark. That outlives claims that gave up or died.
+      // The lease is free but marked as having a queue. The mark outlives waiters that left or died, so check the
+      // queue.
       await this.#queues?.peek(place, deadline);
       return place.turn !== turns.newcomer;
     }
@@ -91,15 +95,15 @@ export class TurnWait {
     return true;
   }
 
-  /** Resolves when another try may succeed, and when the signal aborts. */
+  /** Resolves when another try may succeed, or when the signal aborts. */
   async wait(signal: Signal): Promise<void> {
-    // A transaction may keep the row of a free lease locked.
+    // Back off, because a transaction may keep the row of a free lease locked, and the claim would spin.
     if (this.#races > 0) await delay(backoff(this.#races, longestPause), { signal, background: false });
     const held = await (this.#isBehindReaders ? this.#waitForReaders(signal) : this.#poll(signal));
     this.#races = held ? 0 : this.#races + 1;
   }
 
-  /** Takes back that the claim waits. */
+  /** Removes the claim's queue entry and its waiting-writer row. */
   async withdraw(deadline: number): Promise<void> {
     if (this.#place) await this.#queues?.leave(this.#place);
     if (this.#announced) await this.#access.holders.rows.leave([this.#request], { deadline });
@@ -118,7 +122,10 @@ export class TurnWait {
     return groupPoller.wait(key, signal, (seen) => timeUntilAdmission(this.#request, seen, holders.rows.perMs));
   }
 
-  /** Readers would come and go for ever: those who come from now on wait. Resolves early, so that the claim says so again. */
+  /**
+   * Makes new readers wait, because overlapping readers could otherwise starve this writer forever. It resolves before
+   * that precedence expires, so that the claim can renew it.
+   */
   async #waitForReaders(signal: Signal): Promise<boolean> {
     this.#announced = true;
     const limits = { deadline: monotonicNow() + callTimeout, signal: this.#steps.released };

@@ -13,41 +13,42 @@ import type { Leases } from "../leases/leases.js";
 import { revokedId } from "../leases/revoked-claim.js";
 import { callTimeout, type LeaseAccess, TurnWait } from "./turn-wait.js";
 
-/** The table in which a claim has its hold, and the request as it stands there. */
+/** The table that stores a claim's hold, and the request as that table knows it. */
 interface HoldPlace {
   readonly table: Leases;
   readonly request: ClaimRequest;
 }
 
-/** ms that a renewal waits for its answer at most. */
 const longestRenewal = 60_000;
-/** ms after which a renewal without an answer keeps no connection from others. */
+/** After this long without a reply, a renewal's connection stops counting against the pool size. */
 const slowRenewal = 2_000;
-/** ms that a change of a hold may take. A statement that is cut off costs its connection, which the next renewal needs. */
+/**
+ * The timeout for changing a hold. It is generous, because a timeout destroys a connection that the next renewal needs.
+ */
 const changeTimeout = 5_000;
 
-/** A claim of the strategy `version`: a lease is a row that compares and bumps its version in one statement. */
+/**
+ * A claim for the `version` strategy. The lease is a row, and one statement both checks it and increments its version.
+ */
 export class VersionClaim implements LeaseClaim {
   revoked = false;
   readonly #access: LeaseAccess;
   readonly #request: ClaimRequest;
   readonly #turn: TurnWait;
-  /** More than one while it is not known whether a downgrade took effect. */
+  /** This has more than one element only while the outcome of a downgrade is unknown. */
   #places: readonly HoldPlace[];
-  /** Renewals are no steps: they must not wait for one. */
+  /** Serializes the claim's operations. Renewals bypass it, because they must not wait. */
   readonly #steps = new ClaimSteps("the database");
-  /** The claim may have the lease. */
   #mayHold = false;
   /**
-   * An attempt had no known outcome, or stopped halfway: a later refusal does not undo it. Core has the claim release once more when such an
-   * attempt can take effect no more.
+   * Whether an attempt had an unknown outcome or stopped halfway. A later failed attempt does not clear this. Core
+   * calls `release` once more when such an attempt can no longer take effect.
    */
   #inDoubt = false;
-  /** Monotonic ms at which the lease ends at the latest, as far as was asked for. */
+  /** The latest expiry time that any request has set for the lease. */
   #ends = 0;
-  /** Renewals that are under way. */
   #renewals = 0;
-  /** The token of the last hold. */
+  /** The token of the most recent hold. */
   #token: FencingToken | undefined;
   readonly #floors = new Set<FencingToken>();
 
@@ -81,20 +82,22 @@ export class VersionClaim implements LeaseClaim {
     const ends = now + ttl;
     const shorter = ends < this.#ends;
     this.#ends = Math.max(this.#ends, ends);
-    // An answer proves something for as long as the lease can last that it is about. Core asks again in the meantime.
+    // A reply is useful for as long as the renewed lease would last, so wait that long. Core sends further renewals
+    // meanwhile.
     const deadline = now + Math.min(ttl, longestRenewal);
     const slowFrom = now + Math.min(Math.max(ttl / 3, 5), slowRenewal);
-    // A renewal that would have to wait behind the last one is better asked for anew when that is answered: its time counts from now.
+    // Do not queue for a connection behind an earlier renewal. The ttl counts from now, so a fresh renewal later gains
+    // more time.
     const limits = { deadline, slowFrom, atOnce: this.#renewals > 0, signal: this.#steps.released };
-    this.#renewals++;
+    this.#renewals += 1;
     try {
       const renewed = await this.#anywhere(({ table, request }) => table.renew(request, ttl, limits, { shorter }));
-      // Another one that is under way may still make it later.
+      // If another renewal is in flight, it may still set a later expiry.
       if (renewed && this.#renewals === 1) this.#ends = ends;
       if (!renewed) this.revoked ||= await this.#isRevoked();
       return renewed;
     } finally {
-      this.#renewals--;
+      this.#renewals -= 1;
     }
   }
 
@@ -137,7 +140,8 @@ export class VersionClaim implements LeaseClaim {
       return this.#tokenOf(token);
     } catch (error) {
       this.#inDoubt ||= !hadNoEffect(error) || this.#access.holders.mayHaveRow(this.#request);
-      // A claim that was not served has nothing to undo, for which a silent server would be asked again and again.
+      // A retryable error alone leaves nothing to undo. Trying to undo it would keep sending releases to an
+      // unresponsive server.
       this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
       throw error;
@@ -162,16 +166,22 @@ export class VersionClaim implements LeaseClaim {
   }
 
   /**
-   * Resolves with true if `work` does in one of the places. The hold may be on its way from one to another: most likely it is there by now,
-   * and it is in none only if it is not in the old one, and then not in the new one.
+   * Runs `work` on each location until it succeeds. During a downgrade the hold moves between tables, so the order is
+   * new, old, new. It is most likely in the new table, and it is certainly gone only if it is missing from the old
+   * table and then still missing from the new one.
    */
   async #anywhere(work: (place: HoldPlace) => Promise<boolean>): Promise<boolean> {
     const places = this.#places;
-    for (const place of [...places, ...places.toReversed().slice(1)]) if (await work(place)) return true;
+    for (const place of [...places, ...places.toReversed().slice(1)]) {
+      if (await work(place)) return true;
+    }
     return false;
   }
 
-  /** A raise to 0 changes nothing, and tells whether a claim holds. The hold is over in any case, so an error counts as no. */
+  /**
+   * Probes for the revoked id with a raise to 0, which changes nothing. The hold is over either way, so an error counts
+   * as not revoked.
+   */
   #isRevoked(): Promise<boolean> {
     const id = revokedId(this.#request.id);
     return this.#anywhere(({ table, request }) => table.raise({ ...request, id }, 0n, this.#limits())).catch(
@@ -184,7 +194,8 @@ export class VersionClaim implements LeaseClaim {
   }
 
   /**
-   * Returns the token of the hold. The row of a hold that was raised has a floor for its version; that of another hold has a larger one.
+   * Maps the row's version to the hold's token. After `raise`, the version is one of this hold's floors and the token
+   * stays the same. Any other version belongs to a new hold.
    */
   #tokenOf(version: FencingToken | undefined): FencingToken | undefined {
     if (version === this.#token) return version;

@@ -9,12 +9,15 @@ import { LeaseProvider } from "./lease-provider.js";
 import { ReleaseListener } from "./release-listener.js";
 
 const settings = { exclusion: "server", failover: "may-forget", pollInterval: { shortest: 10, longest: 100 } } as const;
-/** Statements are short: more connections than this only help who takes hundreds of locks at once. */
+/** Statements are short, so more connections help only an application that acquires hundreds of locks concurrently. */
 const connectionsByDefault = 4;
-/** A renewal that changes nothing: the row without a key has no claim either. */
+/** The bindings for a no-op renewal. The row with the empty key has no claim, so nothing matches. */
 const emptyRenewal = { key: "", claim: "nobody", claims: ["nobody"], ttl: 1 };
 
-/** The strategy `version` on a server. Throws `LockConfigError` for `notify` where there is no NOTIFY. */
+/**
+ * Creates the provider for the `version` strategy on a server. Throws `LockConfigError` if `notify` is set and the
+ * server has no NOTIFY.
+ */
 export function openVersion({
   connector,
   location,

@@ -3,48 +3,54 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { families } from "../../client/families.js";
 import { driverErrorOf } from "../../families/transport/error-code.js";
 
-/** A database of Drizzle or a transaction of it, with only what is used here. */
+/** The members of a Drizzle database or transaction that dlock uses. */
 export interface DrizzleLike<Sql> {
   execute(query: Sql): PromiseLike<unknown>;
-  /** Only a transaction has it. */
+  /** Only transactions have this method. */
   rollback?(): never;
 }
 
-/** The tag `sql` of `drizzle-orm`, with only what is used here. */
+/** The members of the `sql` tag from `drizzle-orm` that dlock uses. */
 export interface DrizzleSql<Sql> {
   (strings: TemplateStringsArray, ...values: unknown[]): Sql;
   param(value: unknown): unknown;
 }
 
-/** Quoted text, or a placeholder between what is before and after it. PostgreSQL has operators with a question mark. */
+/**
+ * Matches quoted text, which must be skipped, or a placeholder. On PostgreSQL, `?` is an operator and not a
+ * placeholder.
+ */
 const placeholders = {
   postgres: /("(?:[^"]|"")*"|'(?:[^']|'')*')|\$\d+/g,
   mysql: /("(?:[^"]|"")*"|`(?:[^`]|``)*`|'(?:[^']|'')*')|\?/g,
 } as const;
 
-/** Returns a value as Drizzle's columns for times write it: a driver would use the time zone of the process. */
+/** Formats a `Date` in UTC, as Drizzle's timestamp columns do. The driver would use the process's time zone. */
 function written(value: unknown, dialect: SqlExecutor["dialect"]): unknown {
   if (!(value instanceof Date)) return value;
   const time = value.toISOString();
   return dialect === "postgres" ? time : time.slice(0, -1).replace("T", " ");
 }
 
-/** Returns an executor on a database of Drizzle or on a transaction of it. `sql` is the tag of `drizzle-orm`. */
+/**
+ * Wraps a Drizzle database or transaction for `lockInTransaction` and the row helpers. Pass the `sql` tag from
+ * `drizzle-orm` as `sql`.
+ */
 export function drizzleExecutor<Sql>(
   db: DrizzleLike<Sql>,
   sql: DrizzleSql<Sql>,
   dialect: SqlExecutor["dialect"],
 ): SqlExecutor {
   if (typeof db?.execute !== "function") {
-    throw new LockConfigError("db", db, "a database of Drizzle or a transaction of it");
+    throw new LockConfigError("db", db, "a Drizzle database or transaction");
   }
-  if (typeof sql !== "function") throw new LockConfigError("sql", sql, "the tag sql of drizzle-orm");
+  if (typeof sql !== "function") throw new LockConfigError("sql", sql, "the sql tag from drizzle-orm");
   return {
     dialect,
     transaction: "rollback" in db ? db : undefined,
     async run(text, values) {
       const parts = text.replaceAll(placeholders[dialect], (found, quoted?: string) => quoted ?? "\0").split("\0");
-      // As parameters, since Drizzle would make several of a list.
+      // Wrap each value in `sql.param`, or Drizzle would expand an array into several parameters.
       const query = sql(
         Object.assign(parts, { raw: parts }),
         ...values.map((value) => sql.param(written(value, dialect))),

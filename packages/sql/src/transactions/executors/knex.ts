@@ -6,7 +6,7 @@ import { fileDriver } from "../../families/sqlite/file-source.js";
 import { sqliteTransactions } from "../../families/sqlite/transaction.js";
 import { outermostOf } from "./knex-outermost.js";
 
-/** A transaction of the application's knex, with only what is used here. Any copy of knex has them. */
+/** The members of a knex transaction that dlock uses. It can come from any installed copy of knex. */
 export interface ApplicationTransaction {
   readonly client: unknown;
   readonly isTransaction?: boolean | undefined;
@@ -15,20 +15,26 @@ export interface ApplicationTransaction {
   isCompleted(): boolean;
 }
 
-/** Returns the error for a value that is no open transaction on a known driver. */
-export function noTransaction(value: unknown): LockConfigError {
-  const accepted =
-    "an open transaction of a knex on pg, mysql2 or better-sqlite3, or an executor such as pgExecutor(client) in a transaction";
-  return new LockConfigError("trx", value, accepted);
+/** Creates the error for an executor or connection that turns out to be outside any transaction. */
+export function noOpenTransactionError(): LockConfigError {
+  const message = "There is no open transaction: it has not begun, or it has already ended. Take the lock after BEGIN.";
+  return noTransaction("no transaction", message);
 }
 
-/** Returns an executor on a transaction of a knex, which may be on SQLite. Throws `LockConfigError` unless the transaction is open. */
+/** Creates the error for a value that is not an open transaction on a supported driver. */
+function noTransaction(value: unknown, message?: string): LockConfigError {
+  const accepted =
+    "an open transaction of a knex on pg, mysql2 or better-sqlite3, or an executor such as pgExecutor(client) in a transaction";
+  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+}
+
+/** Wraps a knex transaction, which may also be on SQLite. Throws `LockConfigError` unless the transaction is open. */
 export function knexExecutor(trx: ApplicationTransaction): Omit<SqlExecutor, "dialect"> {
   if (!trx?.isTransaction || trx.executionPromise === undefined) {
     throw noTransaction(typeof trx === "function" ? "a knex" : trx);
   }
   if (trx.isCompleted()) throw noTransaction("a transaction that has ended");
-  // Any copy of knex has it.
+  // The cast is safe, because every version of knex has these members.
   const client = trx.client as KnexClient;
   const server = serverFamilyOf(client.driverName);
   if (server === undefined && client.driverName !== fileDriver) throw noTransaction(client.driverName);

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 
-/** A Kysely or a transaction of it, with only what is used here. */
+/** The members of a Kysely instance or transaction that dlock uses. */
 export interface KyselyLike {
   readonly isTransaction: boolean;
   withoutPlugins(): KyselyLike;
@@ -12,17 +12,21 @@ export interface KyselyLike {
 
 let queries = 0;
 
-/** Returns an executor on a Kysely or on a transaction of it. Its plugins do not see these statements: names are those of the database. */
+/**
+ * Wraps a Kysely instance or transaction for `lockInTransaction` and the row helpers. Kysely's plugins are bypassed, so
+ * use table and column names as they are in the database.
+ */
 export function kyselyExecutor(db: KyselyLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
-  if (typeof db?.withoutPlugins !== "function") throw new LockConfigError("db", db, "a Kysely or a transaction of it");
+  if (typeof db?.withoutPlugins !== "function") throw new LockConfigError("db", db, "a Kysely instance or transaction");
   const plain = db.withoutPlugins();
   return {
     dialect,
     transaction: db.isTransaction ? db : undefined,
     async run(sql, parameters) {
-      // What `CompiledQuery.raw` makes.
+      // This is the node that `CompiledQuery.raw` would build.
       const query = { kind: "RawNode", sqlFragments: [sql], parameters: [] };
-      const queryId = { queryId: `dlock-${++queries}` };
+      queries += 1;
+      const queryId = { queryId: `dlock-${queries}` };
       const { rows, numAffectedRows } = await plain.executeQuery({ sql, parameters, query, queryId });
       return { rows, affected: Number(numAffectedRows ?? rows.length) };
     },

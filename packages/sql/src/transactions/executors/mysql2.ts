@@ -2,7 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { inTransaction, mysqlTransactions } from "../../families/mysql/transaction.js";
 
-/** A connection or a pool of `mysql2/promise`, with only what is used here. */
+/** The members of a `mysql2/promise` connection or pool that dlock uses. */
 export interface Mysql2Queryable {
   query(sql: string): Promise<readonly unknown[]>;
   execute(sql: string, values: never[]): Promise<readonly unknown[]>;
@@ -12,26 +12,26 @@ interface Mysql2Config {
   readonly clientFlags?: number | undefined;
 }
 
-/** The settings of a connection and of a pool. */
+/** Where a connection and a pool keep their settings. */
 interface Mysql2Internals {
   readonly connection?: { readonly config: Mysql2Config };
   readonly pool?: { readonly config: { readonly connectionConfig: Mysql2Config } };
 }
 
-/** In the protocol: an UPDATE counts the rows that it matched. */
+/** The protocol flag CLIENT_FOUND_ROWS, which makes an UPDATE count matched rows instead of changed rows. */
 const foundRows = 2;
 
-/** The server's answer to a statement that returns no rows. */
+/** The server's reply to a statement that returns no rows. */
 interface Mysql2Status {
   readonly serverStatus: number;
 }
 
 /**
- * Returns an executor on a connection of `mysql2/promise` or on a pool. On a connection: to be made once in each transaction, since nothing
- * tells when one ends and the next one begins.
+ * Wraps a `mysql2/promise` connection or pool for `lockInTransaction` and the row helpers. For a connection, create a
+ * new executor in each transaction, because mysql2 does not report when one transaction ends and the next begins.
  */
 export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
-  const accepted = "a connection or a pool of mysql2/promise, for others client.promise()";
+  const accepted = "a connection or a pool of mysql2/promise. For the callback API, pass client.promise()";
   if (typeof client?.query !== "function" || "promise" in client) throw new LockConfigError("client", client, accepted);
   const { connection, pool } = client as Mysql2Internals;
   const { clientFlags = foundRows } = connection?.config ?? pool?.config.connectionConfig ?? {};
@@ -39,7 +39,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
     throw new LockConfigError(
       "client",
       "-FOUND_ROWS",
-      "a connection that counts the rows an UPDATE matched, as by default",
+      "a connection that counts the rows an UPDATE matched, which is the default",
     );
   }
   let transaction = connection && {};
@@ -56,9 +56,10 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
     },
     checkTransaction,
     async run(sql, values) {
-      // The server binds: to escape values here would depend on its sql_mode.
+      // Let the server bind the values. Correct escaping on the client would depend on the server's sql_mode.
       const answer = await (values.length === 0 ? client.query(sql) : client.execute(sql, [...values] as never[]));
-      // A deadlock or DDL may have ended the transaction before. After rows, mysql2 keeps to itself what the server says of that.
+      // A deadlock or DDL may have ended the transaction. mysql2 hides the server status after a result set, so a
+      // locking read needs an extra query.
       if (/\bFOR UPDATE\b/i.test(sql)) await checkTransaction();
       else if (connection !== undefined && !Array.isArray(answer[0])) see(answer[0] as Mysql2Status);
       return mysqlTransactions.answerOf(answer);

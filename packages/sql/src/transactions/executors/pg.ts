@@ -3,7 +3,7 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { postgresTransactions } from "../../families/postgres/transaction.js";
 import { isNative } from "../../client/pool-source.js";
 
-/** A client or a pool of `pg`, with only what is used here. */
+/** The members of a `pg` client or pool that dlock uses. */
 export interface PgQueryable {
   query(
     sql: string,
@@ -11,70 +11,95 @@ export interface PgQueryable {
   ): Promise<{ readonly rows: readonly unknown[]; readonly rowCount: number | null }>;
 }
 
-/** The members of a client that a pool does not have. */
+/** The members that a client has but a pool does not. */
 interface PgSession {
   readonly connection?: PgConnection;
-  /** An older pg has not got it. */
+  /** Older versions of pg lack this method. */
   getTransactionStatus?(): string | null;
   on?(event: "error", listener: () => void): unknown;
   off?(event: "error", listener: () => void): unknown;
 }
 
-/** Undocumented. Seen in pg 8.2.0 to 8.23.1. */
+/** This event is undocumented, and was checked from pg 8.2.0 to 8.23.1. */
 interface PgConnection {
   on(event: "readyForQuery", listener: (message: { readonly status: string }) => void): unknown;
 }
 
-/** One transaction, and when it ends. */
+/** Represents one transaction and signals its end. */
 interface Transaction {
   readonly ended: Promise<void>;
   readonly end: () => void;
 }
 
-/** The loss of a connection on which nothing runs, as while a lock is waited for, would be an uncaught error. The next statement fails with it. */
+/**
+ * Without an error listener, losing an idle connection (for example during a lock wait) would be an uncaught exception.
+ * The next statement reports the failure.
+ */
 const tolerate = (): void => {};
 
-/** Knows which transaction a client is in: the server says after each statement whether there is one. */
+/** Tracks the transaction that a client is in, using the status that the server sends after each statement. */
 class TransactionTracker {
   readonly #client: PgSession;
-  /** `undefined`: there is none. */
-  current: Transaction | undefined;
-  /** False until the server has told. */
-  isKnown: boolean;
+  #current: Transaction | undefined;
+  #isKnown: boolean;
 
   constructor(client: PgSession, connection: PgConnection) {
     this.#client = client;
     const known = client.getTransactionStatus?.() ?? undefined;
-    this.isKnown = known !== undefined;
+    this.#isKnown = known !== undefined;
     this.#see(known ?? "T");
     connection.on("readyForQuery", ({ status }) => {
-      this.isKnown = true;
+      this.#isKnown = true;
       this.#see(status);
     });
   }
 
-  /** `I`: idle; `T` and `E`: in a transaction. */
+  /** The open transaction, if there is one. */
+  get current(): Transaction | undefined {
+    return this.#current;
+  }
+
+  /** False until the server has reported a status. */
+  get isKnown(): boolean {
+    return this.#isKnown;
+  }
+
+  /** The status is `I` when idle, and `T` or `E` inside a transaction. */
   #see(status: string): void {
     if (status === "I") {
       this.#client.off?.("error", tolerate);
-      this.current?.end();
-      this.current = undefined;
-    } else if (this.current === undefined) {
+      this.#current?.end();
+      this.#current = undefined;
+    } else if (this.#current === undefined) {
       this.#client.on?.("error", tolerate);
-      this.current = begun();
+      this.#current = begun();
     }
   }
 }
 
 function begun(): Transaction {
   let end = () => {};
-  const ended = new Promise<void>((resolve) => (end = resolve));
+  const ended = new Promise<void>((resolve) => {
+    end = resolve;
+  });
   return { ended, end };
 }
 
 const trackers = new WeakMap<object, TransactionTracker>();
 
-/** Returns an executor on a client of `pg`, in whatever transaction that client is, or on a pool. */
+/**
+ * Wraps a `pg` client or pool for `lockInTransaction` and the row helpers. An executor for a client follows whichever
+ * transaction that client is currently in.
+ *
+ * @example
+ * ```ts
+ * import { conditionalUpdate, pgExecutor } from "@dlock/sql";
+ * import pg from "pg";
+ *
+ * const db = pgExecutor(new pg.Pool());
+ * await conditionalUpdate(db, { table: "orders", key: { id: 42 }, when: { state: "new" } }, { state: "paid" });
+ * ```
+ */
 export function pgExecutor(client: PgQueryable): SqlExecutor {
   if (typeof client?.query !== "function") throw new LockConfigError("client", client, "a client or a pool of pg");
   if (isNative(client)) {

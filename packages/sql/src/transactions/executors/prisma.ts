@@ -1,35 +1,35 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 
-/** A client of Prisma or a transaction of it, with only what is used here. */
+/** The members of a Prisma client or transaction that dlock uses. */
 export interface PrismaLike {
   $queryRawUnsafe(sql: string, ...values: unknown[]): Promise<unknown>;
   $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
-  /** In a transaction, since Prisma 7: a savepoint. */
+  /** Inside a transaction, this creates a savepoint (Prisma 7 and later). */
   $transaction?(work: () => Promise<void>): Promise<unknown>;
-  /** Only a client has it. */
+  /** Only the client has this method; a transaction does not. */
   $connect?(): Promise<void>;
 }
 
-/** An error of a driver adapter. */
+/** An error from a Prisma driver adapter. */
 interface AdapterError {
   readonly cause?: { readonly originalCode?: string; readonly originalMessage?: string; readonly severity?: string };
 }
 
-/** The error of Prisma after a failed statement. After a failed COMMIT, the adapter's error comes as it is. */
+/** Prisma's error for a failed statement. A failed COMMIT throws the adapter's error unwrapped instead. */
 interface PrismaError extends AdapterError {
   readonly meta?: {
     readonly driverAdapterError?: AdapterError;
-    /** Without a driver adapter, Prisma has the server's own code and words here. */
+    /** Without a driver adapter, Prisma puts the server's code and message here. */
     readonly code?: string;
     readonly message?: string;
   };
 }
 
-/** Returns an executor on a client of Prisma or on a transaction of it. */
+/** Wraps a Prisma client or interactive transaction for `lockInTransaction` and the row helpers. */
 export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
   if (typeof client?.$queryRawUnsafe !== "function") {
-    throw new LockConfigError("client", client, "a client of Prisma or a transaction of it");
+    throw new LockConfigError("client", client, "a Prisma client or transaction");
   }
   const isTransaction = client.$connect === undefined;
   const savepoint = async () => {
@@ -42,11 +42,11 @@ export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect
   return {
     dialect,
     transaction: isTransaction ? client : undefined,
-    // Its driver adapter prepares all other statements.
+    // Prisma's driver adapter prepares every raw statement, and MySQL cannot prepare SAVEPOINT.
     ...(isTransaction && client.$transaction !== undefined && { savepoint }),
     async run(sql, values) {
       try {
-        // One of them returns rows, the other their number.
+        // `$queryRawUnsafe` returns only rows, and `$executeRawUnsafe` returns only the row count.
         if (!/^(?:SELECT|SHOW)\b/i.test(sql)) {
           return { rows: [], affected: await client.$executeRawUnsafe(sql, ...values) };
         }
@@ -60,8 +60,8 @@ export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect
 }
 
 /**
- * Returns the error of the server as its driver would have it, with the code that says whether it was a conflict. Any other error is
- * returned as it is.
+ * Unwraps a server error from Prisma into the shape that the driver would throw, so that its code can identify a
+ * conflict. Other errors are returned unchanged.
  */
 export function serverErrorOf(error: unknown): unknown {
   const known = error as PrismaError | undefined;
@@ -69,9 +69,10 @@ export function serverErrorOf(error: unknown): unknown {
   const said = (driverAdapterError ?? known)?.cause ?? { originalCode: own, originalMessage: message };
   const { originalCode: code = "", originalMessage, severity } = said as NonNullable<AdapterError["cause"]>;
   const isNumber = /^\d{4}$/.test(code);
-  // MariaDB's own driver has errors that begin with 45, and may say that there was no answer. Those of PostgreSQL have a severity.
+  // Codes that start with 45 come from the MariaDB driver itself, and may mean that no reply arrived. PostgreSQL's
+  // errors always have a severity.
   const isOfDriver = code.startsWith("45") && severity === undefined;
-  // A SQLSTATE of PostgreSQL has a digit, unlike EPIPE.
+  // A PostgreSQL SQLSTATE contains a digit, which distinguishes it from a system code such as EPIPE.
   if (!isNumber && (isOfDriver || !/^(?=.*\d)[\dA-Z]{5}$/.test(code))) return error;
   const fields = isNumber ? { errno: Number(code), sqlState: "" } : { code, severity: severity ?? "ERROR" };
   return Object.assign(new Error(originalMessage, { cause: error }), fields);

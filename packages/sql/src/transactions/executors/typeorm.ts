@@ -2,13 +2,13 @@ import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { mysqlTransactions } from "../../families/mysql/transaction.js";
 
-/** An entity manager of TypeORM, with only what is used here. */
+/** The members of a TypeORM entity manager that dlock uses. */
 export interface TypeormLike {
   query(sql: string, values?: unknown[]): Promise<unknown>;
   readonly queryRunner?: { readonly isTransactionActive: boolean } | undefined;
 }
 
-/** Returns an executor on the entity manager of a transaction of TypeORM, or on that of a data source. */
+/** Wraps the entity manager of a TypeORM transaction or data source for `lockInTransaction` and the row helpers. */
 export function typeormExecutor(manager: TypeormLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
   if (typeof manager?.query !== "function") {
     throw new LockConfigError("manager", manager, "dataSource.manager, or the manager of a transaction");
@@ -23,7 +23,7 @@ export function typeormExecutor(manager: TypeormLike, dialect: SqlExecutor["dial
       const answer = await manager.query(sql, [...values]);
       if (!Array.isArray(answer)) return mysqlTransactions.answerOf([answer]);
       const rows = answer as readonly unknown[];
-      // On PostgreSQL, TypeORM adds the count only to these.
+      // On PostgreSQL, TypeORM returns `[rows, count]` for an UPDATE, and just the rows for a SELECT.
       return /^UPDATE\b/i.test(sql) ? { rows: [], affected: Number(rows[1]) } : { rows, affected: rows.length };
     },
   };

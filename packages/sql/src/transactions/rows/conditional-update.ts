@@ -4,15 +4,30 @@ import type { ApplicationKnex } from "./knex-rows.js";
 import { checkColumns, checkValues, Row, type RowPlace } from "./row.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/** A row, and the condition under which it is written. */
+/** Identifies a row, and the condition under which it may be updated. */
 export interface ConditionalRow extends RowPlace {
-  /** The condition: columns and their values, `sqlFragment\`stock >= ${3}\``, or with a knex `knex.raw("stock >= ?", [3])`. */
+  /**
+   * The condition: an object of column values, a `sqlFragment`, or with knex a raw expression such as
+   * `knex.raw("stock >= ?", [3])`.
+   */
   readonly when: object;
 }
 
 /**
- * Writes if the condition is true of the row at that moment, in one statement: `SET stock = stock - 1 … WHERE stock > 0`.
- * Resolves with false if it was not. Rejects with `RowMissingError` when the row is not there. A value may be a `sqlFragment`.
+ * Updates a row only if it meets a condition, in one atomic statement. Resolves with false if the condition is not met,
+ * and rejects with `RowMissingError` if the row does not exist. A value in `changes` can be a `sqlFragment`.
+ *
+ * @example
+ * ```ts
+ * import { conditionalUpdate, pgExecutor, sqlFragment } from "@dlock/sql";
+ * import pg from "pg";
+ *
+ * const isSold = await conditionalUpdate(
+ *   pgExecutor(new pg.Pool()),
+ *   { table: "product", key: { id: 42 }, when: sqlFragment`stock > 0` },
+ *   { stock: sqlFragment`stock - 1` },
+ * );
+ * ```
  */
 export async function conditionalUpdate(
   knex: ApplicationKnex | SqlExecutor,
@@ -28,7 +43,7 @@ export async function conditionalUpdate(
   const row = new Row(knex, place);
   return row.attempt(undefined, async () => {
     if (await row.update(place.when, changes)) return true;
-    // Throws if there is no such row: without this, a wrong key would look like a condition that is never true.
+    // This throws if the row is missing. Otherwise a wrong key would look like a condition that is never met.
     await row.readAgain(...Object.keys(row.key));
     return false;
   });

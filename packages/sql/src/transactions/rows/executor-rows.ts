@@ -7,12 +7,15 @@ import { familyOfDialect } from "../../client/families.js";
 import { numbered } from "../../families/tables/placeholders.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/** The rows that an executor reaches, with the names and the values of the database. */
+/**
+ * Reads and updates rows through an executor. Names and values are those of the database, without any mapping by an
+ * ORM.
+ */
 export class ExecutorRows implements RowStore {
   readonly #executor: SqlExecutor;
   readonly #server: ServerFamily;
 
-  /** Throws `LockConfigError` for a dialect that dlock does not know. */
+  /** Throws `LockConfigError` for an unsupported dialect. */
   constructor(executor: SqlExecutor) {
     this.#executor = executor;
     this.#server = familyOfDialect("dialect", executor.dialect);
@@ -30,7 +33,8 @@ export class ExecutorRows implements RowStore {
     const values: unknown[] = [];
     let next = 0;
     const text = sql.replaceAll(/\?\??/g, (place) => {
-      const value = given[next++];
+      const value = given[next];
+      next += 1;
       if (place === "??") return this.#name(String(value));
       values.push(value);
       return "\0";
@@ -66,7 +70,7 @@ export class ExecutorRows implements RowStore {
     return { table, written: this.#name(table), ask };
   }
 
-  /** Returns a condition: a fragment, or columns that have to have these values. */
+  /** Builds the SQL for a condition, which is either a fragment or an object of column values. */
   #condition(condition: unknown, written: (value: unknown) => string): string {
     if (condition instanceof SqlFragment) return `(${written(condition)})`;
     const columns = Object.entries(condition as object).map(([column, value]) => {
@@ -76,7 +80,7 @@ export class ExecutorRows implements RowStore {
     return columns.join(" AND ");
   }
 
-  /** Returns a name as it stands in a statement: `schema.table` are two. */
+  /** Quotes an identifier. The parts of `schema.table` are quoted separately. */
   #name(name: string): string {
     return name
       .split(".")
@@ -85,8 +89,8 @@ export class ExecutorRows implements RowStore {
   }
 
   /**
-   * Returns an object as JSON. mysql2 would make SQL of it, `id = 1` of `{ id: 1 }`: whoever sends JSON to the application could choose
-   * other rows. Lists are values on PostgreSQL alone.
+   * Serializes plain objects as JSON. mysql2 would expand `{ id: 1 }` to the SQL `id = 1`, so untrusted JSON input
+   * could select other rows. Arrays are serialized too, except on PostgreSQL, which has array values.
    */
   #plain(value: unknown): unknown {
     if (typeof value !== "object" || value === null) return value;
@@ -94,13 +98,15 @@ export class ExecutorRows implements RowStore {
     return isList || [Object.prototype, null].includes(Object.getPrototypeOf(value)) ? JSON.stringify(value) : value;
   }
 
-  /** Runs the statement that `write` returns; it is given a function that returns the text for a value or a fragment. */
+  /**
+   * Runs the statement that `build` returns. `build` receives a function that converts a value or a fragment to SQL.
+   */
   #run(write: (written: (value: unknown) => string) => string): Promise<SqlAnswer> {
     const values: unknown[] = [];
     const place = (value: unknown) => {
       const type = this.family.typeOfNumber?.(value);
-      const number = values.push(type === undefined ? this.#plain(value) : String(value));
-      const placeholder = this.#server.numbersPlaceholders ? `$${number}` : "?";
+      values.push(type === undefined ? this.#plain(value) : String(value));
+      const placeholder = this.#server.numbersPlaceholders ? `$${values.length}` : "?";
       return type === undefined ? placeholder : `CAST(${placeholder} AS ${type})`;
     };
     const sql = write((value) => (value instanceof SqlFragment ? value.write(place) : place(value)));

@@ -5,15 +5,30 @@ import type { ApplicationKnex } from "./knex-rows.js";
 import { StaleTokenError } from "./row-errors.js";
 import { checkChanges, Row, type RowPlace } from "./row.js";
 
-/** A row that only the latest holder of a lock may write. */
+/** Identifies a row that only the latest holder of a lock may update. */
 export interface FencedRow extends RowPlace {
-  /** The column that keeps the largest token that ever wrote: BIGINT, null until then. */
+  /**
+   * The BIGINT column that stores the highest fencing token that has written the row. It is null before the first
+   * write.
+   */
   readonly fence: string;
 }
 
 /**
- * Writes under the lock's fencing token, unless a later holder has written since: compared in the statement that writes,
- * so that no pause can come between. Rejects with `StaleTokenError`, a `LockLostError`, and `RowMissingError`.
+ * Updates a row unless a later holder of the lock has already written it. The UPDATE itself compares the fencing
+ * tokens, so a process pause cannot separate the check from the write. Rejects with `StaleTokenError` (a
+ * `LockLostError`) if the token is stale, and with `RowMissingError` if the row does not exist.
+ *
+ * @example
+ * ```ts
+ * import { fencedUpdate, pgExecutor } from "@dlock/sql";
+ * import pg from "pg";
+ *
+ * const db = pgExecutor(new pg.Pool());
+ * await locks.withLock("report:7", async (lock) => {
+ *   await fencedUpdate(db, { table: "report", key: { id: 7 }, fence: "fence" }, lock, { state: "done" });
+ * });
+ * ```
  */
 export async function fencedUpdate(
   knex: ApplicationKnex | SqlExecutor,
@@ -31,10 +46,10 @@ export async function fencedUpdate(
   await row.attempt(undefined, async () => {
     if (await row.update(notStale, { ...checkChanges(changes, column), [column]: token })) return true;
     const found = await row.readAgain(row.raw("CAST(?? AS CHAR(20)) AS fence", [column]));
-    // The statement makes it text, or it is null.
+    // The CAST makes the value a string, unless it is null.
     const newest = BigInt((found["fence"] as string | null) ?? 0);
     if (newest > fencingToken) throw new StaleTokenError(key, fencingToken, newest);
-    // The row was inserted, or its fence was lowered, between the two statements.
+    // The row was inserted, or its fence was lowered, between the two statements. Treat that as a conflict.
     return undefined;
   });
 }

@@ -7,7 +7,10 @@ import { families } from "../../client/families.js";
 import { sqliteRows } from "../../families/sqlite/rows.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/** The application's own knex, or a transaction of it, with only what is used here. Any copy of knex 0.95 or later has them. */
+/**
+ * The members of a knex instance or transaction that dlock uses. It can come from any installed copy of knex 0.95 or
+ * later.
+ */
 export interface ApplicationKnex {
   (table: string): unknown;
   raw(sql: string, bindings: readonly unknown[]): unknown;
@@ -15,7 +18,7 @@ export interface ApplicationKnex {
   readonly isTransaction?: boolean | undefined;
 }
 
-/** A query builder, with only what is used here. */
+/** The members of a knex query builder that dlock uses. */
 interface Query extends PromiseLike<unknown> {
   where(condition: unknown): Query;
   select(...columns: readonly unknown[]): Query;
@@ -24,29 +27,30 @@ interface Query extends PromiseLike<unknown> {
   update(changes: object): Query;
 }
 
-/** The rows that a knex of the application reaches, with the names and the values that it makes of them. */
+/** Reads and updates rows through the application's knex, so its mapping of names and values applies. */
 export class KnexRows implements RowStore {
   readonly #knex: ApplicationKnex;
   readonly #server: ServerFamily | undefined;
   readonly family: RowFamily;
 
-  /** Throws `LockConfigError` for a value that is no knex, and for one whose updates count only the rows that changed. */
+  /** Throws `LockConfigError` if the value is not a knex instance, or if its updates count only changed rows. */
   constructor(knex: ApplicationKnex) {
     const client = typeof knex === "function" ? (knex.client as KnexClient | undefined) : undefined;
     if (client === undefined) {
-      const accepted = "a knex instance or a transaction of it, or an executor such as pgExecutor(pool)";
+      const accepted = "a knex instance or transaction, or an executor such as pgExecutor(pool)";
       throw new LockConfigError("knex", knex, accepted);
     }
-    // MySQL would count rows that changed instead of rows that matched: an update that changes nothing would look refused.
+    // With this flag MySQL counts changed rows instead of matched rows, so an update that changes nothing would look
+    // like a conflict.
     if (/-FOUND_ROWS/i.test(String(client.connectionSettings?.flags))) {
       throw new LockConfigError(
         "knex",
         "-FOUND_ROWS",
-        "a connection that counts the rows an UPDATE matched, as by default",
+        "a connection that counts the rows an UPDATE matched, which is the default",
       );
     }
     this.#knex = knex;
-    // One that dlock does not know is treated like SQLite, without anything special.
+    // An unknown dialect is treated like SQLite, which needs no special handling.
     this.#server = Object.values(families).find(({ rows }) => rows.dialect === client.dialect);
     this.family = this.#server?.rows ?? sqliteRows;
   }
@@ -76,30 +80,40 @@ export class KnexRows implements RowStore {
   named(table: string): NamedTable {
     const ask = async (sql: string, values: readonly unknown[]) =>
       ((await this.#knex.raw(sql, values)) as { readonly rows?: readonly unknown[] } | undefined)?.rows;
-    // The name as knex writes it, which may change it.
+    // Let knex render the name, because the application may have configured it to map identifiers.
     return { table, written: String(this.#knex.raw("??", [table])), ask };
   }
 
-  /** Returns columns as they are, and SQL in parentheses, which knex does not write: an OR in it would reach other rows. */
+  /**
+   * Puts raw SQL in parentheses, which knex does not do. Without them, an OR in the condition would match other rows.
+   */
   #condition(condition: unknown): unknown {
     const sql = this.#raw(condition) as { readonly isRawInstance?: boolean };
     return sql.isRawInstance ? this.#knex.raw("(?)", [sql]) : sql;
   }
 
-  /** Returns a fragment as knex has it, and any other value as it is. */
+  /** Converts a fragment to `knex.raw`, and returns any other value unchanged. */
   #raw(value: unknown): unknown {
     if (!(value instanceof SqlFragment)) return value;
     const values: unknown[] = [];
-    const text = value.write((one) => (values.push(one), "\0"));
-    // Knex takes it for a value. Only on PostgreSQL it can be told that it is none, and only there it is an operator.
+    const text = value.write((one) => {
+      values.push(one);
+      return "\0";
+    });
+    // knex treats `?` as a placeholder. It can be escaped only on PostgreSQL, which is also the only database where it
+    // is an operator.
     if (text.includes("?") && !this.#server?.numbersPlaceholders) {
-      throw new LockConfigError("sqlFragment", text, "no question mark: write the text that has it as a value, ${…}");
+      throw new LockConfigError(
+        "sqlFragment",
+        text,
+        "SQL without a question mark. Pass text that contains one as a value, with ${…}",
+      );
     }
     return this.#knex.raw(text.replaceAll("?", "\\?").replaceAll("\0", "?"), values);
   }
 
   #query({ table, key }: StoredRow): Query {
-    // Any copy of knex builds queries that have these members.
+    // The cast is safe, because the query builder has these members in every version of knex.
     return (this.#knex(table) as Query).where(key);
   }
 }

@@ -4,25 +4,43 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import type { ApplicationKnex } from "./knex-rows.js";
 import { checkChanges, Row, type RowPlace } from "./row.js";
 
-/** A row that counts its changes. */
+/** Identifies a row that has a version column. */
 export interface VersionedRow extends RowPlace {
-  /** The column that counts the row's changes: an integer, never null. */
+  /** The integer column that is incremented on every update. It must never be null. */
   readonly version: string;
 }
 
 /** The options of `optimisticUpdate`. */
 export interface OptimisticOptions {
-  /** The number of further attempts after somebody else was faster. Default 10; in a transaction 0, and no other value is accepted. */
+  /**
+   * How many times to retry after a conflict. Default: 10. Inside a transaction, the default and only allowed value is
+   * 0.
+   */
   readonly retries?: number | undefined;
 }
 
-/** Computes the changes to a row; `undefined` leaves it as it is. Called again after each conflict. */
+/**
+ * Computes the changes for a row, or returns `undefined` to leave it unchanged. It is called again after each conflict.
+ */
 export type Change<Columns> = (row: Columns) => Awaitable<Partial<Columns> | undefined>;
 type Awaitable<Value> = Value | PromiseLike<Value>;
 
 /**
- * Reads the row, computes, and writes only if its version is still the one that was read. Resolves with the row and its
- * changes; rejects with `RowConflictError` when somebody else was faster every time, `RowMissingError` when it is not there.
+ * Updates a row with optimistic locking: it reads the row, computes the changes, and writes them only if the version
+ * has not changed. Resolves with the updated row. Rejects with `RowConflictError` if every attempt has a conflict, and
+ * with `RowMissingError` if the row does not exist.
+ *
+ * @example
+ * ```ts
+ * import { optimisticUpdate, pgExecutor } from "@dlock/sql";
+ * import pg from "pg";
+ *
+ * const account = await optimisticUpdate<{ balance: number }>(
+ *   pgExecutor(new pg.Pool()),
+ *   { table: "account", key: { id: 7 }, version: "version" },
+ *   (row) => ({ balance: row.balance - 10 }),
+ * );
+ * ```
  */
 export async function optimisticUpdate<Columns extends object = Record<string, unknown>>(
   knex: ApplicationKnex | SqlExecutor,
@@ -35,14 +53,14 @@ export async function optimisticUpdate<Columns extends object = Record<string, u
   const column = checkText("version", place.version);
   const row = new Row(knex, place);
   return row.attempt(options.retries, async () => {
-    // The caller says what the columns are.
+    // The column types are the caller's assertion and are not checked.
     const found = (await row.read()) as Columns;
     const version = versionOf(found, column);
     const changes = await change({ ...found });
     if (changes === undefined) return found;
     const next = { ...checkChanges(changes, column), [column]: row.raw("?? + 1", [column]) };
     const written = await row.update(row.raw("?? = ?", [column, row.integer(version)]), next);
-    // Columns without a value stay as they are.
+    // The UPDATE skips columns that are `undefined`, so the returned row must skip them too.
     const changed = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
     return written ? { ...found, ...changed, [column]: successor(version) } : undefined;
   });
@@ -53,19 +71,23 @@ type Version = number | string | bigint;
 function versionOf(row: object, column: string): Version {
   const version: unknown = (row as Record<string, unknown>)[column];
   const text = typeof version === "string" || typeof version === "bigint" || Number.isSafeInteger(version);
-  // A driver that rounds would make every update look like a conflict, as would NULL, which equals nothing.
+  // A version that the driver has rounded, or NULL, would never match, so every update would look like a conflict.
   if (text && /^-?\d+$/.test(String(version))) {
     if (BigInt(version as Version) < largestToken) return version as Version;
-    throw new LockConfigError("version", version, `a number below 2^63 - 1 in ${column}, from which it can count on`);
+    throw new LockConfigError(
+      "version",
+      version,
+      `a number below 2^63 - 1 in ${column}, so that it can be incremented`,
+    );
   }
   throw new LockConfigError(
     "version",
     version,
-    `a column that counts, never null, and exact in the driver, as ${column}`,
+    `an integer in ${column} that is never null and that the driver returns without rounding`,
   );
 }
 
-/** Returns the next version, in the type that the driver has for it. */
+/** Returns the next version, in the same type that the driver returned. */
 function successor(version: Version): Version {
   if (typeof version === "number") return version + 1;
   return typeof version === "bigint" ? version + 1n : String(BigInt(version) + 1n);

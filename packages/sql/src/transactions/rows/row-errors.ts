@@ -1,10 +1,13 @@
 import { type FencingToken, LockLostError } from "@dlock/core";
 import { helpUrl } from "@dlock/core/adapter";
 
-/** Names one row: the value of each column of a unique key. */
+/** Identifies one row by the values of the columns in a unique key. */
 export type RowKey = Readonly<Record<string, unknown>>;
 
-/** Somebody else kept changing the row, or changed it under a transaction, which has to be tried again as a whole. */
+/**
+ * Concurrent writers changed the row during every attempt. Inside a transaction there is only one attempt, so retry the
+ * whole transaction.
+ */
 export class RowConflictError extends Error {
   static {
     this.prototype.name = "RowConflictError";
@@ -13,19 +16,22 @@ export class RowConflictError extends Error {
   readonly helpUrl: string = helpUrl(this.code);
   readonly table: string;
   readonly key: RowKey;
-  /** The number of updates that met a conflict. */
+  /** The number of attempts, all of which had a conflict. */
   readonly attempts: number;
 
   constructor(table: string, key: RowKey, attempts: number, cause?: unknown) {
     const tried = attempts === 1 ? "during the update" : `during each of ${attempts} updates`;
-    super(`${describe(table, key)} was changed by somebody else ${tried}`, cause === undefined ? undefined : { cause });
+    super(
+      `${describe(table, key)} was changed by another writer ${tried}`,
+      cause === undefined ? undefined : { cause },
+    );
     this.table = table;
     this.key = key;
     this.attempts = attempts;
   }
 }
 
-/** No row has this key. */
+/** No row exists with the given key. */
 export class RowMissingError extends Error {
   static {
     this.prototype.name = "RowMissingError";
@@ -36,19 +42,22 @@ export class RowMissingError extends Error {
   readonly key: RowKey;
 
   constructor(table: string, key: RowKey) {
-    super(`${describe(table, key)} is not there`);
+    super(`${describe(table, key)} does not exist`);
     this.table = table;
     this.key = key;
   }
 }
 
-/** A later holder of the lock has written to the row: the hold is over, and this write was refused. */
+/**
+ * The write was rejected because a later holder of the lock has already written the row. The caller has lost the lock.
+ */
 export class StaleTokenError extends LockLostError {
   static {
     this.prototype.name = "StaleTokenError";
   }
+  /** The caller's stale token. */
   readonly fencingToken: FencingToken;
-  /** The token in the row. */
+  /** The token that is stored in the row. */
   readonly newerToken: FencingToken;
 
   constructor(key: string, fencingToken: FencingToken, newerToken: FencingToken) {

@@ -9,19 +9,19 @@ import { ExecutorRows } from "./executor-rows.js";
 import { type ApplicationKnex, KnexRows } from "./knex-rows.js";
 import { RowConflictError, type RowKey, RowMissingError } from "./row-errors.js";
 
-/** Names a row of the application's. */
+/** Identifies a row in one of your tables. */
 export interface RowPlace {
+  /** The table name, optionally qualified as `schema.table`. */
   readonly table: string;
-  /** The columns of a unique key and their values, `{ id: 42 }`. */
+  /** The columns of a unique key and their values, such as `{ id: 42 }`. */
   readonly key: RowKey;
 }
 
-/** The errors that databases call a conflict. No two families have a code in common: which one it was need not be known. */
+/** The error codes for write conflicts. The families' codes do not overlap, so one list serves all databases. */
 const conflicts = [...Object.values(families).flatMap(({ rows }) => rows.conflicts), ...sqliteRows.conflicts];
-/** ms between two attempts, at most. */
 const longestPause = 250;
 
-/** One row of the application's, read and written in the way of the application. */
+/** One row in an application table, accessed through the application's own knex or executor. */
 export class Row {
   readonly #store: RowStore;
   readonly #executor: SqlExecutor | undefined;
@@ -32,48 +32,53 @@ export class Row {
     this.#executor = isExecutor(where) ? where : undefined;
     this.#store = isExecutor(where) ? new ExecutorRows(where) : new KnexRows(where);
     this.table = checkText("table", table);
-    // Without a condition every row of the table would match.
+    // An empty key would match every row in the table.
     checkColumns("key", key, "the columns that name one row, and their values");
     checkValues("key", key);
     this.key = key;
   }
 
-  /** Returns a piece of SQL for the methods below. */
+  /** Builds raw SQL that can be passed to the other methods. */
   raw(sql: string, bindings: readonly unknown[]): unknown {
     return this.#store.raw(sql, bindings);
   }
 
-  /** Returns SQL for a whole number of 64 bits, exactly: drivers round, and MySQL compares text with numbers as fractions. */
+  /**
+   * Builds SQL for an exact 64-bit integer. Drivers round large numbers, and MySQL compares a string with a number as
+   * floating point.
+   */
   integer(value: bigint | number | string): unknown {
     return this.raw(`CAST(? AS ${this.#store.family.integer})`, [String(value)]);
   }
 
-  /** Resolves with the row as it is committed now, or as the transaction sees it. Rejects with `RowMissingError`. */
+  /** Reads the row: its committed state, or the transaction's view of it. Rejects with `RowMissingError`. */
   async read(...columns: unknown[]): Promise<Readonly<Record<string, unknown>>> {
     return this.#only(await this.#store.find(this, columns, false));
   }
 
   /**
-   * Resolves with the row as the last update saw it. MySQL updates the committed row, but goes on reading the transaction's snapshot.
-   * Rejects with `RowMissingError`.
+   * Reads the row as the last UPDATE saw it. On MySQL that needs a locking read, because an UPDATE sees the committed
+   * row while a plain read sees the transaction's snapshot. Rejects with `RowMissingError`.
    */
   async readAgain(...columns: unknown[]): Promise<Readonly<Record<string, unknown>>> {
     const { isTransaction, family } = this.#store;
     return this.#only(await this.#store.find(this, columns, isTransaction && family.readsSnapshot));
   }
 
-  /** Updates the row in one statement. Resolves with false if it is not there, or does not meet the condition. */
+  /** Updates the row in one statement. Resolves with false if the row is missing or does not meet the condition. */
   async update(condition: unknown, changes: object): Promise<boolean> {
     const count = await this.#store.update(this, condition, changes);
     if (count === 0 || count === 1) return count === 1;
-    throw typeof count === "number"
-      ? this.#ambiguous()
-      : new LockConfigError("knex", "its postProcessResponse", "one that leaves the count of an update alone");
+    if (typeof count === "number") throw this.#ambiguous();
+    const accepted = "a hook that returns the row count of an update unchanged";
+    const message =
+      "knex's postProcessResponse hook changed the row count of an update. Make it return numbers unchanged.";
+    throw new LockConfigError("knex", "its postProcessResponse", accepted, undefined, undefined, message);
   }
 
   /**
-   * Calls `once` until it resolves with an outcome. `undefined` is a conflict, and so is an error that the database calls one. Rejects with
-   * `RowConflictError` after the last attempt.
+   * Calls `tryOnce` until it succeeds, with exponential backoff. A result of `undefined` counts as a conflict, as does
+   * a conflict error from the database. Rejects with `RowConflictError` after the last attempt.
    */
   async attempt<Outcome>(retries: number | undefined, once: () => Promise<Outcome | undefined>): Promise<Outcome> {
     await this.#executor?.checkTransaction?.();
@@ -95,8 +100,8 @@ export class Row {
   }
 
   /**
-   * Returns the number of attempts. In a transaction there is only one: it may go on seeing the row as it was, and after an error it is
-   * over anyway.
+   * A transaction gets only one attempt. A retry could read the same stale snapshot, and after an error the transaction
+   * is aborted anyway.
    */
   #attempts(retries: number | undefined): number {
     if (retries !== undefined && !(Number.isInteger(retries) && retries >= 0)) {
@@ -104,7 +109,7 @@ export class Row {
     }
     if (!this.#store.isTransaction) return 1 + (retries ?? 10);
     if (retries === undefined || retries === 0) return 1;
-    throw new LockConfigError("retries", retries, "0 in a transaction, which has to be tried again as a whole");
+    throw new LockConfigError("retries", retries, "0 in a transaction. Retry the whole transaction instead");
   }
 
   #only(rows: unknown): Readonly<Record<string, unknown>> {
@@ -119,7 +124,7 @@ export class Row {
   }
 }
 
-/** Returns the changes. Throws `LockConfigError` if they change `column`, which the update itself writes. */
+/** Validates and returns the changes. Throws `LockConfigError` if they include `column`, which dlock writes itself. */
 export function checkChanges(changes: unknown, column: string): object {
   const accepted = `columns and their values, without ${column}`;
   if (typeof changes !== "object" || changes === null) throw new LockConfigError("changes", changes, accepted);
@@ -137,8 +142,8 @@ export function checkColumns(field: string, columns: unknown, accepted: string):
 }
 
 /**
- * Throws `LockConfigError` for ill-formed text by which a row would be found: a driver would make other text of it, which may be that of
- * another row.
+ * Throws `LockConfigError` if a value that selects the row is ill-formed Unicode. The driver would convert it to a
+ * different string, which could match another row.
  */
 export function checkValues(field: string, columns: object): void {
   for (const [column, value] of Object.entries(columns)) {

@@ -1,4 +1,4 @@
-/** A piece of SQL with values between its parts. Made by `sqlFragment`. */
+/** A piece of SQL with bound values. Create one with `sqlFragment`. */
 export class SqlFragment {
   readonly #parts: readonly string[];
   readonly #values: readonly unknown[];
@@ -8,7 +8,7 @@ export class SqlFragment {
     this.#values = values;
   }
 
-  /** Returns the text. `place` returns the placeholder for a value. */
+  /** Renders the SQL text. `toPlaceholder` is called for each value and returns its placeholder. */
   write(place: (value: unknown) => string): string {
     const written = (value: unknown) => (value instanceof SqlFragment ? value.write(place) : place(value));
     return this.#parts.reduce((text, part, index) => text + written(this.#values[index - 1]) + part);
@@ -16,8 +16,17 @@ export class SqlFragment {
 }
 
 /**
- * Returns SQL for a value that the database computes, or for a condition: `{ stock: sqlFragment\`stock - ${count}\` }`. What stands in
- * `${…}` is sent as a value, never as SQL.
+ * A template tag for a condition, or for a value that the database computes. Interpolated values are sent as
+ * parameters and never become SQL, except for nested fragments.
+ *
+ * @example
+ * ```ts
+ * import { sqlFragment } from "@dlock/sql";
+ *
+ * const count = 3;
+ * const when = sqlFragment`stock >= ${count}`;
+ * const changes = { stock: sqlFragment`stock - ${count}` };
+ * ```
  */
 export function sqlFragment(parts: TemplateStringsArray, ...values: readonly unknown[]): SqlFragment {
   return new SqlFragment(parts, values);
