@@ -21,23 +21,23 @@ import { parseUrl } from "./config/url.js";
  * invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): SqlProvider {
-  const { url: given, tls, password: secret, passwordFile, ...beside } = entry;
-  const { url, password } = takePassword(given, { password: secret, passwordFile } as Password);
-  const named = parseUrl(url);
-  const fields = "filename" in named ? ["strategy", "table", "driver", "schema"] : optionFields;
-  checkFields("url", named.query, fields);
-  checkFields("entry", beside, "filename" in named ? fields : [...fields, "tls", ...passwordFields]);
-  if ("filename" in named && tls !== undefined) {
+  const { url: rawUrl, tls, password: secret, passwordFile, ...entryOptions } = entry;
+  const { url, password } = takePassword(rawUrl, { password: secret, passwordFile } as Password);
+  const parsed = parseUrl(url);
+  const fields = "filename" in parsed ? ["strategy", "table", "driver", "schema"] : optionFields;
+  checkFields("url", parsed.query, fields);
+  checkFields("entry", entryOptions, "filename" in parsed ? fields : [...fields, "tls", ...passwordFields]);
+  if ("filename" in parsed && tls !== undefined) {
     throw new LockConfigError("tls", typeof tls, "no value, because an SQLite file does not use TLS");
   }
-  if ("filename" in named && password !== undefined) {
+  if ("filename" in parsed && password !== undefined) {
     throw new LockConfigError("password", "…", "no value, because an SQLite file has no password");
   }
   // The option values are validated later, by the code that uses them.
-  const { driver, ...options } = mergeOptions(named.query, beside) as SqlOptions & { readonly driver?: never };
+  const { driver, ...options } = mergeOptions(parsed.query, entryOptions) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
-  if ("filename" in named) return sqliteProvider("url", { filename: named.filename, driver }, { ...options, emit });
-  return openServer(urlSource({ url: named.url, tls: tlsBeside(named.url, tls), password }), {
+  if ("filename" in parsed) return sqliteProvider("url", { filename: parsed.filename, driver }, { ...options, emit });
+  return openServer(urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, tls), password }), {
     ...options,
     emit,
   });

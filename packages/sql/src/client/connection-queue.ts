@@ -1,13 +1,13 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort, type ProviderContext } from "@dlock/core/adapter";
 
-const reportAfter = 1_000;
+const warnAfterMs = 1_000;
 /** After the server refuses a connection, the pool uses only its open connections for this long. */
-const refusalPause = 5_000;
+const refusalBackoffMs = 5_000;
 
 /** Creates the error for a call that never got a connection and therefore had no effect. */
-export function unserved(why: string): LockBackendError {
-  return new LockBackendError(why, { retryable: true, noEffect: true });
+export function noConnectionError(message: string): LockBackendError {
+  return new LockBackendError(message, { retryable: true, noEffect: true });
 }
 
 /** Describes one wait for a connection. All times are monotonic. */
@@ -38,13 +38,13 @@ interface WaitingCall {
  */
 export class ConnectionQueue {
   readonly #urgent = new Set<WaitingCall>();
-  readonly #others = new Set<WaitingCall>();
+  readonly #normal = new Set<WaitingCall>();
   readonly #emit: ProviderContext["emit"];
   readonly #message: string;
-  readonly #pauseEnd = new DeadlineTimer(() => this.next(), { background: true });
-  #pausedUntil = 0;
-  #isReported = false;
-  #endedAt = 0;
+  readonly #backoffTimer = new DeadlineTimer(() => this.wakeNext(), { background: true });
+  #backoffUntil = 0;
+  #hasWarned = false;
+  #lastWaitEndedAt = 0;
 
   constructor(emit: ProviderContext["emit"], message: string) {
     this.#emit = emit;
@@ -52,18 +52,18 @@ export class ConnectionQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#urgent.size + this.#others.size === 0;
+    return this.#urgent.size + this.#normal.size === 0;
   }
 
   /** Whether the server refused a connection recently. */
-  get isPaused(): boolean {
-    return monotonicNow() < this.#pausedUntil;
+  get isBackingOff(): boolean {
+    return monotonicNow() < this.#backoffUntil;
   }
 
   /** Starts the backoff after the server refused a connection. When it ends, the first queued call tries again. */
-  pause(): void {
-    this.#pausedUntil = monotonicNow() + refusalPause;
-    this.#pauseEnd.set(this.#pausedUntil);
+  startBackoff(): void {
+    this.#backoffUntil = monotonicNow() + refusalBackoffMs;
+    this.#backoffTimer.set(this.#backoffUntil);
   }
 
   /**
@@ -71,33 +71,33 @@ export class ConnectionQueue {
    * error that is passed to `reject`.
    */
   async wait({ deadline, since, signal, opened, urgent = false, background }: ConnectionWait): Promise<void> {
-    const calls = urgent ? this.#urgent : this.#others;
+    const calls = urgent ? this.#urgent : this.#normal;
     // A call may wait several times in a row, so a briefly empty queue must not re-enable the warning.
-    if (this.isEmpty && monotonicNow() - this.#endedAt > reportAfter) this.#isReported = false;
-    const report = new DeadlineTimer(() => this.#report(), { background: true });
-    if (since !== undefined && !this.#isReported) report.set(since + reportAfter);
-    let leave = () => {};
+    if (this.isEmpty && monotonicNow() - this.#lastWaitEndedAt > warnAfterMs) this.#hasWarned = false;
+    const warningTimer = new DeadlineTimer(() => this.#warn(), { background: true });
+    if (since !== undefined && !this.#hasWarned) warningTimer.set(since + warnAfterMs);
+    let cleanUp = () => {};
     await new Promise<void>((resolve, reject) => {
       const call: WaitingCall = { resolve, reject: opened === undefined ? reject : () => {} };
       calls.add(call);
       const timer = new DeadlineTimer(resolve, { background });
       timer.set(deadline);
-      const stops = [signal, opened].map((one) => one && onAbort(one, resolve));
-      leave = () => {
+      const stops = [signal, opened].map((source) => source && onAbort(source, resolve));
+      cleanUp = () => {
         timer.clear();
-        report.clear();
+        warningTimer.clear();
         for (const stop of stops) stop?.();
-        this.#endedAt = monotonicNow();
+        this.#lastWaitEndedAt = monotonicNow();
         const wasWoken = !calls.delete(call);
         // If the call was woken but no longer needs a connection, pass the wake-up on to the next call.
-        if (wasWoken && (signal?.aborted || opened?.aborted || monotonicNow() >= deadline)) this.next();
+        if (wasWoken && (signal?.aborted || opened?.aborted || monotonicNow() >= deadline)) this.wakeNext();
       };
-    }).finally(() => leave());
+    }).finally(() => cleanUp());
   }
 
   /** Wakes the first queued call so that it checks the pool again. */
-  next({ onlyUrgent = false }: { readonly onlyUrgent?: boolean } = {}): void {
-    const calls = onlyUrgent || this.#urgent.size > 0 ? this.#urgent : this.#others;
+  wakeNext({ onlyUrgent = false }: { readonly onlyUrgent?: boolean } = {}): void {
+    const calls = onlyUrgent || this.#urgent.size > 0 ? this.#urgent : this.#normal;
     const [first] = calls;
     if (first === undefined) return;
     calls.delete(first);
@@ -106,12 +106,12 @@ export class ConnectionQueue {
 
   /** Fails the calls that are waiting now, because no connection will become available. */
   reject(error: unknown): void {
-    for (const call of [...this.#urgent, ...this.#others]) call.reject(error);
+    for (const call of [...this.#urgent, ...this.#normal]) call.reject(error);
   }
 
-  #report(): void {
-    if (this.#isReported) return;
-    this.#isReported = true;
+  #warn(): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
     this.#emit({ code: "CONNECTIONS_TAKEN", message: this.#message });
   }
 }

@@ -2,10 +2,10 @@ import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply, Row } from "../families/contract/database.js";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
-import { endsConnection, isReadOnly, statementFailure } from "./server-failure.js";
+import { endsConnection, isReadOnly, toStatementError } from "./server-failure.js";
 
 /** A connection to a read-only server is dropped once it is this old, because a new one may reach the new primary. */
-const readOnlyPause = 1_000;
+const minReadOnlyAgeMs = 1_000;
 
 /** A group of statements that the caller submitted together. */
 interface Call {
@@ -26,24 +26,24 @@ export class Connection {
   readonly #driver: DriverConnection;
   readonly #server: string;
   readonly #lost = new AbortController();
-  readonly #since = monotonicNow();
+  readonly #openedAt = monotonicNow();
   /** The call that was sent and is waiting for its reply. */
   #running: Call | undefined;
   readonly #waiting = new Set<Call>();
   /** Resolves when the server has been notified that the connection is destroyed. */
   #destroyed: Promise<void> | undefined;
-  readonly #writeRefused: () => void;
-  #acknowledged = Number.NEGATIVE_INFINITY;
-  #answered = Number.NEGATIVE_INFINITY;
+  readonly #onReadOnly: () => void;
+  #lastConfirmedSendAt = Number.NEGATIVE_INFINITY;
+  #lastReplyAt = Number.NEGATIVE_INFINITY;
 
   /**
    * `server` names the server in errors. `onReadOnly` is called when the server rejects a write because it is
    * read-only.
    */
-  constructor(driver: DriverConnection, server: string, writeRefused: () => void) {
+  constructor(driver: DriverConnection, server: string, onReadOnly: () => void) {
     this.#driver = driver;
     this.#server = server;
-    this.#writeRefused = writeRefused;
+    this.#onReadOnly = onReadOnly;
     driver.onEnd((reason) => {
       this.#end(reason);
       // The server may have announced the end over a network link that never closes the socket.
@@ -57,18 +57,18 @@ export class Connection {
   }
 
   /** When the last statement that got a reply was sent. */
-  get acknowledged(): number {
-    return this.#acknowledged;
+  get lastConfirmedSendAt(): number {
+    return this.#lastConfirmedSendAt;
   }
 
   /** When the last reply arrived. */
-  get answered(): number {
-    return this.#answered;
+  get lastReplyAt(): number {
+    return this.#lastReplyAt;
   }
 
   /** Calls the listener when the connection ends, even if it has already ended. */
-  onLost(ended: () => void): void {
-    onAbort(this.lost, ended);
+  onLost(listener: () => void): void {
+    onAbort(this.lost, listener);
   }
 
   /** Calls the listener for every notification from `LISTEN`. PostgreSQL only. */
@@ -83,7 +83,7 @@ export class Connection {
   }
 
   /** Runs a statement without parameters. Without a `deadline`, the caller must destroy an unresponsive connection. */
-  async ask(text: string, deadline: number = Number.POSITIVE_INFINITY): Promise<readonly Row[]> {
+  async queryRows(text: string, deadline: number = Number.POSITIVE_INFINITY): Promise<readonly Row[]> {
     return (await this.run(text, [], deadline)).rows;
   }
 
@@ -93,21 +93,21 @@ export class Connection {
    */
   runAll(statements: readonly BoundStatement[], deadline: number, signal?: Signal): Promise<readonly Reply[]> {
     let call: Call | undefined;
-    const answer = () =>
+    const enqueue = () =>
       new Promise<readonly Reply[]>((resolve, reject) => {
         call = { statements, deadline, signal, resolve, reject };
         this.#waiting.add(call);
         if (this.#running === undefined) this.#sendNext();
       });
-    const late = () => {
-      if (call === this.#running) return this.#cutOff("got no reply in time");
+    const onTimeout = () => {
+      if (call === this.#running) return this.#cancelRunning("got no reply in time");
       if (call !== undefined) this.#waiting.delete(call);
-      return this.#unsent("the statement was not sent, because the previous one got no reply in time");
+      return this.#notSentError("the statement was not sent, because the previous one got no reply in time");
     };
-    const reply = withDeadline(answer, deadline, late, { background: true });
+    const reply = withDeadline(enqueue, deadline, onTimeout, { background: true });
     if (signal !== undefined) {
       const stop = onAbort(signal, () => {
-        if (call !== undefined && call === this.#running) call.reject(this.#cutOff("was aborted"));
+        if (call !== undefined && call === this.#running) call.reject(this.#cancelRunning("was aborted"));
       });
       reply.then(stop, stop);
     }
@@ -142,27 +142,27 @@ export class Connection {
     this.#running = undefined;
     for (const call of this.#waiting) {
       this.#waiting.delete(call);
-      const refusal = this.#refusalOf(call);
+      const refusal = this.#reasonNotToSend(call);
       if (refusal === undefined) return this.#send(call);
       call.reject(refusal);
     }
   }
 
-  #refusalOf({ deadline, signal }: Call): LockBackendError | undefined {
-    if (this.lost.aborted) return this.#unsent("the connection had already ended", this.lost.reason);
-    if (signal?.aborted) return this.#unsent("the call was aborted");
+  #reasonNotToSend({ deadline, signal }: Call): LockBackendError | undefined {
+    if (this.lost.aborted) return this.#notSentError("the connection had already ended", this.lost.reason);
+    if (signal?.aborted) return this.#notSentError("the call was aborted");
     return monotonicNow() >= deadline
-      ? this.#unsent("the statement was not sent, because its deadline had passed")
+      ? this.#notSentError("the statement was not sent, because its deadline had passed")
       : undefined;
   }
 
   #send(call: Call): void {
     this.#running = call;
-    const sent = monotonicNow();
+    const sentAt = monotonicNow();
     this.#driver.query(call.statements).then(
       (replies) => {
-        this.#acknowledged = sent;
-        this.#answered = monotonicNow();
+        this.#lastConfirmedSendAt = sentAt;
+        this.#lastReplyAt = monotonicNow();
         call.resolve(replies);
         this.#sendNext();
       },
@@ -175,21 +175,21 @@ export class Connection {
 
   #fail(call: Call, error: unknown): void {
     // Mark the connection as lost before the caller sees the error.
-    const takesNoWrites = isReadOnly(error);
-    if (takesNoWrites) this.#writeRefused();
-    const isStandby = takesNoWrites && monotonicNow() > this.#since + readOnlyPause;
+    const isReadOnlyError = isReadOnly(error);
+    if (isReadOnlyError) this.#onReadOnly();
+    const isStandby = isReadOnlyError && monotonicNow() > this.#openedAt + minReadOnlyAgeMs;
     if (isStandby || endsConnection(error)) void this.destroy(error);
-    call.reject(statementFailure(error, this.#server));
+    call.reject(toStatementError(error, this.#server));
   }
 
-  #cutOff(why: string): LockBackendError {
-    const error = new LockBackendError(`${this.#server}: a statement ${why}`, { retryable: true });
+  #cancelRunning(reason: string): LockBackendError {
+    const error = new LockBackendError(`${this.#server}: a statement ${reason}`, { retryable: true });
     void this.destroy(error);
     return error;
   }
 
-  #unsent(why: string, cause?: unknown): LockBackendError {
-    return new LockBackendError(`${this.#server}: ${why}`, { retryable: true, noEffect: true, cause });
+  #notSentError(reason: string, cause?: unknown): LockBackendError {
+    return new LockBackendError(`${this.#server}: ${reason}`, { retryable: true, noEffect: true, cause });
   }
 
   #end(reason: unknown): void {

@@ -12,19 +12,19 @@ import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from 
 import type { Strategy } from "../families/contract/strategy.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
-import { haveOwnSessions } from "./own-sessions.js";
-import { serverFailure } from "./server-failure.js";
+import { hasDedicatedSessions } from "./own-sessions.js";
+import { toServerError } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";
 
 /** `READ_ONLY` is reported again only after this long without a rejected write. */
-const quiet = 60_000;
+const readOnlyQuietMs = 60_000;
 
 /** An open connection, with what is known about its server and session. */
-export interface Opened extends ServerVersion {
+export interface OpenConnection extends ServerVersion {
   readonly connection: Connection;
   /** False behind a pooler. Other clients may then share the session, so dlock sets almost nothing in it. */
-  readonly direct: boolean;
+  readonly isDirect: boolean;
   /** Whether the application's `afterCreate` or `onConnect` hook, if it has one, has run in the session. */
   readonly isPrepared: boolean;
   /** Identifies the session, so that another connection can terminate it. */
@@ -40,20 +40,20 @@ export class Connector {
   /** Emits warnings about the connections. */
   readonly emit: ProviderContext["emit"];
   readonly #strategy: Strategy | undefined;
-  readonly #open = new Set<Connection>();
+  readonly #connections = new Set<Connection>();
   readonly #terminator: SessionTerminator;
   readonly #backoff: ConnectBackoff;
   /** When the last connection attempt started, or 0 before the first. */
   #triedAt = 0;
-  #refusedAt = Number.NEGATIVE_INFINITY;
+  #writeRejectedAt = Number.NEGATIVE_INFINITY;
   /** Whether a connection has ever succeeded, which proves that the configuration is valid. */
-  #isProven = false;
+  #hasConnected = false;
   #hasInspected = false;
-  #ownSessions: boolean | undefined;
+  #hasDedicatedSessions: boolean | undefined;
   #hasHiddenPooler: boolean | undefined;
   /** The cached result of `#setUp`, once a pooler has been detected. */
-  #pooled: Omit<Opened, "connection"> | undefined;
-  #closed = false;
+  #pooledInfo: Omit<OpenConnection, "connection"> | undefined;
+  #isClosed = false;
 
   /** If `strategy` is given, the connector also warns about server types that affect the locks of that strategy. */
   constructor(source: ServerSource, emit: ProviderContext["emit"] = () => {}, strategy?: Strategy) {
@@ -67,17 +67,17 @@ export class Connector {
     this.#terminator = new SessionTerminator(source.family.session, connect);
   }
 
-  get closed(): boolean {
-    return this.#closed;
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /**
    * Opens a new connection by `deadline`. If an earlier attempt failed, it first backs off for up to two seconds.
    * Rejects with a dlock error and leaves nothing open.
    */
-  open(deadline: number, settings: SessionSettings = {}): Promise<Opened> {
+  open(deadline: number, settings: SessionSettings = {}): Promise<OpenConnection> {
     const attempt = (failed: AbortSignal) => this.#attempt(settings, failed);
-    return this.#afterBackoff(deadline, attempt, () => this.#closed);
+    return this.#afterBackoff(deadline, attempt, () => this.#isClosed);
   }
 
   /** Terminates a session. Resolves when the server confirms that the session is gone, and with it all its locks. */
@@ -87,78 +87,84 @@ export class Connector {
 
   /** Closes every connection that this connector opened. */
   async close(): Promise<void> {
-    this.#closed = true;
-    await Promise.all([...this.#open].map((connection) => connection.close()));
+    this.#isClosed = true;
+    await Promise.all([...this.#connections].map((connection) => connection.close()));
   }
 
   /** Runs the attempt as soon as the backoff for the server's address allows it. */
-  async #afterBackoff<Made>(
+  async #afterBackoff<Result>(
     deadline: number,
-    attempt: (failed: AbortSignal) => Promise<Made>,
+    attempt: (failed: AbortSignal) => Promise<Result>,
     isClosed: () => boolean,
-  ): Promise<Made> {
-    let made: Made | undefined;
+  ): Promise<Result> {
+    let result: Result | undefined;
     const client = {
       triedAt: this.#triedAt,
       get closed() {
         return isClosed();
       },
       connect: async () => {
-        made = await this.#until(deadline, attempt);
+        result = await this.#attemptByDeadline(deadline, attempt);
       },
     };
     // An open connection proves that the server is up, even if it is slow, so no backoff is needed.
-    await (this.#open.size > 0 ? client.connect() : this.#backoff.connect(client));
-    if (made === undefined) throw new LockClosedError();
-    return made;
+    await (this.#connections.size > 0 ? client.connect() : this.#backoff.connect(client));
+    if (result === undefined) throw new LockClosedError();
+    return result;
   }
 
-  async #until<Made>(deadline: number, attempt: (failed: AbortSignal) => Promise<Made>): Promise<Made> {
-    const { value } = this.source;
+  async #attemptByDeadline<Result>(
+    deadline: number,
+    attempt: (failed: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    const { label } = this.source;
     const failed = new AbortController();
-    const unsent = { retryable: true, noEffect: true };
-    const silent = () => new LockBackendError(`${value} did not answer in time`, unsent);
+    const retryableNoEffect = { retryable: true, noEffect: true };
+    const timeoutError = () => new LockBackendError(`${label} did not answer in time`, retryableNoEffect);
     this.#triedAt = monotonicNow();
     try {
-      return await withDeadline(() => attempt(failed.signal), deadline, silent, { background: true });
+      return await withDeadline(() => attempt(failed.signal), deadline, timeoutError, { background: true });
     } catch (error) {
       failed.abort(error);
-      const failure = serverFailure(error, value, true);
-      if (!this.#isProven || !(failure instanceof LockConfigError)) throw failure;
+      const failure = toServerError(error, label, true);
+      if (!this.#hasConnected || !(failure instanceof LockConfigError)) throw failure;
       // These settings worked before, so the refusal may be temporary (a password rotation or a restore) and is
       // retryable.
-      throw new LockBackendError(`${value} cannot be reached: ${failure.message}`, { ...unsent, cause: failure });
+      throw new LockBackendError(`${label} cannot be reached: ${failure.message}`, {
+        ...retryableNoEffect,
+        cause: failure,
+      });
     }
   }
 
-  async #attempt(settings: SessionSettings, failed: AbortSignal): Promise<Opened> {
-    if (this.#closed) throw new LockClosedError();
+  async #attempt(settings: SessionSettings, failed: AbortSignal): Promise<OpenConnection> {
+    if (this.#isClosed) throw new LockClosedError();
     const { connection, driver } = await this.#dial(failed);
-    this.#open.add(connection);
-    connection.onLost(() => this.#open.delete(connection));
+    this.#connections.add(connection);
+    connection.onLost(() => this.#connections.delete(connection));
     const opened = await this.#setUp(connection, driver, settings, failed);
     await this.#inspect(connection);
-    if (this.#closed) throw new LockClosedError();
-    this.#isProven = true;
+    if (this.#isClosed) throw new LockClosedError();
+    this.#hasConnected = true;
     return opened;
   }
 
   /** Connects and logs in. On PostgreSQL, `name` becomes the name of the session. */
   async #dial(failed: AbortSignal, name?: string): Promise<{ connection: Connection; driver: DriverConnection }> {
-    const { family, driver: module, value, checksHost } = this.source;
+    const { family, driver: module, label, checksHost } = this.source;
     try {
       const settings = await this.source.settings();
       failed.throwIfAborted();
       const driver = family.driver.open(module, settings, checksHost, name);
-      await logIn(driver, !this.#isProven, failed);
-      const connection = new Connection(driver, value, () => this.#writeRefused());
+      await logIn(driver, !this.#hasConnected, failed);
+      const connection = new Connection(driver, label, () => this.#warnReadOnly());
       onAbort(failed, () => {
         void connection.destroy(failed.reason);
       });
       return { connection, driver };
     } catch (error) {
       if (!isError(error) || error instanceof LockError) throw error;
-      throw family.driver.refusalOf(error, value) ?? error;
+      throw family.driver.refusalOf(error, label) ?? error;
     }
   }
 
@@ -168,36 +174,36 @@ export class Connector {
     driver: DriverConnection,
     settings: SessionSettings,
     failed: AbortSignal,
-  ): Promise<Opened> {
+  ): Promise<OpenConnection> {
     // Skip the queries behind a known pooler. Each would wait for a pooled session, as the caller's statement already
     // does.
-    if (this.#pooled !== undefined && settings.alone !== true) return { connection, ...this.#pooled };
+    if (this.#pooledInfo !== undefined && settings.alone !== true) return { connection, ...this.#pooledInfo };
     const { session } = this.source.family;
-    const identity = await session.identify((sql) => connection.ask(sql));
+    const identity = await session.identify((sql) => connection.queryRows(sql));
     const { id, dialect, version } = identity;
     const server = { dialect, version };
-    const direct = await this.#isDirect(identity, connection, driver, settings, failed);
+    const isDirect = await this.#isDirect(identity, connection, driver, settings, failed);
     if (identity.isShared) driver.sendAsText?.();
     // PGlite has one session, in which the application has already applied the same settings. Its search path
     // determines where the table is.
-    const isPrepared = direct || !session.isLentByPoolers || identity.isShared === true;
+    const isPrepared = isDirect || !session.isLentByPoolers || identity.isShared === true;
     if (isPrepared) await this.source.prepare?.(driver.raw);
-    if (direct) {
+    if (isDirect) {
       driver.cancelBy?.(() => this.end(id));
       driver.prepareByName?.();
-      await connection.ask(session.set(settings, server));
+      await connection.queryRows(session.set(settings, server));
       for (const sql of session.attempt(server)) {
         // These statements are optional, because some platforms do not support them.
-        await connection.ask(sql).catch((error: unknown) => {
+        await connection.queryRows(sql).catch((error: unknown) => {
           if (connection.lost.aborted) throw error;
         });
       }
     } else {
-      for (const sql of session.proxied) await connection.ask(sql);
+      for (const sql of session.proxied) await connection.queryRows(sql);
     }
-    const found = { ...server, direct, isPrepared, id };
-    if (!isPrepared) this.#pooled = found;
-    return { connection, ...found };
+    const info = { ...server, isDirect, isPrepared, id };
+    if (!isPrepared) this.#pooledInfo = info;
+    return { connection, ...info };
   }
 
   /** Checks that the session belongs to dlock alone. The settings determine how thorough the check is. */
@@ -213,19 +219,19 @@ export class Connector {
     // server's log.
     if (holdsLocks && client !== driver.localAddress) {
       const { session } = this.source.family;
-      this.#hasHiddenPooler ??= await session.hasHiddenPooler?.((sql) => connection.ask(sql));
+      this.#hasHiddenPooler ??= await session.hasHiddenPooler?.((sql) => connection.queryRows(sql));
       if (this.#hasHiddenPooler) return false;
     }
-    return id.backend === String(driver.backend) || (alone === true && (await this.#haveOwnSessions(failed)));
+    return id.backend === String(driver.backend) || (alone === true && (await this.#checkDedicatedSessions(failed)));
   }
 
   /** Checks, once, whether each connection has a dedicated session even though the session IDs suggest a pooler. */
-  async #haveOwnSessions(failed: AbortSignal): Promise<boolean> {
+  async #checkDedicatedSessions(failed: AbortSignal): Promise<boolean> {
     const { nameAtStart } = this.source.family.session;
     if (nameAtStart === undefined) return false;
     const connect = async (name: string) => (await this.#dial(failed, name)).connection;
-    this.#ownSessions ??= await haveOwnSessions(connect, nameAtStart);
-    return this.#ownSessions;
+    this.#hasDedicatedSessions ??= await hasDedicatedSessions(connect, nameAtStart);
+    return this.#hasDedicatedSessions;
   }
 
   /**
@@ -235,18 +241,18 @@ export class Connector {
     if (this.#hasInspected) return;
     this.#hasInspected = true;
     const { family } = this.source;
-    const [role] = await connection.ask(family.session.heartbeat);
-    if (Number(role?.["writes"]) === 0) this.#writeRefused();
-    const notice = this.#strategy && (await family.inspect?.((sql) => connection.ask(sql), this.#strategy));
+    const [role] = await connection.queryRows(family.session.heartbeat);
+    if (Number(role?.["writes"]) === 0) this.#warnReadOnly();
+    const notice = this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy));
     if (notice !== undefined) this.emit(notice);
   }
 
   /** Warns that the server is read-only, once for each series of rejected writes. */
-  #writeRefused(): void {
-    const isNew = monotonicNow() - this.#refusedAt > quiet;
-    this.#refusedAt = monotonicNow();
+  #warnReadOnly(): void {
+    const isNew = monotonicNow() - this.#writeRejectedAt > readOnlyQuietMs;
+    this.#writeRejectedAt = monotonicNow();
     if (!isNew) return;
-    const message = `${this.source.value} takes no writes: it is a standby, or the server or database is set to read-only. No lock can be acquired there, and held locks expire after their ttl. Connect to the primary`;
+    const message = `${this.source.label} takes no writes: it is a standby, or the server or database is set to read-only. No lock can be acquired there, and held locks expire after their ttl. Connect to the primary`;
     this.emit({ code: "READ_ONLY", message });
   }
 }

@@ -4,25 +4,25 @@ import type { DriverConnection } from "../families/contract/driver/driver-connec
 import { ProtocolError } from "../families/transport/protocol-error.js";
 
 /** If the login takes longer than this, dlock probes what is listening on the port. */
-const slowLogin = 500;
-const answerTimeout = 500;
+const probeAfterMs = 500;
+const probeTimeoutMs = 500;
 
 /**
  * Logs in. If `failed` aborts before that, the connection is destroyed. With `shouldProbe`, the call fails early if the
  * port belongs to something other than a database.
  */
-export async function logIn(driver: DriverConnection, probes: boolean, failed: AbortSignal): Promise<void> {
+export async function logIn(driver: DriverConnection, shouldProbe: boolean, failed: AbortSignal): Promise<void> {
   const done = new AbortController();
   const stop = onAbort(failed, () => driver.destroy());
   const connected = driver.connect();
   const { address } = driver;
-  const probed = async () => {
-    const stranger = address && probes ? await strangerAt(address, done.signal) : undefined;
+  const probeThenConnect = async () => {
+    const wrongService = address && shouldProbe ? await detectWrongService(address, done.signal) : undefined;
     // Some poolers also serve HTTP on the same port, so trust the probe only if the driver has received nothing.
-    if (stranger && !driver.heard) throw stranger;
+    if (wrongService && !driver.heard) throw wrongService;
     return connected;
   };
-  await Promise.race([connected, probed()]).finally(() => done.abort());
+  await Promise.race([connected, probeThenConnect()]).finally(() => done.abort());
   stop();
 }
 
@@ -31,13 +31,13 @@ export async function logIn(driver: DriverConnection, probes: boolean, failed: A
  * wait forever: a MySQL client waits for the server's greeting, and a web server waits for a request. Resolves with
  * `undefined` if it may be a database, or if `done` aborts.
  */
-async function strangerAt(address: Address, done: AbortSignal): Promise<ProtocolError | undefined> {
-  await delay(slowLogin, { background: true, signal: done });
+async function detectWrongService(address: Address, done: AbortSignal): Promise<ProtocolError | undefined> {
+  await delay(probeAfterMs, { background: true, signal: done });
   if (done.aborted) return undefined;
-  const answer = await askInClear(address, "GET / HTTP/1.0\r\n\r\n", { timeout: answerTimeout, background: true });
+  const reply = await askInClear(address, "GET / HTTP/1.0\r\n\r\n", { timeout: probeTimeoutMs, background: true });
   // A database either closes the connection or starts its reply with a binary length, never with readable text.
-  const said = leadingText(answer);
-  return said === undefined
+  const text = leadingText(reply);
+  return text === undefined
     ? undefined
-    : new ProtocolError(`something other than a database is listening there, and it replied ${JSON.stringify(said)}`);
+    : new ProtocolError(`something other than a database is listening there, and it replied ${JSON.stringify(text)}`);
 }

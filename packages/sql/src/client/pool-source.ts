@@ -2,7 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { connectingSettings, type MysqlPool } from "../families/mysql/driver/mysql2.js";
 import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
-import { lentSource, load, outageOf, type ServerSource } from "./server-source.js";
+import { applicationSource, loadServerDriver, withRetryableFailure, type ServerSource } from "./server-source.js";
 
 /** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
@@ -13,17 +13,17 @@ export interface PgPool {
 
 /** The members of a `mysql2` or `mysql2/promise` pool that dlock uses. */
 export interface Mysql2Pool {
-  getConnection(...given: never[]): unknown;
+  getConnection(...args: never[]): unknown;
 }
 
 /**
  * Describes the server behind the application's pool, or returns `undefined` if the value is not a pool. dlock only
  * copies the pool's settings, because the application's queries may be using all of its connections.
  */
-export function poolSource(where: unknown): ServerSource | undefined {
-  if (typeof where !== "object" || where === null) return undefined;
-  if ("totalCount" in where && "options" in where) return pgSource(where as unknown as PgPoolParts);
-  return "getConnection" in where ? mysqlSource(where as unknown as MysqlPool) : undefined;
+export function poolSource(value: unknown): ServerSource | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  if ("totalCount" in value && "options" in value) return pgSource(value as unknown as PgPoolParts);
+  return "getConnection" in value ? mysqlSource(value as unknown as MysqlPool) : undefined;
 }
 
 /**
@@ -46,11 +46,14 @@ function pgSource(pool: PgPoolParts): ServerSource {
   const { onConnect, max } = options;
   const size = typeof max === "number" ? max : 10;
   return {
-    ...lentSource(families.postgres, options),
+    ...applicationSource(families.postgres, options),
     pool: { id: pool, size, isFull: () => pool.waitingCount > 0 && pool.totalCount >= size },
     driver: { Client },
     // The pool makes the password non-enumerable, so the spread alone would drop it.
-    settings: async () => ({ ...options, ...("password" in options ? { password: outageOf(options.password) } : {}) }),
+    settings: async () => ({
+      ...options,
+      ...("password" in options ? { password: withRetryableFailure(options.password) } : {}),
+    }),
     prepare: typeof onConnect === "function" ? (client) => onConnect(client) as unknown : undefined,
   };
 }
@@ -59,8 +62,8 @@ function mysqlSource(pool: MysqlPool): ServerSource {
   const { connectionConfig } = (pool.pool ?? pool).config ?? {};
   if (connectionConfig === undefined) throw new LockConfigError("pool", "a cluster", "a pool of one server");
   return {
-    ...lentSource(families.mysql, connectionConfig),
-    driver: load(families.mysql.driver.name),
+    ...applicationSource(families.mysql, connectionConfig),
+    driver: loadServerDriver(families.mysql.driver.name),
     // Read the settings for each connection, because applications rotate the password in that object.
     settings: async () => connectingSettings(connectionConfig),
   };

@@ -9,7 +9,7 @@ import { families } from "./families.js";
 /** MySQL's ER_OPTION_PREVENTS_STATEMENT. */
 const forbiddenByOption = 1290;
 
-interface Known {
+interface DriverErrorFields {
   readonly code?: unknown;
   readonly sqlState?: unknown;
   readonly severity?: unknown;
@@ -19,19 +19,25 @@ interface Known {
  * Converts a driver error to a dlock error. `server` names the server, and `isConnecting` means that no statement was
  * sent.
  */
-export function serverFailure(error: unknown, what: string, connecting = false): LockError {
+export function toServerError(error: unknown, server: string, isConnecting = false): LockError {
   if (error instanceof LockError) return error;
-  const said = isError(error) ? textOf(error) || String((error as Known).code) : String(error);
-  if (wasRefusedAs("misconfigured", error)) {
-    return new LockConfigError("database", what, `a database that accepts this login: ${said}`, undefined, error);
+  const serverMessage = isError(error) ? textOf(error) || String((error as DriverErrorFields).code) : String(error);
+  if (isServerErrorOfKind("misconfigured", error)) {
+    return new LockConfigError(
+      "database",
+      server,
+      `a database that accepts this login: ${serverMessage}`,
+      undefined,
+      error,
+    );
   }
-  if (wasRefusedAs("forbidden", error)) {
-    return new LockConfigError("database", what, missingRight(said), undefined, error);
+  if (isServerErrorOfKind("forbidden", error)) {
+    return new LockConfigError("database", server, missingRight(serverMessage), undefined, error);
   }
-  return new LockBackendError(`${what} ${isReadOnly(error) ? "takes no writes" : "failed"}: ${said}`, {
+  return new LockBackendError(`${server} ${isReadOnly(error) ? "takes no writes" : "failed"}: ${serverMessage}`, {
     cause: error,
-    retryable: !isNonsense(error) && (!wasRefused(error) || wasRefusedAs("passing", error)),
-    noEffect: connecting || (wasRefused(error) && !wasEnded(error)),
+    retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("passing", error)),
+    noEffect: isConnecting || (isServerReply(error) && !endedSession(error)),
   });
 }
 
@@ -39,40 +45,40 @@ export function serverFailure(error: unknown, what: string, connecting = false):
  * Like `toServerError`, for a statement on dlock's own tables. The server does not report what a lock timeout was
  * waiting for, so the message lists the usual causes.
  */
-export function statementFailure(error: unknown, server: string): LockError {
-  const failure = serverFailure(error, server);
-  if (!wasRefusedAs("lockTimeout", error)) return failure;
+export function toStatementError(error: unknown, server: string): LockError {
+  const failure = toServerError(error, server);
+  if (!isServerErrorOfKind("lockTimeout", error)) return failure;
   const cause =
     "Another session has locked dlock's table or a row of it: a backup (give mysqldump --single-transaction), a restore, a migration or LOCK TABLES";
   return new LockBackendError(`${failure.message}. ${cause}`, { cause: error, retryable: true, noEffect: true });
 }
 
 /** Whether the driver could not parse a reply. A working server never causes this, so a retry would not help. */
-function isNonsense(error: unknown): boolean {
+function isProtocolViolation(error: unknown): boolean {
   if (error instanceof ProtocolError || error instanceof TypeError || error instanceof RangeError) return true;
   return isError(error) && error.message.startsWith("SASL: ");
 }
 
 /** Whether the server has reached its connection limit. */
-export function isFull(error: unknown): boolean {
-  return isCode("full", error);
+export function isConnectionLimit(error: unknown): boolean {
+  return hasCodeOfKind("full", error);
 }
 
 /** Whether the connection is unusable after this error. */
 export function endsConnection(error: unknown): boolean {
-  return !(error instanceof LockError) && (!wasRefused(error) || wasEnded(error));
+  return !(error instanceof LockError) && (!isServerReply(error) || endedSession(error));
 }
 
 /** Whether the server rejected a write because it is read-only. */
 export function isReadOnly(error: unknown): boolean {
   // MySQL and MariaDB use one code for every option that forbids a statement. Only the message names the option.
-  const isOther = isError(error) && codeOf(error) === forbiddenByOption && !/read.only/i.test(textOf(error));
-  return wasRefusedAs("readOnly", error) && !isOther;
+  const isOtherOption = isError(error) && codeOf(error) === forbiddenByOption && !/read.only/i.test(textOf(error));
+  return isServerErrorOfKind("readOnly", error) && !isOtherOption;
 }
 
 /** Whether the server itself replied with the error, which means that an autocommit statement had no effect. */
-function wasRefused(error: unknown): boolean {
-  const { severity, sqlState } = (error ?? {}) as Known;
+function isServerReply(error: unknown): boolean {
+  const { severity, sqlState } = (error ?? {}) as DriverErrorFields;
   return typeof severity === "string" || typeof sqlState === "string";
 }
 
@@ -80,28 +86,28 @@ function wasRefused(error: unknown): boolean {
  * Whether the server ended the session with this error. A commit that was waiting for a standby may still have taken
  * effect.
  */
-function wasEnded(error: unknown): boolean {
-  const { severity } = error as Known;
-  return severity === "FATAL" || severity === "PANIC" || isCode("endsSession", error);
+function endedSession(error: unknown): boolean {
+  const { severity } = error as DriverErrorFields;
+  return severity === "FATAL" || severity === "PANIC" || hasCodeOfKind("endsSession", error);
 }
 
-function wasRefusedAs(kind: keyof FailureCodes, error: unknown): boolean {
-  return wasRefused(error) && isCode(kind, error);
+function isServerErrorOfKind(kind: keyof FailureCodes, error: unknown): boolean {
+  return isServerReply(error) && hasCodeOfKind(kind, error);
 }
 
 /** Checks the codes of all families. They do not overlap, so the caller need not know which family failed. */
-function isCode(kind: keyof FailureCodes, error: unknown): boolean {
+function hasCodeOfKind(kind: keyof FailureCodes, error: unknown): boolean {
   const code = codeOf(error);
-  const isKnown = (known: string | number) =>
+  const matches = (known: string | number) =>
     typeof known === "number" ? known === code : typeof code === "string" && code.startsWith(known);
-  return Object.values(families).some(({ codes }) => codes[kind].some(isKnown));
+  return Object.values(families).some(({ codes }) => codes[kind].some(matches));
 }
 
 /**
  * Describes the `GRANT` that would fix a permission error, based on the server's message. If the message is not in
  * English, the advice is generic, but the quoted message still names the table.
  */
-export function missingRight(said: string): string {
-  const [grant] = Object.values(families).flatMap((family) => family.missingGrant(said) ?? []);
-  return `a role that has the required permissions (${grant ?? `GRANT ${rowRights} ON each table of these locks TO …`}): ${said}`;
+export function missingRight(serverMessage: string): string {
+  const [grant] = Object.values(families).flatMap((family) => family.missingGrant(serverMessage) ?? []);
+  return `a role that has the required permissions (${grant ?? `GRANT ${rowRights} ON each table of these locks TO …`}): ${serverMessage}`;
 }

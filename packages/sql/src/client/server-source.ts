@@ -19,7 +19,7 @@ export interface TransactionPool {
 export interface ServerSource {
   readonly family: ServerFamily;
   /** Names the server in errors. It never contains a password. */
-  readonly value: string;
+  readonly label: string;
   /** The user and server, if they never change. Connections with the same address share one reconnect backoff. */
   readonly address?: string | undefined;
   /** The driver's module. */
@@ -48,12 +48,12 @@ export function urlSource(server: NamedServer): ServerSource {
   const { url } = server;
   const [scheme = ""] = /^[^:]*/.exec(url.toLowerCase()) ?? [];
   const family = Object.values(families).find(({ urls }) => urls.schemes.includes(scheme)) ?? families.mysql;
-  const driver = load(family.driver.name);
+  const driver = loadServerDriver(family.driver.name);
   const settings = family.driver.settingsOf(server);
-  const place = url.replace(/\?.*$/s, "");
-  const value = place.replace(/\/\/.*@/s, "//…@");
-  const address = place.replace(/(\/\/[^:@]*):.*@/s, "$1@");
-  return { family, value, address, driver, settings, checksHost: true };
+  const baseUrl = url.replace(/\?.*$/s, "");
+  const label = baseUrl.replace(/\/\/.*@/s, "//…@");
+  const address = baseUrl.replace(/(\/\/[^:@]*):.*@/s, "$1@");
+  return { family, label, address, driver, settings, checksHost: true };
 }
 
 /**
@@ -78,18 +78,18 @@ export function knexSource(knex: KnexLike): ServerSource {
     );
   }
   const settings = async () => {
-    const given: unknown =
+    const resolved: unknown =
       typeof connection === "function"
-        ? await (outageOf(connection) as () => Promise<unknown>)()
+        ? await (withRetryableFailure(connection) as () => Promise<unknown>)()
         : (client.connectionSettings ?? connection);
-    if (typeof given === "string") return family.driver.settingsOfText(given);
+    if (typeof resolved === "string") return family.driver.settingsOfText(resolved);
     // knex makes the password non-enumerable. `expirationChecker` is a knex option that mysql2 would warn about.
-    const { password, expirationChecker: _, ...rest } = given as Readonly<Record<string, unknown>>;
-    return { ...rest, ...(password === undefined ? {} : { password: outageOf(password) }) };
+    const { password, expirationChecker: _, ...rest } = resolved as Readonly<Record<string, unknown>>;
+    return { ...rest, ...(password === undefined ? {} : { password: withRetryableFailure(password) }) };
   };
-  const path = searchPath ? namesIn([searchPath].flat()) : [];
+  const path = searchPath ? splitSearchPath([searchPath].flat()) : [];
   return {
-    ...lentSource(family, connection),
+    ...applicationSource(family, connection),
     driver: client.driver,
     settings,
     prepare: afterCreateOf(client),
@@ -98,17 +98,17 @@ export function knexSource(knex: KnexLike): ServerSource {
 }
 
 /** Returns the fields that are common to all sources derived from the application's knex or pool. */
-export function lentSource(family: ServerFamily, settings: object): Omit<ServerSource, "driver" | "settings"> {
+export function applicationSource(family: ServerFamily, settings: object): Omit<ServerSource, "driver" | "settings"> {
   const { host, port, user, database } = settings as { readonly [field: string]: unknown };
   const address = host === undefined ? undefined : JSON.stringify([host, port, user, database]);
-  return { family, address, value: "its connection", checksHost: false };
+  return { family, address, label: "its connection", checksHost: false };
 }
 
 /**
  * Wraps a function that supplies credentials, so that whatever it throws becomes a retryable error: the next call may
  * succeed. Any other value is returned unchanged.
  */
-export function outageOf(value: unknown): unknown {
+export function withRetryableFailure(value: unknown): unknown {
   if (typeof value !== "function") return value;
   return async (...args: unknown[]) => {
     try {
@@ -120,22 +120,22 @@ export function outageOf(value: unknown): unknown {
 }
 
 /** Splits a search path into schema names the way knex does before it quotes them. */
-function namesIn(path: readonly unknown[]): readonly string[] {
+function splitSearchPath(path: readonly unknown[]): readonly string[] {
   return path.flatMap((part) => String(part).split(",")).map((name) => name.trim());
 }
 
 /**
  * Loads a driver from next to this package, or else from the application. Throws `LockConfigError` if neither has it.
  */
-export function load(name: string): unknown {
+export function loadServerDriver(name: string): unknown {
   const included = driverModules.included.get(name);
   if (included !== undefined) return included;
-  let trouble: unknown;
+  let firstError: unknown;
   for (const require of driverModules.requires()) {
     try {
       return require(name) as unknown;
     } catch (error) {
-      trouble ??= error;
+      firstError ??= error;
     }
   }
   const message = `The ${name} driver is not installed. Run: npm install ${name}`;
@@ -144,7 +144,7 @@ export function load(name: string): unknown {
     name,
     `the driver to be installed: npm install ${name}`,
     undefined,
-    trouble,
+    firstError,
     message,
   );
 }

@@ -5,23 +5,23 @@ import { hasCode } from "../families/transport/error-code.js";
 import type { Connection } from "./connection.js";
 
 /** The time allowed for terminating one session, and for opening the connection that does it. */
-const timeout = 3_000;
+const timeoutMs = 3_000;
 /** The connection stays open this long for the next session, because many waiters are often cancelled in a row. */
-const linger = 500;
+const lingerMs = 500;
 
 /** Terminates sessions one at a time from a separate connection, which stays open only while it is needed. */
 export class SessionTerminator {
   readonly #statements: SessionStatements;
   readonly #open: (deadline: number) => Promise<Connection>;
-  readonly #closing = new DeadlineTimer(
+  readonly #closeTimer = new DeadlineTimer(
     () => {
       void this.#connection?.close();
     },
     { background: true },
   );
   #connection: Connection | undefined;
-  #last: Promise<unknown> = Promise.resolve();
-  #failure: { readonly at: number; readonly error: unknown } | undefined;
+  #queueTail: Promise<unknown> = Promise.resolve();
+  #lastConnectFailure: { readonly at: number; readonly error: unknown } | undefined;
 
   constructor(statements: SessionStatements, open: (deadline: number) => Promise<Connection>) {
     this.#statements = statements;
@@ -30,24 +30,26 @@ export class SessionTerminator {
 
   /** Resolves when the server confirms that the session no longer exists, so all of its locks are free. */
   end(id: SessionId): Promise<void> {
-    const since = monotonicNow();
-    const ended = this.#last.then(async () => {
-      this.#closing.clear();
-      const connection = this.#connection?.lost.aborted === false ? this.#connection : await this.#connect(since);
-      while ((await this.#terminate(connection, id, since)) > 0) await delay(5, { background: true });
+    const requestedAt = monotonicNow();
+    const ended = this.#queueTail.then(async () => {
+      this.#closeTimer.clear();
+      const connection = this.#connection?.lost.aborted === false ? this.#connection : await this.#connect(requestedAt);
+      while ((await this.#terminate(connection, id, requestedAt)) > 0) await delay(5, { background: true });
     });
-    this.#last = ended.catch(() => {}).then(() => this.#closing.set(monotonicNow() + linger));
+    this.#queueTail = ended.catch(() => {}).then(() => this.#closeTimer.set(monotonicNow() + lingerMs));
     return ended;
   }
 
   /** If connecting fails, every call that was already queued fails with the same error. Their callers retry. */
-  async #connect(since: number): Promise<Connection> {
-    if (this.#failure !== undefined && this.#failure.at > since) throw this.#failure.error;
+  async #connect(requestedAt: number): Promise<Connection> {
+    if (this.#lastConnectFailure !== undefined && this.#lastConnectFailure.at > requestedAt) {
+      throw this.#lastConnectFailure.error;
+    }
     try {
-      this.#connection = await this.#open(monotonicNow() + timeout);
+      this.#connection = await this.#open(monotonicNow() + timeoutMs);
       return this.#connection;
     } catch (error) {
-      this.#failure = { at: monotonicNow(), error };
+      this.#lastConnectFailure = { at: monotonicNow(), error };
       throw error;
     }
   }
@@ -56,26 +58,26 @@ export class SessionTerminator {
    * Kills the session if it has not ended on its own in time. Resolves with the number of matching sessions before the
    * kill.
    */
-  async #terminate(connection: Connection, id: SessionId, since: number): Promise<number> {
-    const deadline = since + timeout;
-    const [look, kill] = this.#statements.end(id);
-    let left: number;
+  async #terminate(connection: Connection, id: SessionId, requestedAt: number): Promise<number> {
+    const deadline = requestedAt + timeoutMs;
+    const [countSql, killSql] = this.#statements.end(id);
+    let remaining: number;
     try {
-      left = Number((await connection.ask(look, deadline))[0]?.["left_over"]);
+      remaining = Number((await connection.queryRows(countSql, deadline))[0]?.["left_over"]);
     } catch (error) {
       if (hasCode(error, this.#statements.unlisted)) return 1;
       throw error;
     }
-    if (left > 0 && monotonicNow() >= since + this.#statements.endsWithin) {
+    if (remaining > 0 && monotonicNow() >= requestedAt + this.#statements.endsWithin) {
       // The address may lead to a pooler now, even though it did not when the session was opened.
-      if (await this.#statements.hasHiddenPooler?.((sql) => connection.ask(sql, deadline))) {
+      if (await this.#statements.hasHiddenPooler?.((sql) => connection.queryRows(sql, deadline))) {
         const message = "a session that may hold a lock has not ended, and cannot be terminated through a pooler";
         throw new LockBackendError(message, { retryable: true });
       }
-      await connection.ask(kill, deadline).catch((error: unknown) => {
+      await connection.queryRows(killSql, deadline).catch((error: unknown) => {
         if (!hasCode(error, this.#statements.unknownSession)) throw error;
       });
     }
-    return left;
+    return remaining;
   }
 }

@@ -10,11 +10,11 @@ export async function diagnoseServer({ connector, location, strategy }: Strategy
   try {
     const { table } = location;
     const schema = await location.find(opened, deadline);
-    const place = location.found ? `is ${schema}.${table}` : `is missing: the first lock creates ${schema}.${table}`;
+    const status = location.isFound ? `is ${schema}.${table}` : `is missing: the first lock creates ${schema}.${table}`;
     return [
-      ...(await connector.source.family.diagnose(location.askOn(opened, deadline), schema, table)),
-      poolerFinding(opened.direct, strategy),
-      { check: "schema", level: "ok", message: `the table of locks ${place}` },
+      ...(await connector.source.family.diagnose(location.queryOn(opened, deadline), schema, table)),
+      poolerFinding(opened.isDirect, strategy),
+      { check: "schema", level: "ok", message: `the table of locks ${status}` },
     ];
   } catch (error) {
     throw asLockError(error);
@@ -23,9 +23,9 @@ export async function diagnoseServer({ connector, location, strategy }: Strategy
   }
 }
 
-function poolerFinding(direct: boolean, strategy: StrategyParts["strategy"]): Finding {
+function poolerFinding(isDirect: boolean, strategy: StrategyParts["strategy"]): Finding {
   const check = "pooler";
-  if (direct) return { check, level: "ok", message: "none was detected" };
+  if (isDirect) return { check, level: "ok", message: "none was detected" };
   if (strategy === "version") return { check, level: "ok", message: 'there is one, and "version" works behind it' };
   return {
     check,

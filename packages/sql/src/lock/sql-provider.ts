@@ -71,7 +71,7 @@ export interface ServerProvider {
 }
 
 const strategies = { version: openVersion, "for-update": openForUpdate, advisory: openAdvisory };
-const opened = new WeakMap<object, ServerProvider>();
+const serverProviders = new WeakMap<object, ServerProvider>();
 
 /**
  * Creates a provider that keeps locks in an SQL database. Pass a `pg` or `mysql2` pool, a knex instance, `{ url }` for
@@ -103,18 +103,19 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
   if (typeof where === "object" && where !== null && "url" in where) {
     checkFields("where", where, ["url", "tls", ...passwordFields]);
     const { url, password } = takePassword(checkText("url", where.url, undefined, Number.POSITIVE_INFINITY), where);
-    const named = parseUrl(url);
-    if ("filename" in named)
+    const parsed = parseUrl(url);
+    if ("filename" in parsed) {
       throw new LockConfigError("url", where.url, "the URL of a server. For an SQLite file, pass { filename }");
+    }
     // Prisma's URLs contain `schema`, so allow it. It means the same as in a URL for `createLocks`.
-    const [other] = Object.keys(named.query).filter((name) => name !== "schema");
-    if (other !== undefined) {
+    const [unsupportedOption] = Object.keys(parsed.query).filter((name) => name !== "schema");
+    if (unsupportedOption !== undefined) {
       const accepted = "a URL without dlock options. Pass them in the second argument: sqlProvider({ url }, { table })";
-      throw new LockConfigError("url", other, accepted);
+      throw new LockConfigError("url", unsupportedOption, accepted);
     }
     checkFields("options", options, [...optionFields, "emit"]);
-    const source = urlSource({ url: named.url, tls: tlsBeside(named.url, where.tls), password });
-    return openServer(source, mergeOptions(named.query, options));
+    const source = urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, where.tls), password });
+    return openServer(source, mergeOptions(parsed.query, options));
   }
   checkFile(where);
   return sqliteProvider("filename", where, options);
@@ -134,7 +135,7 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const provider = Object.assign(strategies[settings.strategy](parts), { diagnose });
-  opened.set(provider, { provider, settings, source, location });
+  serverProviders.set(provider, { provider, settings, source, location });
   return provider;
 }
 
@@ -142,8 +143,8 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
  * Looks up the internals of a provider that the user passed in. Throws `LockConfigError` if it is not a server
  * provider.
  */
-export function partsOf(locks: unknown): ServerProvider {
-  const parts = opened.get(Object(locks) as object);
+export function serverProviderOf(locks: unknown): ServerProvider {
+  const parts = serverProviders.get(Object(locks) as object);
   if (parts !== undefined) return parts;
   const accepted =
     'the provider that sqlProvider() returned for a server. For an SQLite file, pass the "table" option instead';
@@ -152,17 +153,17 @@ export function partsOf(locks: unknown): ServerProvider {
 
 /** Checks that `where` describes a file. For common mistakes, the `LockConfigError` shows the correct call. */
 function checkFile(where: unknown): asserts where is SqliteFile {
-  const named = Object(where) as object;
-  if ("knex" in named) throw new LockConfigError("where", "{ knex }", "the knex itself: sqlProvider(knex, options)");
-  if ("pool" in named) throw new LockConfigError("where", "{ pool }", "the pool itself: sqlProvider(pool, options)");
+  const fields = Object(where) as object;
+  if ("knex" in fields) throw new LockConfigError("where", "{ knex }", "the knex itself: sqlProvider(knex, options)");
+  if ("pool" in fields) throw new LockConfigError("where", "{ pool }", "the pool itself: sqlProvider(pool, options)");
   if (typeof where === "string") {
     throw new LockConfigError("where", where, "the URL in an object, sqlProvider({ url }), or createLocks(url)");
   }
-  if (typeof where === "object" && Object.getPrototypeOf(named) === Object.prototype) {
+  if (typeof where === "object" && Object.getPrototypeOf(fields) === Object.prototype) {
     return checkFields("where", where, ["filename", "driver"]);
   }
   const accepted = "a pool of pg or mysql2, a knex, { url } or { filename }";
-  throw new LockConfigError("where", where, "query" in named ? `${accepted}: not a single connection` : accepted);
+  throw new LockConfigError("where", where, "query" in fields ? `${accepted}: not a single connection` : accepted);
 }
 
 function isKnex(where: unknown): where is KnexLike {
@@ -177,6 +178,6 @@ function sourceOfFile(field: string, { filename, driver }: SqliteFile): FileSour
   if (checkText(field, filename, undefined, Number.POSITIVE_INFINITY) === ":memory:") {
     throw new LockConfigError(field, filename, "a file: other processes cannot see an in-memory database");
   }
-  const wanted: Driver | undefined = driver === undefined ? undefined : checkOneOf("driver", driver, drivers);
-  return fileSource(field, resolve(filename), loadDriver(wanted));
+  const checkedDriver: Driver | undefined = driver === undefined ? undefined : checkOneOf("driver", driver, drivers);
+  return fileSource(field, resolve(filename), loadDriver(checkedDriver));
 }

@@ -2,45 +2,45 @@ import type { Lock } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort } from "@dlock/core/adapter";
 
 /** How long to keep waiting for the database's reply after the lock is lost. */
-const longestSilence = 2_000;
+const replyGraceMs = 2_000;
 
 /**
  * Stops waiting for an unresponsive database shortly after the lock is lost. Until then waiting is safe, because no
  * other client can hold the lock.
  */
-export class AnswerWatch {
+export class ReplyTimeout {
   readonly #lock: Lock;
-  readonly #silence: Promise<never>;
+  readonly #timeout: Promise<never>;
   #reject: (reason: unknown) => void = () => {};
-  #stop: () => void = () => {};
+  #cancel: () => void = () => {};
 
   constructor(lock: Lock) {
     this.#lock = lock;
-    this.#silence = new Promise((_, reject) => {
+    this.#timeout = new Promise((_, reject) => {
       this.#reject = reject;
     });
     // Prevent an unhandled rejection if no caller is waiting at that moment.
-    this.#silence.catch(() => {});
+    this.#timeout.catch(() => {});
   }
 
   /** Starts waiting for a reply. `reason` creates the error for the case that it never arrives. */
-  isDue(reason: () => unknown): void {
-    this.#stop();
+  start(reason: () => unknown): void {
+    this.#cancel();
     const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
-    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + longestSilence));
-    this.#stop = () => {
+    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + replyGraceMs));
+    this.#cancel = () => {
       stopListening();
       timer.clear();
     };
   }
 
   /** Stops the timeout, because no reply is outstanding. */
-  came(): void {
-    this.#stop();
+  stop(): void {
+    this.#cancel();
   }
 
   /** Settles like the promise, unless the wait for a reply times out first. */
-  orSilence<Result>(promise: Promise<Result>): Promise<Result> {
-    return Promise.race([promise, this.#silence]);
+  race<Result>(promise: Promise<Result>): Promise<Result> {
+    return Promise.race([promise, this.#timeout]);
   }
 }

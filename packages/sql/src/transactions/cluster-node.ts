@@ -7,18 +7,18 @@ const clusters = new WeakMap<object, boolean>();
  * In a multi-primary cluster, resolves with an SQL condition that is true only on the transaction's node. Otherwise
  * resolves with `undefined`.
  */
-export async function clusterNode(trx: TransactionRunner): Promise<string | undefined> {
+export async function clusterNodeCondition(trx: TransactionRunner): Promise<string | undefined> {
   const { nodes } = trx.family;
   if (nodes === undefined) return undefined;
-  if (!clusters.has(trx.home)) {
-    const answers = [];
-    for (const sql of nodes.find) answers.push(...(await trx.rows(sql, [])));
+  if (!clusters.has(trx.databaseId)) {
+    const rows = [];
+    for (const sql of nodes.find) rows.push(...(await trx.rows(sql, [])));
     clusters.set(
-      trx.home,
-      answers.some(({ Value }) => !["0", "ON"].includes(String(Value))),
+      trx.databaseId,
+      rows.some(({ Value }) => !["0", "ON"].includes(String(Value))),
     );
   }
-  if (!clusters.get(trx.home)) return undefined;
+  if (!clusters.get(trx.databaseId)) return undefined;
   const [row] = await trx.rows(`SELECT ${nodes.name} AS node`, []);
   return `${nodes.name} = '${String(row?.["node"]).replaceAll("'", "''")}'`;
 }

@@ -7,21 +7,21 @@ import { type PrismaLike, prismaExecutor, serverErrorOf } from "./executors/pris
 import { keepsSavepoints } from "../families/mysql/open-check.js";
 import { codeOf, driverErrorOf } from "../families/transport/error-code.js";
 import { firstRow } from "../families/transport/first-row.js";
-import { nestedTransaction } from "./nesting.js";
+import { nestedTransactionError } from "./nesting.js";
 import type { TransactionAge } from "./transaction-age.js";
 
 /**
  * Matches the errors of databases that cannot run the probe and never roll back silently: Oracle before 23ai, and
  * MongoDB through Prisma.
  */
-const unknownQuestion = /ORA-00923|queryRaw/;
+const unsupportedProbe = /ORA-00923|queryRaw/;
 
 /**
  * One probe for all databases. On PostgreSQL it fails if an earlier statement in the transaction failed. On MariaDB it
  * fails if the server has ended the transaction. MySQL returns the extra column `is_mysql`. Other databases read the
  * vendor-specific parts as comments. PostgreSQL can be recognized by the name that it gives to the last column.
  */
-const question =
+const probeSql =
   "SELECT 1 /*M! + IF(@@in_transaction = 1, 0, (SELECT 1 UNION ALL SELECT 2)) */ AS committable /*!80000 , 1 AS is_mysql */, 0";
 const unnamedInPostgres = "?column?";
 /** MariaDB's error for a scalar subquery that returns two rows, which the probe provokes outside a transaction. */
@@ -46,32 +46,32 @@ export async function checkCommittable(trx: unknown, key: string, age?: Transact
   if (statements === undefined) return;
   let isNested: boolean;
   try {
-    const row = firstRow(await statements.run(question, [])) ?? {};
+    const row = firstRow(await statements.run(probeSql, [])) ?? {};
     isNested = unnamedInPostgres in row && (await age?.isOlder(statements)) === true;
     if (!isNested && (!("is_mysql" in row) || (await keepsSavepoints(statements)))) return;
   } catch (error) {
     const cause = driverErrorOf(serverErrorOf(error));
-    if (codeOf(cause) === tooManyRows) throw endedEarly(key);
-    if (unknownQuestion.test(messageOf(cause)) && !isExpired(error)) return;
-    throw rolledBack(key, cause);
+    if (codeOf(cause) === tooManyRows) throw endedEarlyError(key);
+    if (unsupportedProbe.test(messageOf(cause)) && !isPrismaTimeout(error)) return;
+    throw rolledBackError(key, cause);
   }
-  throw isNested ? nestedTransaction() : endedEarly(key);
+  throw isNested ? nestedTransactionError() : endedEarlyError(key);
 }
 
 /** Whether Prisma rolled the transaction back because it timed out. */
-export function isExpired(error: unknown): boolean {
+export function isPrismaTimeout(error: unknown): boolean {
   return codeOf(error) === prismaTimeout;
 }
 
 /** Creates the error for a transaction that was rolled back instead of committed. */
-export function rolledBack(key: string, cause?: unknown): LockBackendError {
-  const said = cause === undefined ? "" : ` (${messageOf(cause)})`;
-  const message = `the transaction under "${key}" was rolled back: a statement in it had failed${said}`;
+export function rolledBackError(key: string, cause?: unknown): LockBackendError {
+  const detail = cause === undefined ? "" : ` (${messageOf(cause)})`;
+  const message = `the transaction under "${key}" was rolled back: a statement in it had failed${detail}`;
   return new LockBackendError(message, { key, noEffect: true, cause });
 }
 
 /** Creates the error for a transaction that the server ended before its COMMIT. */
-export function endedEarly(key: string): LockBackendError {
+export function endedEarlyError(key: string): LockBackendError {
   const why =
     "after a deadlock or DDL that the task did not report. The task's later writes ran outside the transaction and were not rolled back";
   return new LockBackendError(`the transaction under "${key}" was ended by the server, ${why}`, { key });

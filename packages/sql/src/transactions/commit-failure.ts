@@ -2,9 +2,9 @@ import { LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import type { CommitProgress } from "./commit-hooks.js";
 import { serverErrorOf } from "./executors/prisma.js";
-import { serverFailure } from "../client/server-failure.js";
+import { toServerError } from "../client/server-failure.js";
 import { driverErrorOf } from "../families/transport/error-code.js";
-import { isExpired, rolledBack } from "./commit-check.js";
+import { isPrismaTimeout, rolledBackError } from "./commit-check.js";
 
 /**
  * Chooses the error for a failed COMMIT. If the driver's error proves that nothing was committed, as with a constraint
@@ -18,8 +18,8 @@ export function commitFailure(reason: unknown, key: string, state?: ReturnType<C
     return new LockBackendError(message, { key, cause: reason });
   }
   const error = driverErrorOf(serverErrorOf(reason));
-  if (isExpired(reason)) return rolledBack(key, error);
-  const { noEffect } = serverFailure(error, "the database") as Partial<LockBackendError>;
+  if (isPrismaTimeout(reason)) return rolledBackError(key, error);
+  const { noEffect } = toServerError(error, "the database") as Partial<LockBackendError>;
   const { code, fatal } = Object(error) as { readonly code?: unknown; readonly fatal?: unknown };
   // The mariadb driver also sets a SQLSTATE on a broken connection, which would look like a rejected COMMIT. Only
   // `fatal` tells them apart.

@@ -24,8 +24,8 @@ interface HookedTransaction {
 type Method = (...args: unknown[]) => unknown;
 
 /** Watches the COMMIT of a TypeORM, MikroORM or Sequelize transaction. The other libraries have no commit hooks. */
-export function watchCommit(given: unknown): CommitProgress {
-  const trx = Object(given) as HookedTransaction;
+export function watchCommit(value: unknown): CommitProgress {
+  const trx = Object(value) as HookedTransaction;
   if (trx.queryRunner?.broadcaster) return watchEvents(trx.queryRunner.broadcaster, "broadcast");
   if (typeof trx.getEventManager === "function") {
     // Forked entity managers can share an event manager, so ignore the events of other transactions.

@@ -38,12 +38,12 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait):
   const { source, locks } = trx;
   const settings = settingsOf({ table, schema });
   const location = locks?.location ?? new TableLocation(source, settings);
-  const lent = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
-  const provider = lent ?? openVersion({ ...settings, connector: new Connector(source), location });
+  const callerProvider = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
+  const provider = callerProvider ?? openVersion({ ...settings, connector: new Connector(source), location });
   const locate = async (deadline: number, key?: string) => {
     await provider.prepare(deadline);
-    if (key !== undefined) await provider.last(key, deadline);
+    if (key !== undefined) await provider.lastAcquisition(key, deadline);
     return location.schema;
   };
-  return { provider, locate, close: async () => (lent ? undefined : provider.close()) };
+  return { provider, locate, close: async () => (callerProvider ? undefined : provider.close()) };
 }

@@ -3,7 +3,7 @@ import { defaultBackendTimeout, delay, monotonicNow, onAbort, withDeadline } fro
 import { abortable } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-const longestIdle = 1_000;
+const intervalMs = 1_000;
 
 /**
  * Runs a statement periodically in a transaction that waits for a lock, because servers end transactions that stay idle
@@ -11,7 +11,7 @@ const longestIdle = 1_000;
  */
 export class Heartbeat {
   readonly #trx: TransactionRunner;
-  #next = monotonicNow() + longestIdle;
+  #nextAt = monotonicNow() + intervalMs;
 
   constructor(trx: TransactionRunner) {
     this.#trx = trx;
@@ -29,8 +29,8 @@ export class Heartbeat {
     waiting.catch(() => {});
     try {
       while (!done.signal.aborted) {
-        await delay(this.#next - monotonicNow(), { background: true, signal: done.signal });
-        if (monotonicNow() >= this.#next && !signal.aborted) await abortable(this.#beat(), signal);
+        await delay(this.#nextAt - monotonicNow(), { background: true, signal: done.signal });
+        if (monotonicNow() >= this.#nextAt && !signal.aborted) await abortable(this.#beat(), signal);
       }
       await waiting;
     } finally {
@@ -40,12 +40,12 @@ export class Heartbeat {
   }
 
   async #beat(): Promise<void> {
-    const silent = () => new LockBackendError("the transaction did not answer in time");
+    const timeoutError = () => new LockBackendError("the transaction did not answer in time");
     const deadline = monotonicNow() + defaultBackendTimeout;
     const { heartbeat } = this.#trx.family;
     if (heartbeat !== undefined) {
-      await withDeadline(() => this.#trx.count(heartbeat), deadline, silent, { background: true });
+      await withDeadline(() => this.#trx.count(heartbeat), deadline, timeoutError, { background: true });
     }
-    this.#next = monotonicNow() + longestIdle;
+    this.#nextAt = monotonicNow() + intervalMs;
   }
 }

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { endedEarly, rolledBack } from "./commit-check.js";
+import { endedEarlyError, rolledBackError } from "./commit-check.js";
 import { serverFamilyOf } from "../client/families.js";
 import type { ApplicationTransaction } from "./executors/knex.js";
 import { TransactionRunner } from "./transaction-runner.js";
@@ -11,7 +11,7 @@ interface OpenTransaction extends ApplicationTransaction {
   rollback(): Promise<unknown>;
 }
 
-interface Begins {
+interface KnexInstance {
   transaction(scope: undefined, config: object): Promise<OpenTransaction>;
 }
 
@@ -19,14 +19,14 @@ interface Begins {
  * Runs `scope` in a knex transaction with the semantics of other libraries: it rolls back if `scope` rejects, and
  * resolves only when the server has confirmed the COMMIT.
  */
-export async function inKnex(
+export async function runInKnexTransaction(
   knex: unknown,
   scope: (trx: never) => Promise<void>,
   config: object | undefined,
   key: string,
 ): Promise<void> {
   // Without a callback, knex resolves with the transaction object.
-  const trx = await (knex as Begins).transaction(undefined, { ...config });
+  const trx = await (knex as KnexInstance).transaction(undefined, { ...config });
   try {
     await scope(trx as never);
   } catch (error) {
@@ -39,8 +39,8 @@ export async function inKnex(
 }
 
 /** The equivalent of `checkCommittable` for a transaction from `runInKnexTransaction`. */
-export async function checkKnex(given: unknown, key: string): Promise<void> {
-  const trx = given as OpenTransaction;
+export async function checkKnexCommittable(value: unknown, key: string): Promise<void> {
+  const trx = value as OpenTransaction;
   if (trx.isCompleted()) {
     const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
     const message =
@@ -50,9 +50,9 @@ export async function checkKnex(given: unknown, key: string): Promise<void> {
   // Skip the check if the server never ends a transaction on its own, or if dlock does not know the driver.
   if (serverFamilyOf(trx.client.driverName)?.transactions.isOpen === undefined) return;
   const isOpen = await new TransactionRunner(trx).isOpen().catch((error: unknown) => {
-    throw rolledBack(key, error);
+    throw rolledBackError(key, error);
   });
-  if (!isOpen) throw endedEarly(key);
+  if (!isOpen) throw endedEarlyError(key);
 }
 
 /** Resolves only when the server has confirmed the COMMIT. knex's own `commit` also resolves on a dead connection. */
@@ -60,7 +60,7 @@ async function commit(trx: OpenTransaction, key: string): Promise<void> {
   const [ended, outcome] = await Promise.allSettled([trx.commit(), trx.executionPromise]);
   if (outcome.status === "rejected") throw outcome.reason;
   // If a statement in the transaction failed, PostgreSQL replies to COMMIT with the tag ROLLBACK and no error.
-  if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") throw rolledBack(key);
+  if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") throw rolledBackError(key);
 }
 
 /** Returns the command tag of a PostgreSQL reply. */

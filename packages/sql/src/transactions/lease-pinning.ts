@@ -3,10 +3,10 @@ import { hostname } from "node:os";
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import { delay, type LeaseClaim } from "@dlock/core/adapter";
 import { inTransaction } from "../families/contract/statements/queue.js";
-import { clusterNode } from "./cluster-node.js";
+import { clusterNodeCondition } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
-import { isOver, pauses, type TransactionWait } from "./lock-attempts.js";
-import { type OwnPin, pinTtl, tooLate, waited } from "./own-pin.js";
+import { mustStop, createBackoff, type TransactionWait } from "./lock-attempts.js";
+import { type TransactionPin, pinTtlMs, staleSnapshotError, rowWaitPrefix } from "./own-pin.js";
 import { isRolledBack } from "./rollback-watch.js";
 import { RowWait } from "./row-wait.js";
 import type { TransactionRunner } from "./transaction-runner.js";
@@ -15,7 +15,7 @@ import type { TransactionRunner } from "./transaction-runner.js";
  * The lease ttl in a multi-primary cluster. Other nodes cannot see the row lock, so until the COMMIT only the lease
  * tells them that the lock is held.
  */
-const clusterTtl = 10_000;
+const clusterTtlMs = 10_000;
 
 /**
  * Acquires a lock for a transaction in two steps. First a companion connection acquires an ordinary lease. Then the
@@ -29,30 +29,30 @@ export class LeasePinning {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
   readonly #leases: CompanionLeases;
-  readonly #ownPin: OwnPin;
+  readonly #pin: TransactionPin;
   readonly #id: string = randomUUID();
   readonly #claim: LeaseClaim;
   readonly #rowWait: RowWait;
-  readonly #pause = pauses();
+  readonly #backoff = createBackoff();
   /**
    * The latest attempt. Its result tells whether the transaction got the lock by pinning this claim's lease or in
    * another way.
    */
   #attempt: Promise<"pinned" | "without lease" | undefined> = Promise.resolve(undefined);
-  #hasLookedAtPin = false;
-  #hasRights = false;
+  #hasCheckedPin = false;
+  #hasPermissions = false;
   /** In a multi-primary cluster, an SQL condition that is true only on the transaction's node. */
-  #here: string | undefined;
+  #nodeCondition: string | undefined;
   /** The row's version at the last check, if another transaction had the row locked then. */
   #lockedVersion: string | undefined;
 
-  constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases, ownPin: OwnPin) {
+  constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases, pin: TransactionPin) {
     this.#trx = trx;
     this.#wait = wait;
     this.#leases = leases;
-    this.#ownPin = ownPin;
+    this.#pin = pin;
     const owner = `${hostname()}:${process.pid} ${inTransaction}`;
-    const request = { key: wait.key, id: this.#id, owner, ttl: pinTtl, limit: 1, join: true };
+    const request = { key: wait.key, id: this.#id, owner, ttl: pinTtlMs, limit: 1, join: true };
     this.#claim = leases.provider.claimOutsideQueue({ ...request, mode: "exclusive" });
     this.#rowWait = new RowWait(trx, wait);
   }
@@ -66,7 +66,7 @@ export class LeasePinning {
   /** Resolves when another attempt may succeed, or when the signal aborts. */
   async waitTurn(signal: Signal): Promise<void> {
     if (this.#isPinnedByOther) return;
-    await Promise.race([this.#claim.waitTurn?.(signal) ?? this.#pause(signal), this.#ownPin.next(signal)]);
+    await Promise.race([this.#claim.waitTurn?.(signal) ?? this.#backoff(signal), this.#pin.nextPin(signal)]);
   }
 
   /** Releases the claim once the transaction no longer needs it. */
@@ -75,32 +75,35 @@ export class LeasePinning {
     const { ended } = this.#trx;
     // A commit releases the lease. A rollback restores it, and it would block other claims until it expires.
     if (isPinned) await ended?.catch(() => {});
-    const isTold = !isPinned || ended !== undefined;
-    if (isTold || (await isRolledBack(this.#leases.provider, this.#wait.key, this.#id, this.#ttl, this.#here))) {
+    const isOutcomeKnown = !isPinned || ended !== undefined;
+    if (
+      isOutcomeKnown ||
+      (await isRolledBack(this.#leases.provider, this.#wait.key, this.#id, this.#ttl, this.#nodeCondition))
+    ) {
       // If the release fails, the lease simply expires.
       await this.#claim.release().catch(() => {});
     }
   }
 
   get #ttl(): number {
-    return this.#here === undefined ? pinTtl : clusterTtl;
+    return this.#nodeCondition === undefined ? pinTtlMs : clusterTtlMs;
   }
 
   get #isPinnedByOther(): boolean {
-    return this.#ownPin.isNewTo(this.#id);
+    return this.#pin.isChangedByOtherCall(this.#id);
   }
 
   async #try(deadline: number): Promise<"pinned" | "without lease" | undefined> {
-    const ownPin = this.#ownPin;
+    const pin = this.#pin;
     // Evaluate this on every attempt, because an earlier check of the pin may have failed.
-    const mayHold = !this.#hasLookedAtPin || (ownPin.claim !== undefined && ownPin.claim !== this.#id);
-    if (mayHold && (await ownPin.holds(deadline))) return "without lease";
-    this.#hasLookedAtPin = true;
+    const mayHold = !this.#hasCheckedPin || (pin.claim !== undefined && pin.claim !== this.#id);
+    if (mayHold && (await pin.isHeld(deadline))) return "without lease";
+    this.#hasCheckedPin = true;
     const schema = await this.#leases.locate(deadline);
     const token = await this.#takeLease(deadline);
     if (token !== undefined) return (await this.#pinLease(token, schema, deadline)) ? "pinned" : undefined;
     const holds = this.#isPinnedByOther
-      ? await ownPin.holds(deadline)
+      ? await pin.isHeld(deadline)
       : this.#rowWait.isDue && (await this.#isRowLocked(deadline)) && (await this.#waitForRow(schema));
     return holds ? "without lease" : undefined;
   }
@@ -110,60 +113,62 @@ export class LeasePinning {
    * the lock.
    */
   #takeLease(deadline: number): Promise<FencingToken | undefined> {
-    const answer = this.#claim.tryAcquire(deadline);
-    const over = new AbortController();
-    const elsewhere = async () => {
-      while (!this.#isPinnedByOther && !over.signal.aborted) await this.#ownPin.next(over.signal);
+    const reply = this.#claim.tryAcquire(deadline);
+    const done = new AbortController();
+    const untilPinnedByOther = async () => {
+      while (!this.#isPinnedByOther && !done.signal.aborted) await this.#pin.nextPin(done.signal);
       return undefined;
     };
     // The reply may go unobserved. That is safe, because releasing the claim undoes whatever it acquired.
-    answer.catch(() => {});
-    return Promise.race([answer, elsewhere()]).finally(() => over.abort());
+    reply.catch(() => {});
+    return Promise.race([reply, untilPinnedByOther()]).finally(() => done.abort());
   }
 
   /** Pins the lease. If the lease expired first, acquires it again and retries for as long as it is free. */
   async #pinLease(token: FencingToken, schema: string, deadline: number): Promise<boolean> {
-    if (isOver(this.#wait, deadline)) return false;
+    if (mustStop(this.#wait, deadline)) return false;
     const pinning = this.#pinOnce(schema, deadline);
-    const isPinned = await (this.#trx.family.soleWriter === undefined ? this.#keptAlive(pinning, deadline) : pinning);
+    const isPinned = await (this.#trx.family.soleWriter === undefined
+      ? this.#renewWhilePinning(pinning, deadline)
+      : pinning);
     if (isPinned) return true;
-    if (isOver(this.#wait, deadline)) return false;
-    this.#ownPin.claim = undefined;
+    if (mustStop(this.#wait, deadline)) return false;
+    this.#pin.claim = undefined;
     const next = await this.#claim.tryAcquire(deadline);
     // The lease had not expired, yet the transaction could not see it, so its snapshot must be too old.
-    if (next === token) throw tooLate(this.#wait.key);
+    if (next === token) throw staleSnapshotError(this.#wait.key);
     return next !== undefined && this.#pinLease(next, schema, deadline);
   }
 
   async #pinOnce(schema: string, deadline: number): Promise<boolean> {
-    this.#here = await clusterNode(this.#trx);
-    if (this.#here !== undefined) await this.#claim.renew(clusterTtl);
-    if (isOver(this.#wait, deadline)) return false;
+    this.#nodeCondition = await clusterNodeCondition(this.#trx);
+    if (this.#nodeCondition !== undefined) await this.#claim.renew(clusterTtlMs);
+    if (mustStop(this.#wait, deadline)) return false;
     // Record the pin before sending it. If the reply is late, the next call must not make the transaction wait for
     // itself.
-    this.#ownPin.claim = this.#id;
+    this.#pin.claim = this.#id;
     // Check permissions only after the lease is acquired: above READ COMMITTED, the first statement fixes the snapshot.
-    if (!this.#hasRights) await this.#trx.checkRights(schema, this.#wait.table, this.#wait.key);
-    this.#hasRights = true;
-    return this.#ownPin.pin(schema, this.#id);
+    if (!this.#hasPermissions) await this.#trx.checkPermissions(schema, this.#wait.table, this.#wait.key);
+    this.#hasPermissions = true;
+    return this.#pin.pin(schema, this.#id);
   }
 
   /**
    * Renews the lease until the transaction has pinned it or the wait is over. The transaction's connection may be busy
    * for longer than the ttl, and the UPDATE would then lock the next holder's row.
    */
-  #keptAlive(pinning: Promise<boolean>, deadline: number): Promise<boolean> {
-    const over = new AbortController();
+  #renewWhilePinning(pinning: Promise<boolean>, deadline: number): Promise<boolean> {
+    const done = new AbortController();
     const renew = async () => {
-      while (!isOver(this.#wait, deadline)) {
-        await delay(pinTtl / 4, { background: true, signal: over.signal });
-        if (over.signal.aborted) return;
+      while (!mustStop(this.#wait, deadline)) {
+        await delay(pinTtlMs / 4, { background: true, signal: done.signal });
+        if (done.signal.aborted) return;
         // Ignore a failure, because the next renewal may succeed. If none does, the lease just expires.
         await this.#claim.renew(this.#ttl).catch(() => {});
       }
     };
     void renew();
-    return pinning.finally(() => over.abort());
+    return pinning.finally(() => done.abort());
   }
 
   /**
@@ -173,32 +178,32 @@ export class LeasePinning {
   async #isRowLocked(deadline: number): Promise<boolean> {
     const { provider } = this.#leases;
     const { key } = this.#wait;
-    const before = this.#lockedVersion;
+    const previousVersion = this.#lockedVersion;
     this.#lockedVersion = undefined;
     if ((await provider.inspect(key)).holders.length > 0) return false;
-    if ((await provider.last(key, deadline, "1 = 1")) === undefined) {
-      this.#lockedVersion = (await provider.last(key, deadline))?.version;
+    if ((await provider.lastAcquisition(key, deadline, "1 = 1")) === undefined) {
+      this.#lockedVersion = (await provider.lastAcquisition(key, deadline))?.version;
     }
-    return before !== undefined && this.#lockedVersion === before && !isOver(this.#wait, deadline);
+    return previousVersion !== undefined && this.#lockedVersion === previousVersion && !mustStop(this.#wait, deadline);
   }
 
   async #waitForRow(schema: string): Promise<boolean> {
     const { family } = this.#trx;
     const { key, table } = this.#wait;
-    this.#ownPin.claim = waited + this.#id;
+    this.#pin.claim = rowWaitPrefix + this.#id;
     const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
 WHERE ${family.quote("key")} = ? AND ${family.rowWait?.hasEnded}`;
-    const count = await this.#rowWait.run(sql, [waited + this.#id, family.stored(key)]);
+    const count = await this.#rowWait.run(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
     if (count === 1) return true;
-    this.#ownPin.claim = undefined;
+    this.#pin.claim = undefined;
     // Another claim got the lease first. InnoDB keeps the row locked anyway, so that holder cannot renew until this
     // transaction rolls back.
-    if (count === 0) throw overtaken(key);
+    if (count === 0) throw overtakenError(key);
     return false;
   }
 }
 
-function overtaken(key: string): LockBackendError {
+function overtakenError(key: string): LockBackendError {
   const message = `another client acquired "${key}" while this transaction waited for its row. Roll the transaction back and retry it`;
   return new LockBackendError(message, { key });
 }

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields } from "@dlock/core/adapter";
-import { inKnex } from "./knex-transaction.js";
-import { nestedTransaction } from "./nesting.js";
+import { runInKnexTransaction } from "./knex-transaction.js";
+import { nestedTransactionError } from "./nesting.js";
 import { beginOnMysql, beginOnPg, type MysqlTransactionPool, type PgTransactionPool } from "./pool-transaction.js";
 import type { Begin } from "./scoped-transaction.js";
 import { transactionMode } from "./transaction-mode.js";
@@ -44,52 +44,56 @@ interface PostgresJs {
  * Detects the library from the object's methods. Throws `LockConfigError` for an open transaction, an unknown object,
  * or options that would be ignored.
  */
-export function libraryOf(given: unknown, options: object | undefined, key: string): Library {
-  if (options === undefined || typeof options === "object") return recognize(given, options, key);
+export function libraryOf(candidate: unknown, options: object | undefined, key: string): Library {
+  if (options === undefined || typeof options === "object") return recognize(candidate, options, key);
   // In plain JavaScript, a wrapper may take options that are not an object, such as TypeORM's "SERIALIZABLE". Those
   // cannot be proxied, so only its parameter count shows whether it reads them.
-  const wrapper = given as TransactionWrapper;
-  if (recognize(given, undefined, key).kind === "wrapper" && wrapper.transaction.length >= 2) {
+  const wrapper = candidate as TransactionWrapper;
+  if (recognize(candidate, undefined, key).kind === "wrapper" && wrapper.transaction.length >= 2) {
     return { kind: "wrapper", begin: (scope) => wrapper.transaction(scope, options) };
   }
   throw new LockConfigError("transaction", options, 'an object such as { isolationLevel: "serializable" }');
 }
 
-function recognize(given: unknown, options: object | undefined, key: string): Library {
-  const database = Object(given) as Readonly<Record<string, unknown>>;
+function recognize(candidate: unknown, options: object | undefined, key: string): Library {
+  const database = Object(candidate) as Readonly<Record<string, unknown>>;
   const has = (...methods: readonly string[]): boolean => methods.every((name) => typeof database[name] === "function");
-  const isKnex = typeof given === "function" && has("transaction");
+  const isKnex = typeof candidate === "function" && has("transaction");
   if (isKnex && database["isTransaction"]) {
     throw new LockConfigError("knex", "a transaction", "the knex it belongs to: a savepoint commits nothing");
   }
   if (isKnex) {
     if (options !== undefined) checkFields("transaction", options, ["isolationLevel", "readOnly"]);
-    return { kind: "knex", begin: (scope) => inKnex(given, scope, options, key) };
+    return { kind: "knex", begin: (scope) => runInKnexTransaction(candidate, scope, options, key) };
   }
   // Test for MikroORM first, because its entity manager has `rollback` even outside a transaction.
-  if (has("transactional", "isInTransaction")) return library(beginOnMikroOrm(given as MikroOrmManager, options));
-  if (database["isTransaction"] || has("rollback") || has("savepoint", "unsafe")) throw nestedTransaction();
-  if (has("transaction")) return byTransactionMethod(given, has, options);
+  if (has("transactional", "isInTransaction")) return library(beginOnMikroOrm(candidate as MikroOrmManager, options));
+  if (database["isTransaction"] || has("rollback") || has("savepoint", "unsafe")) throw nestedTransactionError();
+  if (has("transaction")) return byTransactionMethod(candidate, has, options);
   if (has("$transaction", "$connect")) {
     checkFields("transaction", options ?? {}, ["isolationLevel", "maxWait", "timeout"]);
-    return library((scope) => (given as PrismaClient).$transaction(scope, options));
+    return library((scope) => (candidate as PrismaClient).$transaction(scope, options));
   }
-  if (has("$queryRawUnsafe")) throw nestedTransaction();
+  if (has("$queryRawUnsafe")) throw nestedTransactionError();
   if (has("begin", "unsafe")) {
     const mode = transactionMode(options);
     // postgres.js strips the commas from the mode, which is fine because PostgreSQL does not need them.
-    return library((scope) => (given as PostgresJs).begin(mode, scope));
+    return library((scope) => (candidate as PostgresJs).begin(mode, scope));
   }
   if (has("connect") && "totalCount" in database) {
-    return library(beginOnPg(given as PgTransactionPool, transactionMode(options)));
+    return library(beginOnPg(candidate as PgTransactionPool, transactionMode(options)));
   }
   // Exclude callback pools: in mysql2 they have `promise`, and in mariadb their `getConnection` takes a parameter.
-  if (has("getConnection", "query") && !has("promise") && (given as MysqlTransactionPool).getConnection.length === 0) {
-    return library(beginOnMysql(given as MysqlTransactionPool, transactionMode(options)));
+  if (
+    has("getConnection", "query") &&
+    !has("promise") &&
+    (candidate as MysqlTransactionPool).getConnection.length === 0
+  ) {
+    return library(beginOnMysql(candidate as MysqlTransactionPool, transactionMode(options)));
   }
   const accepted =
     "knex, Kysely, Drizzle, Prisma, TypeORM, Sequelize, orm.em of MikroORM, postgres.js, a pool of pg, mysql2/promise or mariadb (not a single connection, and not with callbacks), or { transaction: (scope, options) => … }";
-  throw new LockConfigError("database", given, accepted);
+  throw new LockConfigError("database", candidate, accepted);
 }
 
 function byTransactionMethod(
@@ -132,7 +136,7 @@ function beginOnTypeorm(source: OptionsFirst, options: { readonly isolationLevel
 
 function beginOnMikroOrm(em: MikroOrmManager, options: { readonly propagation?: string } = {}): Begin<unknown> {
   return (scope) => {
-    if (em.isInTransaction() && options.propagation !== "requires_new") throw nestedTransaction();
+    if (em.isInTransaction() && options.propagation !== "requires_new") throw nestedTransactionError();
     // Without `clear`, the identity map would give the task stale entities from before the lock was acquired.
     return em.transactional(scope, { clear: true, ...options });
   };

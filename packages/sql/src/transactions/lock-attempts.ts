@@ -17,20 +17,20 @@ export interface TransactionWait {
   /** In milliseconds. 0 means a single attempt. */
   readonly waitTimeout: number;
   /** When the wait times out. It is infinite for a single attempt, which only the attempt timeout limits. */
-  readonly end: number;
+  readonly deadline: number;
   readonly signal: Signal | undefined;
 }
 
 /** Limits one attempt, and also how long a failing database is retried, as in core. */
-const attemptTimeout = defaultBackendTimeout;
+const attemptTimeoutMs = defaultBackendTimeout;
 /**
  * If the database was failing for this long when the wait ended, report that error: `LockTimeoutError` would wrongly
  * claim that the lock was held.
  */
-const longestSilence = 1_000;
+const outageThresholdMs = 1_000;
 /** Extra time for the reply to a statement that was sent before the deadline, because it may have acquired the lock. */
-const lateAnswer = 1_000;
-const longestPause = 100;
+const replyGraceMs = 1_000;
+const maxDelayMs = 100;
 
 /**
  * Calls `attempt` until it resolves with true. `attempt` must send nothing after its deadline. Between attempts it
@@ -38,43 +38,45 @@ const longestPause = 100;
  *
  * Rejects with `LockTimeoutError` when the wait times out, and with the signal's reason when it aborts.
  */
-export async function tryUntilTaken(
-  { key, waitTimeout, end, signal }: TransactionWait,
+export async function retryUntilAcquired(
+  { key, waitTimeout, deadline: waitDeadline, signal }: TransactionWait,
   attempt: (deadline: number) => Promise<boolean>,
   turn: (signal: Signal) => Promise<void>,
 ): Promise<void> {
-  const isLate = () => monotonicNow() >= end;
-  const over = new AbortController();
-  const stop = signal && onAbort(signal, () => over.abort());
-  if (Number.isFinite(end)) {
-    void delay(end - monotonicNow(), { background: true, signal: over.signal }).then(() => over.abort());
+  const isLate = () => monotonicNow() >= waitDeadline;
+  const done = new AbortController();
+  const stop = signal && onAbort(signal, () => done.abort());
+  if (Number.isFinite(waitDeadline)) {
+    void delay(waitDeadline - monotonicNow(), { background: true, signal: done.signal }).then(() => done.abort());
   }
   try {
-    for (let failing: number | undefined; ;) {
+    for (let failingSince: number | undefined; ;) {
       if (signal?.aborted) throw signal.reason;
       let since = monotonicNow();
-      const deadline = Math.min(end, since + attemptTimeout);
+      const deadline = Math.min(waitDeadline, since + attemptTimeoutMs);
       try {
-        const answer = () => abortable(attempt(deadline), signal);
-        if (await withDeadline(answer, deadline + lateAnswer, () => unanswered(key), { background: false })) return;
+        const runAttempt = () => abortable(attempt(deadline), signal);
+        const timeoutError = () => noReplyError(key);
+        if (await withDeadline(runAttempt, deadline + replyGraceMs, timeoutError, { background: false })) return;
         if (signal?.aborted) throw signal.reason;
         if (waitTimeout === 0 || isLate()) throw new LockTimeoutError(key, waitTimeout);
-        failing = undefined;
+        failingSince = undefined;
         since = monotonicNow();
-        await turn(over.signal);
+        await turn(done.signal);
       } catch (error) {
         if (!isRetryable(error) || waitTimeout === 0) throw error;
         if (isLate()) {
-          throw end - (failing ?? since) < longestSilence ? new LockTimeoutError(key, waitTimeout, error) : error;
+          const isBriefFailure = waitDeadline - (failingSince ?? since) < outageThresholdMs;
+          throw isBriefFailure ? new LockTimeoutError(key, waitTimeout, error) : error;
         }
-        failing ??= since;
-        if (monotonicNow() - failing >= attemptTimeout) throw error;
-        await delay(backoff(3), { background: false, signal: over.signal });
+        failingSince ??= since;
+        if (monotonicNow() - failingSince >= attemptTimeoutMs) throw error;
+        await delay(backoff(3), { background: false, signal: done.signal });
       }
     }
   } finally {
     stop?.();
-    over.abort();
+    done.abort();
   }
 }
 
@@ -90,20 +92,20 @@ export function abortable<Value>(promise: Promise<Value>, signal: Signal | undef
  * Whether the call was aborted or timed out. Nothing may be sent after that, because the connection may already be in
  * another transaction.
  */
-export function isOver({ signal }: TransactionWait, deadline: number): boolean {
+export function mustStop({ signal }: TransactionWait, deadline: number): boolean {
   return signal?.aborted === true || monotonicNow() >= deadline;
 }
 
 /** Creates the error for a database that did not reply in time. */
-export function unanswered(key: string): LockBackendError {
+export function noReplyError(key: string): LockBackendError {
   return new LockBackendError(`the database did not reply to the request for "${key}"`, { key, retryable: true });
 }
 
 /** Returns a `turn` function for `retryUntilAcquired` that waits with exponential backoff. */
-export function pauses(): (signal: Signal) => Promise<void> {
+export function createBackoff(): (signal: Signal) => Promise<void> {
   let turns = 0;
   return (signal) => {
-    const delayMs = backoff(turns, longestPause);
+    const delayMs = backoff(turns, maxDelayMs);
     turns += 1;
     return delay(delayMs, { background: false, signal });
   };

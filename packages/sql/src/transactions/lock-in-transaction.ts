@@ -4,7 +4,7 @@ import { defaultTable } from "../config/options.js";
 import { type Strategy } from "../families/contract/strategy.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
-import { partsOf } from "../lock/sql-provider.js";
+import { serverProviderOf } from "../lock/sql-provider.js";
 import { checkTable } from "../families/tables/table-name.js";
 import type { TransactionWait } from "./lock-attempts.js";
 import { type ApplicationTransaction, noOpenTransactionError } from "./executors/knex.js";
@@ -44,8 +44,12 @@ export interface TransactionLockOptions {
   readonly schema?: string | undefined;
 }
 
-type Take = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
-const takes: Readonly<Record<Strategy, Take>> = { version: lockLease, "for-update": lockRow, advisory: lockAdvisory };
+type Acquire = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
+const acquireByStrategy: Readonly<Record<Strategy, Acquire>> = {
+  version: lockLease,
+  "for-update": lockRow,
+  advisory: lockAdvisory,
+};
 
 /** The keys that each transaction has locked, for the message of a deadlock error. */
 const lockedKeys = new WeakMap<object, Set<string>>();
@@ -75,28 +79,28 @@ export async function lockInTransaction(
   options: TransactionLockOptions = {},
 ): Promise<void> {
   checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema"]);
-  const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...named } = options;
-  const parts = locks === undefined ? undefined : partsOf(locks);
+  const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...tableOptions } = options;
+  const parts = locks === undefined ? undefined : serverProviderOf(locks);
   // The provider already determines the strategy, table and schema.
-  if (parts !== undefined) checkFields("options beside locks", named, []);
-  const { strategy = "version", table = defaultTable, schema } = parts?.settings ?? named;
+  if (parts !== undefined) checkFields("options beside locks", tableOptions, []);
+  const { strategy = "version", table = defaultTable, schema } = parts?.settings ?? tableOptions;
   // A transaction may have begun since the executor was last used.
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
   checkOneOf("strategy", strategy, runner.family.strategies);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(key));
-  const end = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
+  const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const locked = lockedKeys.get(runner.outermost) ?? new Set();
   lockedKeys.set(runner.outermost, locked);
-  const wait = { key, table: checkTable(table), schema, waitTimeout, end, signal };
-  const take = (until: Signal | undefined) => takes[strategy](runner, { ...wait, signal: until });
+  const wait = { key, table: checkTable(table), schema, waitTimeout, deadline, signal };
+  const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
   const { pool } = runner;
   try {
     if (pool === undefined || waitTimeout === 0) await take(signal);
     else await whileWaiting(pool, { key, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
   } catch (error) {
-    throw runner.isDeadlocked ? deadlock(key, [...locked], error) : error;
+    throw runner.isDeadlocked ? deadlockError(key, [...locked], error) : error;
   }
   locked.add(key);
   // If the transaction has ended in the meantime, the lock is already free again.
@@ -116,8 +120,8 @@ async function holdersOf(
 }
 
 /** Creates the error for a transaction that the server rolled back to break a deadlock. */
-function deadlock(key: string, locked: readonly string[], cause: unknown): LockBackendError {
-  const has = locked.length === 0 ? "" : ` has ${locked.map((one) => `"${one}"`).join(", ")} and`;
-  const message = `a deadlock: this transaction${has} waited for "${key}", whose holder waited for this transaction; the server has rolled this transaction back. Retry it, and acquire locks in the same order everywhere`;
+function deadlockError(key: string, locked: readonly string[], cause: unknown): LockBackendError {
+  const heldKeys = locked.length === 0 ? "" : ` has ${locked.map((lockedKey) => `"${lockedKey}"`).join(", ")} and`;
+  const message = `a deadlock: this transaction${heldKeys} waited for "${key}", whose holder waited for this transaction; the server has rolled this transaction back. Retry it, and acquire locks in the same order everywhere`;
   return new LockBackendError(message, { key, noEffect: true, cause });
 }

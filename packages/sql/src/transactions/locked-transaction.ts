@@ -1,7 +1,7 @@
 import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
-import { AnswerWatch } from "./answer-watch.js";
+import { ReplyTimeout } from "./answer-watch.js";
 import { checkCommittable } from "./commit-check.js";
-import { checkKnex } from "./knex-transaction.js";
+import { checkKnexCommittable } from "./knex-transaction.js";
 import { libraryOf } from "./library-transaction.js";
 import { workInScope } from "./scoped-transaction.js";
 import { TransactionAge } from "./transaction-age.js";
@@ -93,36 +93,36 @@ export async function lockedTransaction<Result>(
   key: string,
   ...rest: [LockedTask<never, Result>] | [LockedTransactionOptions | undefined, LockedTask<never, Result>]
 ): Promise<Result> {
-  const [given, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
-  const { margin, transaction, ...options } = given;
+  const [allOptions, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
+  const { margin, transaction, ...options } = allOptions;
   const { kind, begin } = libraryOf(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   const age = kind === "wrapper" ? new TransactionAge() : undefined;
   return locks.withLock(key, options, async (lock) => {
-    const answer = new AnswerWatch(lock);
-    const lost = (why: string) => () => new LockLostError(key, `was lost ${why}`);
-    const work = async (trx: unknown, isOver: () => void) => {
+    const replyTimeout = new ReplyTimeout(lock);
+    const lostError = (detail: string) => () => new LockLostError(key, `was lost ${detail}`);
+    const work = async (trx: unknown, onTaskDone: () => void) => {
       // Some transaction functions retry the work, so the previous run may have left the timeout armed.
-      answer.came();
+      replyTimeout.stop();
       // The lock may have been lost while the transaction waited for a connection.
       lock.throwIfLost();
       let result: Result;
       try {
         result = await task(trx as never, lock);
-        answer.isDue(lost("before its COMMIT: nothing was committed"));
+        replyTimeout.start(lostError("before its COMMIT: nothing was committed"));
         await flush(trx);
       } catch (error) {
-        answer.isDue(() => error);
+        replyTimeout.start(() => error);
         throw error;
       }
-      isOver();
-      await (kind === "knex" ? checkKnex(trx, key) : checkCommittable(trx, key, age));
+      onTaskDone();
+      await (kind === "knex" ? checkKnexCommittable(trx, key) : checkCommittable(trx, key, age));
       lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
-      answer.isDue(lost("during a COMMIT that got no reply: whether it took effect is not known"));
+      replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
     };
     await age?.beforeBegin();
-    return answer.orSilence(workInScope(begin, work, key)).finally(() => answer.came());
+    return replyTimeout.race(workInScope(begin, work, key)).finally(() => replyTimeout.stop());
   });
 }
 

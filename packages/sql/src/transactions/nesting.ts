@@ -34,8 +34,8 @@ interface KnownTransaction {
  * Reads the nesting state from the library's own transaction object. This works on every server and through any
  * wrapper.
  */
-export function nestingOf(given: unknown): Nesting {
-  const trx = Object(given) as KnownTransaction;
+export function nestingOf(value: unknown): Nesting {
+  const trx = Object(value) as KnownTransaction;
   const { queryRunner, [prismaScope]: scope } = trx;
   if (scope !== undefined) {
     const depth = (): number => scope.scopeState?.stack?.length ?? 0;
@@ -48,14 +48,14 @@ export function nestingOf(given: unknown): Nesting {
   if (trx.sequelize && trx.afterCommit) return { isSavepoint: Boolean(trx.parent), isOpen: () => !trx.finished };
   if (typeof trx.getTransactionContext === "function") return nestingOf(trx.getTransactionContext());
   if (trx.executionPromise !== undefined) {
-    const knex = given as ApplicationTransaction;
+    const knex = value as ApplicationTransaction;
     return { isSavepoint: outermostOf(knex).transaction !== knex.client, isOpen: () => !knex.isCompleted() };
   }
   return { isSavepoint: (trx.nestedIndex ?? 0) > 0, isOpen: () => false };
 }
 
 /** Creates the error for a transaction that is nested inside another one. */
-export function nestedTransaction(): LockConfigError {
+export function nestedTransactionError(): LockConfigError {
   const accepted = "the database or pool that the transaction belongs to";
   const message =
     "lockedTransaction cannot run inside an open transaction: a savepoint commits nothing, so the lock would be released before the COMMIT. Call lockedTransaction outside the transaction, or lockInTransaction inside it.";

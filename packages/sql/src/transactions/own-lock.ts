@@ -3,14 +3,14 @@ import { monotonicNow } from "@dlock/core/adapter";
 import type { OwnLock } from "../families/contract/statements/own-lock.js";
 import { isReaderGroup } from "../lock/leases/holder-group.js";
 import { corruptRow } from "../families/tables/corrupt-row.js";
-import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
+import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
  * The length of the first wait on the server. It starts short and doubles, because an aborted call leaves its current
  * wait running.
  */
-const firstWait = 200;
+const firstWaitMs = 200;
 
 /**
  * Acquires a lock directly on the transaction's connection, and also waits there, because the application may have no
@@ -20,7 +20,7 @@ const firstWait = 200;
  * the server cannot wait on behalf of the transaction, or if readers hold the lock and need to be told that a writer is
  * waiting.
  */
-export async function takeOwnLock(
+export async function tryLockDirectly(
   trx: TransactionRunner,
   wait: TransactionWait,
   find: (deadline: number) => Promise<OwnLock | undefined>,
@@ -28,29 +28,29 @@ export async function takeOwnLock(
   const { key, table, waitTimeout, signal } = wait;
   let lock: OwnLock | undefined;
   let isPossible = true;
-  let enough = firstWait;
+  let waitSliceMs = firstWaitMs;
   const attempt = async (deadline: number) => {
     lock ??= await find(deadline);
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
     const { take, names, prepare, wait: waiting } = lock;
     // Send nothing after an abort, because the connection may already be in another transaction.
-    const isTaken = async () => !signal?.aborted && (await trx.count(take, names)) > 0;
-    if (await isTaken()) return true;
-    const rest = waitTimeout === 0 ? 1 : Math.ceil(deadline - monotonicNow());
-    if (signal?.aborted || rest <= 0) return false;
+    const tryAcquire = async () => !signal?.aborted && (await trx.count(take, names)) > 0;
+    if (await tryAcquire()) return true;
+    const remainingMs = waitTimeout === 0 ? 1 : Math.ceil(deadline - monotonicNow());
+    if (signal?.aborted || remainingMs <= 0) return false;
     const [name = "", gate = ""] = names;
-    const [seen] = await trx.rows(prepare, [name, gate, String(rest), String(enough)]);
-    const { holder, odd } = seen ?? {};
+    const [state] = await trx.rows(prepare, [name, gate, String(remainingMs), String(waitSliceMs)]);
+    const { holder, odd } = state ?? {};
     if (odd === "version" || odd === "expires") throw corruptRow(table, key, odd);
-    isPossible = seen !== undefined && !isReaderGroup(String(holder));
+    isPossible = state !== undefined && !isReaderGroup(String(holder));
     if (!isPossible) return true;
     if (signal?.aborted) return false;
-    enough *= 2;
+    waitSliceMs *= 2;
     await trx.count(waiting);
-    return isTaken();
+    return tryAcquire();
   };
-  await tryUntilTaken(wait, attempt, async () => {});
+  await retryUntilAcquired(wait, attempt, async () => {});
   return isPossible;
 }
 
@@ -58,7 +58,7 @@ export async function takeOwnLock(
  * Acquires a lock that only the transaction's own connection can take. If the server cannot wait for it, this falls
  * back to polling.
  */
-export async function lockOnOwn(
+export async function lockDirectly(
   trx: TransactionRunner,
   wait: TransactionWait,
   find: (deadline: number) => Promise<OwnLock>,
@@ -76,8 +76,12 @@ export async function lockOnOwn(
     lock = await find(deadline);
     return lock;
   };
-  if (await takeOwnLock(trx, wait, check)) return;
-  await tryUntilTaken(wait, async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0, pauses());
+  if (await tryLockDirectly(trx, wait, check)) return;
+  await retryUntilAcquired(
+    wait,
+    async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0,
+    createBackoff(),
+  );
 }
 
 /**
@@ -87,7 +91,7 @@ export async function lockOnOwn(
 export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { own } = trx.family;
   const id = trx.server?.advisoryLocks.idOf(wait.table, wait.key);
-  if (own !== undefined && id !== undefined) return lockOnOwn(trx, wait, async () => own.number(id));
+  if (own !== undefined && id !== undefined) return lockDirectly(trx, wait, async () => own.number(id));
   const accepted =
     "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
   throw new LockConfigError("strategy", "advisory", accepted, wait.key);

@@ -1,16 +1,16 @@
 import { LockConfigError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withAnySignal } from "@dlock/core/adapter";
 import type { CompanionLeases } from "./companion-leases.js";
-import { isOver, type TransactionWait } from "./lock-attempts.js";
+import { mustStop, type TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
  * The ttl of the lease, within which the transaction must pin it. It also bounds how long a crashed transaction blocks
  * the lock.
  */
-export const pinTtl = 2_000;
+export const pinTtlMs = 2_000;
 /** Prefixes the claim id of a transaction that got the lock by waiting for the row, and so never had a lease. */
-export const waited = "row/";
+export const rowWaitPrefix = "row/";
 
 /** The leases that one transaction has pinned. */
 interface Pins {
@@ -26,7 +26,7 @@ const pins = new WeakMap<object, Pins>();
  * Tracks a transaction's pin on one lease (see `LeasePinning`), across all calls in that transaction. Without this, a
  * second call for the same key would wait for its own transaction.
  */
-export class OwnPin {
+export class TransactionPin {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
   readonly #leases: CompanionLeases;
@@ -34,7 +34,7 @@ export class OwnPin {
   /** The lease's key in `Pins.claims`. It is set once `isHeld` has found the schema. */
   #name = "";
   /** The claim that `isHeld` checked last. */
-  #seen: string | undefined;
+  #checkedClaim: string | undefined;
 
   constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases) {
     this.#trx = trx;
@@ -66,13 +66,13 @@ export class OwnPin {
   }
 
   /** Whether a different call in this transaction may have acquired the lock since the last `isHeld` check. */
-  isNewTo(own: string): boolean {
+  isChangedByOtherCall(ownClaim: string): boolean {
     const { claim } = this;
-    return claim !== undefined && claim !== own && claim !== this.#seen;
+    return claim !== undefined && claim !== ownClaim && claim !== this.#checkedClaim;
   }
 
   /** Resolves when the transaction pins another lease, or when the signal aborts. */
-  next(signal: Signal): Promise<void> {
+  nextPin(signal: Signal): Promise<void> {
     return withAnySignal([signal, this.#pins.added.signal], (any) => new Promise((resolve) => onAbort(any, resolve)));
   }
 
@@ -80,26 +80,26 @@ export class OwnPin {
    * Whether the transaction already holds the lock. This queries the database, because rolling back to a savepoint
    * undoes pins.
    */
-  async holds(deadline: number): Promise<boolean> {
+  async isHeld(deadline: number): Promise<boolean> {
     const { key, table } = this.#wait;
     const { family } = this.#trx;
     const schema = await this.#leases.locate(deadline);
     this.#name = JSON.stringify([schema, table, key]);
-    const before = this.claim;
-    this.#seen = before;
-    if (before === undefined) return false;
+    const pinnedClaim = this.claim;
+    this.#checkedClaim = pinnedClaim;
+    if (pinnedClaim === undefined) return false;
     // Some libraries use the same object for consecutive transactions, so the lease may have a new holder by now. Check
     // from outside first, because InnoDB would lock that holder's row even if it does not match.
-    const isKnown = family.soleWriter !== undefined || before.startsWith(waited);
-    if (!isKnown && (await this.#leases.provider.last(key, deadline))?.claim !== before) return false;
-    if (isOver(this.#wait, deadline)) return false;
-    await this.#trx.checkRights(schema, table, key);
-    if (family.soleWriter !== undefined) return this.pin(schema, before);
+    const isKnown = family.soleWriter !== undefined || pinnedClaim.startsWith(rowWaitPrefix);
+    if (!isKnown && (await this.#leases.provider.lastAcquisition(key, deadline))?.claim !== pinnedClaim) return false;
+    if (mustStop(this.#wait, deadline)) return false;
+    await this.#trx.checkPermissions(schema, table, key);
+    if (family.soleWriter !== undefined) return this.pin(schema, pinnedClaim);
     // Use SKIP LOCKED, because an UPDATE would block if another transaction has the row.
-    const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)} WHERE ${this.#pinnable} FOR UPDATE SKIP LOCKED`;
-    const isOurs = await this.#finds(sql, [family.stored(key), before, before]);
+    const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)} WHERE ${this.#pinCondition} FOR UPDATE SKIP LOCKED`;
+    const isOurs = await this.#matchesLease(sql, [family.stored(key), pinnedClaim, pinnedClaim]);
     // Ignore the result: some connections do not count a row that an UPDATE leaves unchanged.
-    if (isOurs) await this.pin(schema, before);
+    if (isOurs) await this.pin(schema, pinnedClaim);
     return isOurs;
   }
 
@@ -110,16 +110,16 @@ export class OwnPin {
   async pin(schema: string, claim: string): Promise<boolean> {
     const trx = this.#trx;
     const table = trx.tableIn(schema, this.#wait.table);
-    await trx.family.soleWriter?.become(await trx.client.acquireConnection(), table, monotonicNow() + pinTtl / 2);
+    await trx.family.soleWriter?.become(await trx.client.acquireConnection(), table, monotonicNow() + pinTtlMs / 2);
     const sql = `UPDATE ${table} SET claim = ${trx.family.empty}, owner = ?, expires = 0
-WHERE ${this.#pinnable}`;
-    const pinned = await this.#finds(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);
+WHERE ${this.#pinCondition}`;
+    const pinned = await this.#matchesLease(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);
     if (pinned) await notify(trx, this.#wait);
     return pinned;
   }
 
   /** An SQL condition that matches the key's lease if the claim holds it or has already pinned it. */
-  get #pinnable(): string {
+  get #pinCondition(): string {
     const { family } = this.#trx;
     return `${family.quote("key")} = ? AND (claim = ? OR (claim = ${family.empty} AND owner = ?))`;
   }
@@ -128,11 +128,11 @@ WHERE ${this.#pinnable}`;
    * Whether the statement found or updated the lease. Rejects with `LockConfigError` if the transaction's snapshot is
    * too old.
    */
-  async #finds(sql: string, bindings: readonly unknown[]): Promise<boolean> {
+  async #matchesLease(sql: string, bindings: readonly unknown[]): Promise<boolean> {
     try {
       return (await this.#trx.count(sql, bindings)) === 1;
     } catch (error) {
-      throw this.#trx.family.isBehindSnapshot(error) ? tooLate(this.#wait.key, error) : error;
+      throw this.#trx.family.isBehindSnapshot(error) ? staleSnapshotError(this.#wait.key, error) : error;
     }
   }
 }
@@ -145,7 +145,7 @@ export async function notify(trx: TransactionRunner, { key, table }: Transaction
   }
 }
 
-export function tooLate(key: string, cause?: unknown): LockConfigError {
+export function staleSnapshotError(key: string, cause?: unknown): LockConfigError {
   const accepted = "a transaction that takes a single lock before its first read, or a transaction at READ COMMITTED";
   const message =
     "The transaction reads a snapshot from before the lock was acquired. Take a single lock before the first read, or use READ COMMITTED.";

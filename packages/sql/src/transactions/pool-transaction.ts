@@ -24,15 +24,15 @@ export interface MysqlTransactionPool {
  * Without an error listener, losing an idle connection would be an uncaught exception. The next statement reports the
  * failure.
  */
-const tolerate = (): void => {};
+const ignoreError = (): void => {};
 
 /** Runs transactions on a `pg` pool. `mode` comes from `transactionMode`. */
 export function beginOnPg(pool: PgTransactionPool, mode: string): Begin<unknown> {
   return async (scope) => {
     const client = await pool.connect();
-    client.on("error", tolerate);
+    client.on("error", ignoreError);
     await transact(client, [`BEGIN ${mode}`], scope, (isClean) => {
-      if (isClean) client.off("error", tolerate);
+      if (isClean) client.off("error", ignoreError);
       client.release(!isClean);
     });
   };
@@ -52,7 +52,7 @@ async function transact(
   connection: PooledConnection,
   begin: readonly string[],
   scope: (trx: unknown) => Promise<void>,
-  giveBack: (isClean: boolean) => unknown,
+  release: (isClean: boolean) => unknown,
 ): Promise<void> {
   let isClean = true;
   try {
@@ -66,6 +66,6 @@ async function transact(
     );
     throw error;
   } finally {
-    await giveBack(isClean);
+    await release(isClean);
   }
 }

@@ -1,7 +1,7 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
 import type { LeaseProvider } from "../lock/version/lease-provider.js";
 
-const longestPause = 100;
+const maxDelayMs = 100;
 
 /** The current watch for each key. */
 const watches = new WeakMap<LeaseProvider, Map<string, AbortController>>();
@@ -18,22 +18,22 @@ export async function isRolledBack(
   key: string,
   claim: string,
   ttl: number,
-  here = "1 = 1",
+  nodeCondition = "1 = 1",
 ): Promise<boolean> {
-  const [watch, end] = [new AbortController(), monotonicNow() + ttl];
-  const ofKey = watches.get(provider) ?? new Map<string, AbortController>();
-  watches.set(provider, ofKey);
-  ofKey.get(key)?.abort();
-  ofKey.set(key, watch);
+  const [watch, deadline] = [new AbortController(), monotonicNow() + ttl];
+  const watchesByKey = watches.get(provider) ?? new Map<string, AbortController>();
+  watches.set(provider, watchesByKey);
+  watchesByKey.get(key)?.abort();
+  watchesByKey.set(key, watch);
   try {
-    for (let looks = 1; monotonicNow() < end; looks++) {
-      await delay(backoff(looks, longestPause), { background: true, signal: watch.signal });
+    for (let polls = 1; monotonicNow() < deadline; polls++) {
+      await delay(backoff(polls, maxDelayMs), { background: true, signal: watch.signal });
       if (watch.signal.aborted) return false;
-      const last = await provider.last(key, end, here).catch(() => undefined);
+      const last = await provider.lastAcquisition(key, deadline, nodeCondition).catch(() => undefined);
       if (last !== undefined) return last.claim === claim;
     }
     return false;
   } finally {
-    if (ofKey.get(key) === watch) ofKey.delete(key);
+    if (watchesByKey.get(key) === watch) watchesByKey.delete(key);
   }
 }

@@ -3,9 +3,9 @@ import { hasCode } from "../families/transport/error-code.js";
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-const longestWait = 2_000;
+const maxBlockMs = 2_000;
 /** After polling for this long, a transaction blocks on the row instead. */
-const patience = 1_000;
+const blockAfterMs = 1_000;
 
 /**
  * Makes a transaction that polls for a lock block on the row from time to time. The server can detect a deadlock only
@@ -14,7 +14,7 @@ const patience = 1_000;
 export class RowWait {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
-  readonly #since = monotonicNow();
+  readonly #startedAt = monotonicNow();
 
   constructor(trx: TransactionRunner, wait: TransactionWait) {
     this.#trx = trx;
@@ -24,11 +24,11 @@ export class RowWait {
   /** Whether it is time to block on the row. */
   get isDue(): boolean {
     const now = monotonicNow();
-    const { end, signal } = this.#wait;
+    const { deadline, signal } = this.#wait;
     return (
       this.#trx.family.rowWait !== undefined &&
-      now - this.#since > patience &&
-      end - now > longestWait &&
+      now - this.#startedAt > blockAfterMs &&
+      deadline - now > maxBlockMs &&
       !signal?.aborted
     );
   }

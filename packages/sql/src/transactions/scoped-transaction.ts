@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers";
 import { LockConfigError } from "@dlock/core";
 import { commitFailure } from "./commit-failure.js";
 import { type CommitProgress, watchCommit } from "./commit-hooks.js";
-import { nestedTransaction, nestingOf } from "./nesting.js";
+import { nestedTransactionError, nestingOf } from "./nesting.js";
 
 /** Begins a transaction, calls `scope`, and commits if it resolves. Most libraries have a function of this shape. */
 export type Begin<Transaction> = (scope: (trx: Transaction) => Promise<void>) => Promise<void>;
@@ -15,7 +15,7 @@ export type Begin<Transaction> = (scope: (trx: Transaction) => Promise<void>) =>
  */
 export async function workInScope<Transaction, Result>(
   library: Begin<Transaction>,
-  work: (trx: Transaction, isOver: () => void) => Promise<Result>,
+  work: (trx: Transaction, onTaskDone: () => void) => Promise<Result>,
   key: string,
 ): Promise<Result> {
   /** The outcome of the last run. Some transaction functions run the work again after a rejected COMMIT. */
@@ -26,22 +26,22 @@ export async function workInScope<Transaction, Result>(
   let isOpen = (): boolean => false;
   try {
     await begin(library, async (trx) => {
-      let isOver = () => {};
+      let onTaskDone = () => {};
       working = new Promise((resolve) => {
-        isOver = resolve;
+        onTaskDone = resolve;
       });
       try {
         const nesting = nestingOf(trx);
-        if (nesting.isSavepoint) throw nestedTransaction();
+        if (nesting.isSavepoint) throw nestedTransactionError();
         isOpen = () => nesting.isOpen();
-        outcome = { result: await work(trx, isOver) };
+        outcome = { result: await work(trx, onTaskDone) };
         commit?.stop();
         commit = watchCommit(trx);
       } catch (error) {
         outcome = { error };
         throw error;
       } finally {
-        isOver();
+        onTaskDone();
       }
     });
   } catch (error) {
@@ -55,7 +55,7 @@ export async function workInScope<Transaction, Result>(
   }
   // If the transaction is still open, a wrapper has joined an outer one, and the error lets its owner roll back. The
   // exception is when a COMMIT was observed: then this is the next transaction on the same connection.
-  if (commit?.state() !== "committed" && isOpen()) throw nestedTransaction();
+  if (commit?.state() !== "committed" && isOpen()) throw nestedTransactionError();
   if (outcome && "result" in outcome) return outcome.result;
   const accepted = "a function that calls the scope and resolves only after the COMMIT";
   const message =
@@ -68,37 +68,37 @@ export async function workInScope<Transaction, Result>(
  * those it throws `LockConfigError` and never runs the scope.
  */
 function begin<Transaction>(library: Begin<Transaction>, scope: (trx: Transaction) => Promise<void>): Promise<void> {
-  let isOpen = () => {};
-  const open = new Promise<void>((resolve) => {
-    isOpen = resolve;
+  let allowScope = () => {};
+  const scopeAllowed = new Promise<void>((resolve) => {
+    allowScope = resolve;
   });
   let scoped: Promise<void> | undefined;
   const accepted = "a driver that waits for the task";
   const message =
     "The database driver is synchronous: it ends the transaction before the task has awaited anything. Use a driver that waits for the task.";
-  const refuse = (cause?: unknown) =>
+  const synchronousDriverError = (cause?: unknown) =>
     new LockConfigError("database", "synchronous", accepted, undefined, cause, message);
   let transaction: Promise<void>;
   try {
     transaction = library((trx) => {
-      scoped = open.then(() => scope(trx));
+      scoped = scopeAllowed.then(() => scope(trx));
       return scoped;
     });
   } catch (error) {
-    throw scoped === undefined ? error : refuse(error);
+    throw scoped === undefined ? error : synchronousDriverError(error);
   }
-  if (transaction === scoped) throw refuse();
+  if (transaction === scoped) throw synchronousDriverError();
   if (scoped === undefined) {
-    isOpen();
+    allowScope();
   } else {
     // The callback was called synchronously, perhaps by a synchronous driver behind an async function. Such a driver
     // has rejected the callback's promise by the next turn of the event loop, so wait until then.
-    let isOver = false;
+    let hasFailed = false;
     transaction.catch(() => {
-      isOver = true;
+      hasFailed = true;
     });
     setImmediate(() => {
-      if (!isOver) isOpen();
+      if (!hasFailed) allowScope();
     });
   }
   return transaction;

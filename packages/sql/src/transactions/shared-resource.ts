@@ -2,7 +2,7 @@ import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /** How long a resource keeps its connections after its last use. */
-const idle = 1_000;
+const idleMs = 1_000;
 
 interface Closable {
   close(): Promise<void>;
@@ -38,19 +38,19 @@ export function shareResource<Value extends Closable>(
   name: string,
   open: () => Value,
 ): SharedResource<Value> {
-  const all = resources.get(trx.home) ?? new Map<string, Shared>();
-  resources.set(trx.home, all);
-  const shared = all.get(name) ?? { value: open(), users: 0, timer: undefined };
-  all.set(name, shared);
+  const byName = resources.get(trx.databaseId) ?? new Map<string, Shared>();
+  resources.set(trx.databaseId, byName);
+  const shared = byName.get(name) ?? { value: open(), users: 0, timer: undefined };
+  byName.set(name, shared);
   shared.users += 1;
   clearTimeout(shared.timer);
   const release = () => {
     shared.users -= 1;
     if (shared.users > 0) return;
     shared.timer = setTimeout(() => {
-      all.delete(name);
+      byName.delete(name);
       void shared.value.close();
-    }, idle);
+    }, idleMs);
     shared.timer.unref?.();
   };
   // The cast is safe, because a given name is always used with the same kind of `open` function.

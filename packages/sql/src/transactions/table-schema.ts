@@ -1,10 +1,10 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { delay } from "@dlock/core/adapter";
-import { bound } from "../client/database/bound-statement.js";
+import { bindStatement } from "../client/database/bound-statement.js";
 import { settingsOf } from "../config/options.js";
 import type { Ask } from "../families/contract/table-place.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
-import { isOver, type TransactionWait } from "./lock-attempts.js";
+import { mustStop, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
@@ -12,12 +12,12 @@ import type { TransactionRunner } from "./transaction-runner.js";
  * How long a companion connection gets to find the table. It may never connect if the application's transactions use
  * all connections.
  */
-const patience = 200;
+const locateTimeoutMs = 200;
 /**
  * How long a companion connection gets to create the table. Jitter of up to the same amount keeps transactions from all
  * failing together.
  */
-const creation = 4_000;
+const createTimeoutMs = 4_000;
 
 /** Finds a table on companion connections, outside the transaction, and creates it if it is missing. */
 interface TableFinder {
@@ -39,19 +39,19 @@ export async function findSchema(
   share: () => SharedResource<TableFinder>,
   deadline: number,
 ): Promise<string> {
-  const schemas = known.get(trx.home) ?? new Map<string, string>();
-  known.set(trx.home, schemas);
+  const schemas = known.get(trx.databaseId) ?? new Map<string, string>();
+  known.set(trx.databaseId, schemas);
   const name = resourceName(table, wait);
   let schema = schemas.get(name);
   if (schema === undefined) {
     const { value: finder, release } = share();
-    const finding = finder.locate(deadline, wait.key).finally(release);
+    const located = finder.locate(deadline, wait.key).finally(release);
     // Cache the result even if this call has stopped waiting for it.
-    finding.then((found) => schemas.set(name, found)).catch(() => {});
-    schema = await orFromCatalog(trx, wait, table, finding, deadline);
+    located.then((found) => schemas.set(name, found)).catch(() => {});
+    schema = await awaitOrQueryCatalog(trx, wait, table, located, deadline);
   }
   try {
-    await trx.checkRights(schema, table, wait.key);
+    await trx.checkPermissions(schema, table, wait.key);
     return schema;
   } catch (error) {
     schemas.delete(name);
@@ -63,17 +63,19 @@ export async function findSchema(
  * Waits for the companion connection to find the schema. If that is slow, it queries the catalog on the transaction's
  * own connection.
  */
-async function orFromCatalog(
+async function awaitOrQueryCatalog(
   trx: TransactionRunner,
   wait: TransactionWait,
   table: string,
   finding: Promise<string>,
   deadline: number,
 ): Promise<string> {
-  if (!(await takesLongerThan(patience, finding))) return finding;
-  const schema = isOver(wait, deadline) ? undefined : await onlySchema(trx, wait, table);
+  if (!(await takesLongerThan(locateTimeoutMs, finding))) return finding;
+  const schema = mustStop(wait, deadline) ? undefined : await findUniqueSchema(trx, wait, table);
   if (schema !== undefined) return schema;
-  if (!(await takesLongerThan(creation * (1 + Math.random()), finding)) || isOver(wait, deadline)) return finding;
+  if (!(await takesLongerThan(createTimeoutMs * (1 + Math.random()), finding)) || mustStop(wait, deadline)) {
+    return finding;
+  }
   const message = `the table ${table} has not been located yet, and a second connection got no reply. This happens when transactions occupy all connections of a pooler. Call provider.createSchema() when the application starts`;
   throw new LockBackendError(message, { key: wait.key, noEffect: true });
 }
@@ -90,7 +92,11 @@ async function takesLongerThan(ms: number, promise: Promise<unknown>): Promise<b
  * Finds the schema in the catalog, if exactly one table has this name. With several, only the provider can tell which
  * one is meant.
  */
-async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: string): Promise<string | undefined> {
+async function findUniqueSchema(
+  trx: TransactionRunner,
+  wait: TransactionWait,
+  table: string,
+): Promise<string | undefined> {
   const { family } = trx;
   const rows = await trx.rows(family.own?.tables ?? "", [table]);
   const names = rows.map(({ name }) => String(name)).filter((name) => [name, undefined].includes(wait.schema));
@@ -98,11 +104,11 @@ async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: 
   const leases = trx.server?.leases(wait.table);
   if (only === undefined || names.length > 1 || leases === undefined) return undefined;
   // The role may have access only to another strategy's table, and not to the lease table.
-  const mayRead = trx.checkRights(only, wait.table, wait.key).then(() => true);
+  const mayRead = trx.checkPermissions(only, wait.table, wait.key).then(() => true);
   if (!(await mayRead.catch(() => false))) return undefined;
   if (!(await isFoundByProvider(trx, wait, only))) return undefined;
-  const [mark] = await trx.rows(putSchema(leases.look, family.quote(only)), []);
-  return Number(mark?.["layout"]) === leases.layout ? only : undefined;
+  const [layoutRow] = await trx.rows(putSchema(leases.look, family.quote(only)), []);
+  return Number(layoutRow?.["layout"]) === leases.layout ? only : undefined;
 }
 
 /**
@@ -112,7 +118,7 @@ async function onlySchema(trx: TransactionRunner, wait: TransactionWait, table: 
 async function isFoundByProvider(trx: TransactionRunner, wait: TransactionWait, schema: string): Promise<boolean> {
   const { family, searchPath, prepare } = trx.source;
   const ask: Ask = (sql, bindings) => {
-    const { text, values } = bound(family, sql, bindings, "");
+    const { text, values } = bindStatement(family, sql, bindings, "");
     return trx.rows(text, values);
   };
   const { emit } = trx.locks?.settings ?? settingsOf({});

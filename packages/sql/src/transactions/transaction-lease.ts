@@ -1,9 +1,9 @@
 import { shareLeases } from "./companion-leases.js";
 import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
-import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
-import { takeOwnLock } from "./own-lock.js";
-import { notify, OwnPin } from "./own-pin.js";
+import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
+import { tryLockDirectly } from "./own-lock.js";
+import { notify, TransactionPin } from "./own-pin.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
@@ -20,7 +20,7 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
     const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
     return own.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
   };
-  if (own !== undefined && (await takeOwnLock(trx, wait, find))) await notify(trx, wait);
+  if (own !== undefined && (await tryLockDirectly(trx, wait, find))) await notify(trx, wait);
   else await pinLease(trx, wait);
 }
 
@@ -28,26 +28,26 @@ async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<
   const { key, table } = wait;
   const { soleWriter } = trx.family;
   const { value: leases, release } = shareLeases(trx, wait);
-  const ownPin = new OwnPin(trx, wait, leases);
+  const pin = new TransactionPin(trx, wait, leases);
   // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
   // not even the companion, so it is enough to check that the key is free.
-  if (soleWriter !== undefined && ownPin.hasAny) {
+  if (soleWriter !== undefined && pin.hasAny) {
     const isFree = async (deadline: number) => {
-      if (await ownPin.holds(deadline)) return true;
+      if (await pin.isHeld(deadline)) return true;
       const schema = await leases.locate(deadline);
       await soleWriter.become(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
       return (await trx.count(soleWriter.findHolder(table), [key])) === 0;
     };
-    await tryUntilTaken(wait, isFree, pauses()).finally(release);
+    await retryUntilAcquired(wait, isFree, createBackoff()).finally(release);
     return;
   }
-  const pinning = new LeasePinning(trx, wait, leases, ownPin);
+  const pinning = new LeasePinning(trx, wait, leases, pin);
   const heartbeat = new Heartbeat(trx);
   try {
-    await tryUntilTaken(
+    await retryUntilAcquired(
       wait,
       (deadline) => pinning.tryAcquire(deadline),
-      (signal) => heartbeat.during((over) => pinning.waitTurn(over), signal),
+      (signal) => heartbeat.during((stopSignal) => pinning.waitTurn(stopSignal), signal),
     );
   } finally {
     void pinning.leave().then(release);

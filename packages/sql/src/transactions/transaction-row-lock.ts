@@ -9,14 +9,14 @@ import { putSchema } from "../families/tables/schema-prefix.js";
 import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
-import { isOver, pauses, type TransactionWait, tryUntilTaken, unanswered } from "./lock-attempts.js";
-import { lockOnOwn } from "./own-lock.js";
+import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired, noReplyError } from "./lock-attempts.js";
+import { lockDirectly } from "./own-lock.js";
 import { RowWait } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-const maxNamingMs = 1_000;
+const recordHolderTimeoutMs = 1_000;
 
 /** The rows that each transaction has locked, as the resource name followed by the key. */
 const lockedRows = new WeakMap<object, Set<string>>();
@@ -27,8 +27,8 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const { own } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
-  if (own === undefined) return lockAtOnce(trx, wait, sql, share());
-  await lockOnOwn(trx, wait, async (deadline) => {
+  if (own === undefined) return lockByPolling(trx, wait, sql, share());
+  await lockDirectly(trx, wait, async (deadline) => {
     const schema = await findSchema(trx, wait, sql.name, share, deadline);
     return own.row(trx.tableIn(schema, sql.name), String(family.stored(wait.key)), sql.gateOf?.(wait.key) ?? "");
   });
@@ -38,34 +38,34 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
  * Polls with NOWAIT instead of blocking, because MySQL and MariaDB can be configured to roll back the whole transaction
  * on a lock wait timeout.
  */
-async function lockAtOnce(
+async function lockByPolling(
   trx: TransactionRunner,
   wait: TransactionWait,
   sql: LockRowStatements,
   { value: rows, release }: SharedResource<CompanionRows>,
 ): Promise<void> {
   const name = resourceName("for-update", wait) + wait.key;
-  const mine = lockedRows.get(trx.outermost) ?? new Set();
-  lockedRows.set(trx.outermost, mine);
+  const lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
+  lockedRows.set(trx.outermost, lockedByTransaction);
   const { sql: take = "", locked = [] } = sql.takeInTransaction ?? {};
-  const isNew = !mine.has(name);
+  const isNew = !lockedByTransaction.has(name);
   const rowWait = new RowWait(trx, wait);
   const attempt = async (deadline: number) => {
     // Ensure the row on every attempt, because the sweep deletes old rows. Locking a missing row would take a gap lock
     // and block other sessions from inserting it.
     const schema = await rows.locate(deadline, wait.key);
-    const ask = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
+    const toSql = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
     const key = [trx.family.stored(wait.key)];
     // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
-    if (!mine.has(name) && !(await rows.isFree(wait.key, deadline))) {
-      if (!rowWait.isDue || !(await rowWait.run(ask(sql.wait.exclusive), key))) return false;
-      mine.add(name);
+    if (!lockedByTransaction.has(name) && !(await rows.isFree(wait.key, deadline))) {
+      if (!rowWait.isDue || !(await rowWait.run(toSql(sql.wait.exclusive), key))) return false;
+      lockedByTransaction.add(name);
       return true;
     }
-    if (isOver(wait, deadline)) return false;
+    if (mustStop(wait, deadline)) return false;
     try {
-      const isTaken = (await trx.count(ask(take), key)) > 0;
-      if (isTaken) mine.add(name);
+      const isTaken = (await trx.count(toSql(take), key)) > 0;
+      if (isTaken) lockedByTransaction.add(name);
       return isTaken;
     } catch (error) {
       // Another transaction locked the row first.
@@ -75,9 +75,9 @@ async function lockAtOnce(
     }
   };
   try {
-    const [heartbeat, pause] = [new Heartbeat(trx), pauses()];
-    await tryUntilTaken(wait, attempt, (signal) => heartbeat.during(pause, signal));
-    if (isNew) await rows.nameHolder(wait.key);
+    const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
+    await retryUntilAcquired(wait, attempt, (signal) => heartbeat.during(backoff, signal));
+    if (isNew) await rows.recordHolder(wait.key);
   } finally {
     release();
   }
@@ -102,7 +102,7 @@ class CompanionRows {
   /** Makes sure that the key's row exists, and resolves with the table's schema. */
   async locate(deadline: number, key: string): Promise<string> {
     const inserting = () => this.#ensure(key);
-    await withDeadline(inserting, deadline, () => unanswered(key), { background: false });
+    await withDeadline(inserting, deadline, () => noReplyError(key), { background: false });
     return this.#location.schema;
   }
 
@@ -111,8 +111,8 @@ class CompanionRows {
    * would block on the transaction that locks the new row. Each caller applies its own deadline.
    */
   #ensure(key: string): Promise<void> {
-    const known = this.#ensuring.get(key);
-    if (known !== undefined) return known;
+    const inFlight = this.#ensuring.get(key);
+    if (inFlight !== undefined) return inFlight;
     const ensuring = this.#insert(key, defaultDeadline()).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return ensuring;
@@ -122,9 +122,9 @@ class CompanionRows {
    * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
    * not depend on it.
    */
-  async nameHolder(key: string): Promise<void> {
+  async recordHolder(key: string): Promise<void> {
     const holder = { key, claim: "", owner: "a transaction" };
-    await this.#tokens.nextToken(holder, monotonicNow() + maxNamingMs).catch(() => {});
+    await this.#tokens.nextToken(holder, monotonicNow() + recordHolderTimeoutMs).catch(() => {});
   }
 
   /** Whether the row exists and is not locked. */

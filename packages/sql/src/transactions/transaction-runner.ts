@@ -6,7 +6,7 @@ import type { TransactionFamily } from "../families/contract/transaction-family.
 import type { ServerProvider } from "../lock/sql-provider.js";
 import { familyOfDialect, serverFamilyOf } from "../client/families.js";
 import { knexSource, type ServerSource, type TransactionPool } from "../client/server-source.js";
-import { serverFailure } from "../client/server-failure.js";
+import { toServerError } from "../client/server-failure.js";
 import { sqliteTransactions } from "../families/sqlite/transaction.js";
 import { numbered } from "../families/tables/placeholders.js";
 import { hasCode } from "../families/transport/error-code.js";
@@ -28,7 +28,7 @@ export class TransactionRunner {
   /** Whether the transaction was open according to the last reply, or `undefined` if the reply did not tell. */
   #isOpen: boolean | undefined;
   /** Settles when the marker that `isOpen` checks has been set in the transaction. Undefined if no marker was sent. */
-  #marked: Promise<unknown> | undefined;
+  #markerSet: Promise<unknown> | undefined;
   #isDeadlocked = false;
   /** The provider that the caller passed as the `locks` option, if any. */
   readonly locks: ServerProvider | undefined;
@@ -70,7 +70,7 @@ export class TransactionRunner {
   }
 
   /** Identifies the database: all transactions on it have the same object. */
-  get home(): object {
+  get databaseId(): object {
     return this.locks?.provider ?? this.client.config;
   }
 
@@ -109,7 +109,7 @@ export class TransactionRunner {
    * Rejects with `LockConfigError` if the transaction is not allowed to lock the key's row. This is checked in advance,
    * because a permission error could abort the transaction.
    */
-  async checkRights(schema: string, table: string, key: string): Promise<void> {
+  async checkPermissions(schema: string, table: string, key: string): Promise<void> {
     await this.family.checkRights?.((sql, bindings) => this.#run(sql, bindings), schema, table, key);
   }
 
@@ -130,7 +130,7 @@ export class TransactionRunner {
    * libraries do not report that.
    */
   async isOpen(): Promise<boolean> {
-    if (this.#marked !== undefined) return (await this.count(this.family.mark?.find ?? "")) > 0;
+    if (this.#markerSet !== undefined) return (await this.count(this.family.mark?.find ?? "")) > 0;
     if (this.family.isOpen === undefined) return true;
     // Drivers hide the transaction status after a result set, so run a statement that returns no rows.
     if (this.#isOpen === undefined) await this.#run("DO 0", []);
@@ -151,17 +151,17 @@ export class TransactionRunner {
     try {
       // A library that reports the end of a transaction never moves it to another connection, so it needs no marker.
       if (mark !== undefined && this.ended === undefined) {
-        this.#marked ??= this.#send(mark.set, []);
-        await this.#marked;
+        this.#markerSet ??= this.#send(mark.set, []);
+        await this.#markerSet;
       }
-      const answer = await this.#send(sql, bindings);
-      this.#isOpen = answer.isOpen;
-      return answer;
+      const reply = await this.#send(sql, bindings);
+      this.#isOpen = reply.isOpen;
+      return reply;
     } catch (error) {
       this.#isOpen = undefined;
       this.#isDeadlocked ||= hasCode(error, this.family.deadlock);
       // Drop `retryable`, because the error may have ended the transaction.
-      const failure = serverFailure(error, "the transaction");
+      const failure = toServerError(error, "the transaction");
       if (failure instanceof LockConfigError) throw failure;
       const { message, noEffect } = failure as LockBackendError;
       throw new LockBackendError(message, { cause: error, noEffect });
@@ -169,10 +169,10 @@ export class TransactionRunner {
   }
 
   async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
-    const answer = await this.#executor.run(this.server?.numbersPlaceholders ? numbered(sql) : sql, bindings);
+    const reply = await this.#executor.run(this.server?.numbersPlaceholders ? numbered(sql) : sql, bindings);
     // Some libraries learn only from this reply that there is no transaction. A lock taken outside one is already free
     // again.
     if (this.#executor.transaction !== this.outermost) throw noOpenTransactionError();
-    return answer;
+    return reply;
   }
 }

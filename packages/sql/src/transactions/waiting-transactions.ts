@@ -4,7 +4,7 @@ import { helpUrl, monotonicNow, withAnySignal } from "@dlock/core/adapter";
 import type { TransactionPool } from "../client/server-source.js";
 
 /** The pool counts as exhausted once all of its connections have been waiting for this long. */
-const patience = 1_000;
+const exhaustedAfterMs = 1_000;
 
 /** A transaction that occupies a connection from the application's pool while it waits for a lock. */
 interface WaitingTransaction {
@@ -14,12 +14,12 @@ interface WaitingTransaction {
   readonly since: number;
   /** The token of the holder in this process at the last check, if there was one. */
   holder?: bigint | undefined;
-  readonly gaveUp: AbortController;
+  readonly controller: AbortController;
 }
 
 /** The waiting transactions of this process, by pool. */
 const waiting = new WeakMap<object, Set<WaitingTransaction>>();
-let isWarned = false;
+let hasWarned = false;
 
 /**
  * Calls `take`, and counts the transaction as waiting until it settles.
@@ -34,41 +34,46 @@ export async function whileWaiting(
   signal: Signal | undefined,
   take: (signal: Signal) => Promise<void>,
 ): Promise<void> {
-  const all = waiting.get(pool.id) ?? new Set<WaitingTransaction>();
-  waiting.set(pool.id, all);
-  const mine: WaitingTransaction = { key, inspect, since: monotonicNow(), gaveUp: new AbortController() };
-  all.add(mine);
+  const waiters = waiting.get(pool.id) ?? new Set<WaitingTransaction>();
+  waiting.set(pool.id, waiters);
+  const waiter: WaitingTransaction = { key, inspect, since: monotonicNow(), controller: new AbortController() };
+  waiters.add(waiter);
   const check = () => {
-    void lookAt([...all], pool);
+    void checkExhaustion([...waiters], pool);
   };
-  const timer = all.size < pool.size ? undefined : setInterval(check, patience);
+  const timer = waiters.size < pool.size ? undefined : setInterval(check, exhaustedAfterMs);
   timer?.unref();
   try {
-    await withAnySignal(signal === undefined ? [mine.gaveUp.signal] : [signal, mine.gaveUp.signal], take);
+    await withAnySignal(signal === undefined ? [waiter.controller.signal] : [signal, waiter.controller.signal], take);
   } finally {
     clearInterval(timer);
-    all.delete(mine);
+    waiters.delete(waiter);
   }
 }
 
-async function lookAt(all: readonly WaitingTransaction[], { size, isFull }: TransactionPool): Promise<void> {
-  const last = all.at(-1);
+async function checkExhaustion(
+  waiters: readonly WaitingTransaction[],
+  { size, isFull }: TransactionPool,
+): Promise<void> {
+  const newest = waiters.at(-1);
   // If the newest waiter arrived only recently, connections are still turning over and the pool is not stuck.
-  if (last === undefined || all.length < size || !isFull() || monotonicNow() - last.since < patience) return;
-  const message = `all ${size} connections of a pool are in transactions that wait for locks, such as "${last.key}": no other query can get a connection, not even a lock holder that needs one to finish. Use lockedTransaction, which acquires the lock before it takes a connection`;
-  if (!isWarned) {
+  if (newest === undefined || waiters.length < size || !isFull() || monotonicNow() - newest.since < exhaustedAfterMs) {
+    return;
+  }
+  const message = `all ${size} connections of a pool are in transactions that wait for locks, such as "${newest.key}": no other query can get a connection, not even a lock holder that needs one to finish. Use lockedTransaction, which acquires the lock before it takes a connection`;
+  if (!hasWarned) {
     process.emitWarning(message, {
       type: "DlockWarning",
       code: "DLOCK_CONNECTIONS_TAKEN",
       detail: helpUrl("CONNECTIONS_TAKEN"),
     });
   }
-  isWarned = true;
-  const status = await last.inspect().catch(() => undefined);
+  hasWarned = true;
+  const status = await newest.inspect().catch(() => undefined);
   // Holders in this process are recognized by the default owner label.
   const holder = status?.holders.find(({ owner }) => owner === `${hostname()}:${process.pid}`)?.fencingToken;
-  const isSame = holder !== undefined && holder === last.holder;
-  last.holder = holder;
+  const isSame = holder !== undefined && holder === newest.holder;
+  newest.holder = holder;
   if (!isSame) return;
-  last.gaveUp.abort(new LockBackendError(message, { key: last.key, retryable: true, noEffect: true }));
+  newest.controller.abort(new LockBackendError(message, { key: newest.key, retryable: true, noEffect: true }));
 }

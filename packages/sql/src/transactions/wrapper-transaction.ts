@@ -19,25 +19,25 @@ const modeOption = /isolation|read.?only|access.?mode|deferrable/i;
  */
 export function beginByWrapper(database: TransactionWrapper, options: object | undefined): Begin<unknown> {
   if (options === undefined) return (scope) => database.transaction(scope, undefined);
-  const given = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
-  const read = new Set<string | symbol>();
+  const givenNames = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+  const readNames = new Set<string | symbol>();
   const watched = new Proxy(options, {
     get(target, name) {
-      read.add(name);
+      readNames.add(name);
       return Reflect.get(target, name) as unknown;
     },
   });
-  const findRefusal = (): LockConfigError | undefined => {
-    const takesNone = read.size === 0 && database.transaction.length < 2;
-    const dropped = given.find((name) => !read.has(name) && (takesNone || modeOption.test(name)));
-    if (dropped === undefined) return undefined;
+  const findIgnoredOption = (): LockConfigError | undefined => {
+    const takesNone = readNames.size === 0 && database.transaction.length < 2;
+    const ignored = givenNames.find((name) => !readNames.has(name) && (takesNone || modeOption.test(name)));
+    if (ignored === undefined) return undefined;
     const accepted =
       "options that the database reads, but it ignored this one. Use the library's own name for it, and pass the library itself instead of a wrapper, or forward the options: { transaction: (scope, options) => … }";
-    return new LockConfigError("transaction", dropped, accepted);
+    return new LockConfigError("transaction", ignored, accepted);
   };
   return (scope) =>
     database.transaction((trx) => {
-      const refusal = findRefusal();
+      const refusal = findIgnoredOption();
       // Return the scope's promise itself, because `begin` detects a synchronous driver by getting that same promise
       // back.
       if (refusal === undefined) return scope(trx);

@@ -48,11 +48,11 @@ const soon = () => ({ deadline: now() + 5_000 });
 test("a reader that comes between the exit of the last one and the end of the lease keeps the lease", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
-  const comes = { before: putGroupColumn(sql.settle), does: () => other.take(request("second"), soon()) };
+  const comes = { before: putGroupColumn(sql.settle), does: () => other.acquire(request("second"), soon()) };
   const { leases, holders } = tables(comes, filename);
-  await holders.take(request("first"), soon());
-  await holders.giveUp(request("first"), soon());
-  expect((await leases.take(request("writer", { mode: "exclusive" }), soon())).token).toBeUndefined();
+  await holders.acquire(request("first"), soon());
+  await holders.release(request("first"), soon());
+  expect((await leases.acquire(request("writer", { mode: "exclusive" }), soon())).token).toBeUndefined();
   expect(await other.renew(request("second"), 60_000, soon())).toBe(true);
 });
 
@@ -60,8 +60,8 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
   const filename = join(directory(), "locks.db");
   const { holders: other, leases: side } = tables(undefined, filename);
   const permit = (id: string, ttl = 60_000) => request(id, { mode: "exclusive", limit: 2, ttl });
-  await other.take(permit("long"), soon());
-  await other.take(permit("slow"), soon());
+  await other.acquire(permit("long"), soon());
+  await other.acquire(permit("slow"), soon());
   const end = (expires: number) =>
     side.table.query(`UPDATE ${table}_holders SET expires = ${expires} WHERE claim = 'slow'`, {}, soon());
   await end(1);
@@ -71,22 +71,22 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
     expect(await other.renew(permit("slow"), 10_000, soon())).toBe(true);
   };
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: renews }, filename);
-  expect((await holders.take(permit("new"), soon())).token).toBeUndefined();
+  expect((await holders.acquire(permit("new"), soon())).token).toBeUndefined();
 });
 
 test("the last permit is not given twice when another claim takes it between the look and the join", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
   const permit = (id: string) => request(id, { mode: "exclusive", limit: 2 });
-  await other.take(permit("first"), soon());
-  const takes = async () => expect((await other.take(permit("fast"), soon())).token).toBeDefined();
+  await other.acquire(permit("first"), soon());
+  const takes = async () => expect((await other.acquire(permit("fast"), soon())).token).toBeDefined();
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: takes }, filename);
-  expect((await holders.take(permit("slow"), soon())).token).toBeUndefined();
+  expect((await holders.acquire(permit("slow"), soon())).token).toBeUndefined();
 });
 
 test("no step of a permit reads the rows of all holders, and one that knows its claims goes to their rows", async () => {
   const filename = join(directory(), "locks.db");
-  await tables(undefined, filename).holders.take(request("first", { mode: "exclusive", limit: 2 }), soon());
+  await tables(undefined, filename).holders.acquire(request("first", { mode: "exclusive", limit: 2 }), soon());
   const side = foreign(filename);
   const planOf = (statement: string) =>
     JSON.stringify(side.prepare(`EXPLAIN QUERY PLAN ${putSchema(putGroupColumn(statement), "main")}`).all({}));

@@ -38,9 +38,9 @@ async function handOver() {
   };
   const table = new LeaseTable(database, statements, "t");
   const limits = { deadline: now() + 60_000 };
-  await table.take(holder, limits);
-  const taken = table.take({ ...holder, id: "waiter" }, limits, turns.newcomer);
-  void table.giveUp(holder, limits);
+  await table.acquire(holder, limits);
+  const taken = table.acquire({ ...holder, id: "waiter" }, limits, turns.newcomer);
+  void table.release(holder, limits);
   return { sent, answer, taken };
 }
 

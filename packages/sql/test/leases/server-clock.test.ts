@@ -31,24 +31,24 @@ function server(): { ahead: number; readonly attempts: number[]; readonly table:
 
 test("a statement carries its deadline in the server's time, never later than it is", async () => {
   const { table, attempts } = server();
-  expect((await table.take(request, { deadline: now() + 500 })).token).toBe(7n);
+  expect((await table.acquire(request, { deadline: now() + 500 })).token).toBe(7n);
   expect(attempts[0]).toBeLessThanOrEqual(500_000);
   expect(attempts[0]).toBeGreaterThan(300_000);
 });
 
 test("a clock that was set forward costs one more round trip, not the lock", async () => {
   const made = server();
-  await made.table.take(request, { deadline: now() + 500 });
+  await made.table.acquire(request, { deadline: now() + 500 });
   made.ahead += 3_600_000;
-  expect((await made.table.take(request, { deadline: now() + 500 })).token).toBe(7n);
+  expect((await made.table.acquire(request, { deadline: now() + 500 })).token).toBe(7n);
   expect(made.attempts).toHaveLength(3);
 });
 
 test("a clock that was set back is noticed as soon as it is seen", async () => {
   const made = server();
-  await made.table.take(request, { deadline: now() + 500 });
+  await made.table.acquire(request, { deadline: now() + 500 });
   made.ahead -= 3_600_000;
-  await made.table.take(request, { deadline: now() + 500 });
-  await made.table.take(request, { deadline: now() + 500 });
+  await made.table.acquire(request, { deadline: now() + 500 });
+  await made.table.acquire(request, { deadline: now() + 500 });
   expect(made.attempts.at(-1)).toBeLessThanOrEqual(500_000);
 });

@@ -1,16 +1,16 @@
 import { Stopwatch } from "@dlock/conformance";
 import { now, sleep } from "@dlock/testbed/kit";
 import { expect, test, vi } from "vitest";
-import { LeasePoller, type Look } from "../../src/lock/leases/lease-poller.js";
+import { LeasePoller, type Poll } from "../../src/lock/leases/lease-poller.js";
 
-const pollInterval = { shortest: 10, longest: 40 };
+const pollInterval = { minMs: 10, maxMs: 40 };
 const never = () => new AbortController().signal;
 
 /** Leases that last until they are told to end. */
 function leases(...held: readonly string[]) {
   const remaining = new Map(held.map((key) => [key, 60_000]));
   const looks: (readonly string[])[] = [];
-  const look: Look = async (keys) => {
+  const look: Poll = async (keys) => {
     looks.push(keys);
     const seen = new Map(remaining);
     await sleep(1);
@@ -41,7 +41,7 @@ test("no look is for more keys than a statement takes", async () => {
 
 test("a lease that is about to end is looked at when it does", async () => {
   const { watch, remaining } = leases();
-  watch.pollInterval = { shortest: 10_000, longest: 10_000 };
+  watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   remaining.set("key", 50);
   setTimeout(() => remaining.delete("key"), 50);
   const since = now();
@@ -51,7 +51,7 @@ test("a lease that is about to end is looked at when it does", async () => {
 
 test("who is woken looks at once, also when woken while he is looked at", async () => {
   const { watch, remaining, looks } = leases("key", "other");
-  watch.pollInterval = { shortest: 10_000, longest: 10_000 };
+  watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const wait = watch.wait("key", never());
   const other = new AbortController();
   const others = watch.wait("other", other.signal);
@@ -92,7 +92,7 @@ test("a look that fails ends the waits it was for, and the next one is looked fo
 
 test("hints about what nobody waits for cost no look, and those about what somebody does no more than a few", async () => {
   const { watch, looks, remaining } = leases("key", "other");
-  watch.pollInterval = { shortest: 10_000, longest: 10_000 };
+  watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const aborter = new AbortController();
   const waits = ["key", "other", "key"].map((key) => watch.wait(key, aborter.signal));
   await vi.waitUntil(() => looks.length > 0);
@@ -124,7 +124,7 @@ test("hints about what nobody waits for cost no look, and those about what someb
 
 test("hints that are right are never late, however many there are", async () => {
   const { watch, remaining } = leases("key");
-  watch.pollInterval = { shortest: 10_000, longest: 10_000 };
+  watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const since = now();
   for (let index = 0; index < 100; index++) {
     remaining.set("key", 60_000);
@@ -139,7 +139,7 @@ test("hints that are right are never late, however many there are", async () => 
 
 test("a look that was asked for gives back, with time, what looks in vain have cost", async () => {
   const { watch, looks } = leases("key");
-  watch.pollInterval = { shortest: 10_000, longest: 10_000 };
+  watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const aborter = new AbortController();
   const wait = watch.wait("key", aborter.signal);
   const flood = async (ms: number) => {

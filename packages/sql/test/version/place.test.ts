@@ -1,7 +1,7 @@
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { turns } from "../../src/families/contract/statements/leases.js";
-import { Place } from "../../src/lock/queue/place.js";
-import type { QueueView } from "../../src/lock/queue/queue-rows.js";
+import { QueueEntry } from "../../src/lock/queue/place.js";
+import type { QueueSnapshot } from "../../src/lock/queue/queue-rows.js";
 
 let time = 0;
 beforeEach(() => {
@@ -10,41 +10,45 @@ beforeEach(() => {
 });
 
 /** Lets the place look at `at` ms. The lease was taken at `taken` ms. */
-function look(place: Place, { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>, isTold: boolean): number {
+function look(
+  place: QueueEntry,
+  { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>,
+  isTold: boolean,
+): number {
   time = at;
-  const view: QueueView = {
+  const view: QueueSnapshot = {
     holder: "another",
     version: String(taken * 1_000),
-    age: at - taken,
+    ageMs: at - taken,
     remaining: 30_000,
-    unmarked: false,
+    isUnmarked: false,
     length: 4,
-    longestWait: 24,
-    places: new Map([["mine", { ahead, ticket: "1" }]]),
+    longestWaitMs: 24,
+    entries: new Map([["mine", { ahead, ticket: "1" }]]),
   };
-  return place.see(view, isTold);
+  return place.update(view, isTold);
 }
 
 test("a waiter that is told of releases looks during the hold before its turn, and not between the release and its try", () => {
-  const place = new Place("key", "mine");
+  const place = new QueueEntry("key", "mine");
   look(place, { at: 101, taken: 100, ahead: 2 }, true);
-  expect(place.hearRelease()).toBe(20);
-  expect(place.hearRelease()).toBe(2);
+  expect(place.onReleaseNotification()).toBe(20);
+  expect(place.onReleaseNotification()).toBe(2);
   look(place, { at: 113, taken: 112, ahead: 0 }, true);
-  expect([place.hearRelease(), place.turn]).toEqual([undefined, turns.beforeOthers]);
+  expect([place.onReleaseNotification(), place.turn]).toEqual([undefined, turns.beforeOthers]);
 });
 
 test("announcements that are false cause that look once", () => {
-  const place = new Place("key", "mine");
+  const place = new QueueEntry("key", "mine");
   const delays = [101, 102].map((at) => {
     look(place, { at, taken: 100, ahead: 1 }, true);
-    return place.hearRelease();
+    return place.onReleaseNotification();
   });
   expect(delays).toEqual([2, 10]);
 });
 
 test("a waiter that has moved up tries without a pause only when the hold is about to end, and looks again if it lasts", () => {
-  const place = new Place("key", "mine");
+  const place = new QueueEntry("key", "mine");
   look(place, { at: 101, taken: 100, ahead: 3 }, false);
   // Three holds have taken 18 ms, so this one is expected to end at 124.
   expect(look(place, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
@@ -62,7 +66,7 @@ test("a waiter that has moved up tries without a pause only when the hold is abo
 });
 
 test("a waiter that was first from the start only looks", () => {
-  const place = new Place("key", "mine");
+  const place = new QueueEntry("key", "mine");
   expect(look(place, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
   expect(place.turn).toBe(turns.beforeOthers);
 });

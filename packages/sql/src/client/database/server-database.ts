@@ -4,12 +4,12 @@ import type { Bindings, BoundStatement, CallLimits, Database, Reply } from "../.
 import type { Codes } from "../../families/contract/failure-codes.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import { ConnectionPool } from "../connection-pool.js";
-import type { Connector, Opened } from "../connector.js";
+import type { Connector, OpenConnection } from "../connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { StallWarnings } from "./stall-warnings.js";
 import type { TableLocation } from "./table-location.js";
 
-const shortestPatience = 3_000;
+const minStatementTimeoutMs = 3_000;
 
 /** Runs statements on a database server, using a small pool of dlock's own connections. */
 export class ServerDatabase implements Database {
@@ -17,7 +17,7 @@ export class ServerDatabase implements Database {
   readonly #family: ServerFamily;
   readonly #location: TableLocation;
   readonly #pool: ConnectionPool;
-  readonly #urgent: readonly (readonly [sql: string, Bindings])[];
+  readonly #warmUpStatements: readonly (readonly [sql: string, Bindings])[];
   readonly #creating = new Map<readonly string[], Promise<void>>();
   readonly #stalls: StallWarnings;
 
@@ -29,33 +29,37 @@ export class ServerDatabase implements Database {
     connector: Connector,
     location: TableLocation,
     connections: number,
-    urgent: readonly (readonly [sql: string, Bindings])[] = [],
+    warmUpStatements: readonly (readonly [sql: string, Bindings])[] = [],
   ) {
     this.#connector = connector;
     this.#family = connector.source.family;
     this.#location = location;
     this.#stalls = new StallWarnings(connector);
     // The warm-up is a no-op renewal. Real renewals queue behind it, so its failure is reported like theirs.
-    this.#pool = new ConnectionPool(connector, connections, (error) => this.#stalls.renewalFailed(error));
-    this.#urgent = this.#family.preparesStatements ? urgent : [];
+    this.#pool = new ConnectionPool(connector, connections, (error) => this.#stalls.onRenewalError(error));
+    this.#warmUpStatements = this.#family.preparesStatements ? warmUpStatements : [];
   }
 
   get place(): string {
-    return this.#connector.source.value;
+    return this.#connector.source.label;
   }
 
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
-    return this.#repeat(limits, this.#family.codes.collided, async (opened) => {
+    return this.#withRetry(limits, this.#family.codes.collided, async (opened) => {
       const now = monotonicNow();
       // A connection cannot tell that the server's host has vanished, so keep half of the time for a retry on another
       // one.
-      const deadline = Math.min(limits.deadline, now + Math.max(shortestPatience, (limits.deadline - now) / 2));
+      const deadline = Math.min(limits.deadline, now + Math.max(minStatementTimeoutMs, (limits.deadline - now) / 2));
       const schema = await this.#location.find(opened, deadline);
-      const statements = sql.split(";\n").map((one) => this.#bind(opened, one, bindings, schema));
+      const statements = sql.split(";\n").map((statement) => this.#bind(opened, statement, bindings, schema));
       // Do not pass the abort signal: cancelling a statement that was already sent would destroy the connection.
       const replies = await this.#stalls.watch(opened.connection.runAll(statements, deadline), opened, limits);
       // The warm-up statements can be bound only after the tables have been located.
-      if (this.#location.found) this.#pool.warmUp ??= this.#urgent.map((urgent) => this.#bind(opened, ...urgent));
+      if (this.#location.isFound) {
+        this.#pool.warmUpStatements ??= this.#warmUpStatements.map((warmUpStatements) =>
+          this.#bind(opened, ...warmUpStatements),
+        );
+      }
       return replies.at(-1) ?? { rows: [], affected: 0 };
     });
   }
@@ -63,17 +67,17 @@ export class ServerDatabase implements Database {
   /** Creates the tables. Concurrent calls with the same statements share one attempt (single-flight). */
   async create(statements: readonly string[], limits: CallLimits): Promise<void> {
     let cause: unknown;
-    const late = () =>
+    const timeoutError = () =>
       new LockBackendError(`${this.place}: its tables were not created in time`, {
         retryable: true,
         noEffect: true,
         cause,
       });
     for (;;) {
-      const others = this.#creating.get(statements);
-      if (others === undefined) break;
+      const inFlight = this.#creating.get(statements);
+      if (inFlight === undefined) break;
       try {
-        return await withDeadline(() => others, limits.deadline, late, { background: false });
+        return await withDeadline(() => inFlight, limits.deadline, timeoutError, { background: false });
       } catch (error) {
         // A permanent error applies to every call. After a timeout, a call with a later deadline may still succeed.
         if (!isRetryable(error) || monotonicNow() >= limits.deadline) throw error;
@@ -82,8 +86,8 @@ export class ServerDatabase implements Database {
     }
     // Other processes may be creating the tables too, and each waits for the earlier ones, so retry timeouts as well.
     const { collided, createTimeout } = this.#family.codes;
-    const create = (opened: Opened) => this.#location.create(opened, statements, limits.deadline);
-    const creating = this.#repeat(limits, [...collided, ...createTimeout], create);
+    const create = (opened: OpenConnection) => this.#location.create(opened, statements, limits.deadline);
+    const creating = this.#withRetry(limits, [...collided, ...createTimeout], create);
     this.#creating.set(statements, creating);
     try {
       await creating;
@@ -105,8 +109,12 @@ export class ServerDatabase implements Database {
   }
 
   /** Runs `work` on a pooled connection. Errors with one of the `codes` are retried with exponential backoff. */
-  async #repeat<Value>(limits: CallLimits, codes: Codes, work: (opened: Opened) => Promise<Value>): Promise<Value> {
-    for (let refusals = 0; ; refusals++) {
+  async #withRetry<Value>(
+    limits: CallLimits,
+    codes: Codes,
+    work: (opened: OpenConnection) => Promise<Value>,
+  ): Promise<Value> {
+    for (let retries = 0; ; retries++) {
       const opened = await this.#pool.take(limits);
       try {
         this.#checkVersion(opened);
@@ -116,17 +124,17 @@ export class ServerDatabase implements Database {
       } finally {
         this.#pool.give(opened);
       }
-      await delay(Math.random() * Math.min(2 ** refusals, 64), { background: false });
+      await delay(Math.random() * Math.min(2 ** retries, 64), { background: false });
     }
   }
 
   /** Behind a pooler the session keeps the time zone of its previous user, so the statement must not depend on it. */
-  #bind({ direct, dialect }: Opened, sql: string, bindings: Bindings, schema?: string): BoundStatement {
+  #bind({ isDirect, dialect }: OpenConnection, sql: string, bindings: Bindings, schema?: string): BoundStatement {
     const statement = this.#location.bind(sql, bindings, schema);
-    return direct ? statement : { ...statement, text: this.#family.session.standalone(dialect, statement.text) };
+    return isDirect ? statement : { ...statement, text: this.#family.session.standalone(dialect, statement.text) };
   }
 
-  #checkVersion({ dialect, version }: Opened): void {
+  #checkVersion({ dialect, version }: OpenConnection): void {
     const oldest = this.#family.session.oldest[dialect]?.leases;
     if (oldest === undefined || version >= oldest.version) return;
     throw new LockConfigError("database", `${dialect} ${version}`, `${dialect} ${oldest.name} or later`);

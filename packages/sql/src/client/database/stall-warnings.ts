@@ -1,7 +1,7 @@
 import { DeadlineTimer, messageOf, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import type { Connector, Opened } from "../connector.js";
+import type { Connector, OpenConnection } from "../connector.js";
 
 /** This is longer than a statement waits for a row lock, so a locked row is not mistaken for a full pooler. */
 const maxPoolerWaitMs = 1_500;
@@ -24,23 +24,23 @@ export class StallWarnings {
   /**
    * Passes on the outcome of the statement, and warns if it stalls. Only renewals set a slow threshold in their limits.
    */
-  watch<Value>(statement: Promise<Value>, { direct }: Opened, { slowFrom }: CallLimits): Promise<Value> {
-    if (slowFrom !== undefined) statement.catch((error: unknown) => this.renewalFailed(error));
-    if (direct) return statement;
-    const timer = new DeadlineTimer(() => this.#poolerIsSlow(), { background: true });
+  watch<Value>(statement: Promise<Value>, { isDirect }: OpenConnection, { slowFrom }: CallLimits): Promise<Value> {
+    if (slowFrom !== undefined) statement.catch((error: unknown) => this.onRenewalError(error));
+    if (isDirect) return statement;
+    const timer = new DeadlineTimer(() => this.#warnSlowPooler(), { background: true });
     const now = monotonicNow();
     timer.set(Math.min(now + maxPoolerWaitMs, Math.max(slowFrom ?? Number.POSITIVE_INFINITY, now + minPoolerWaitMs)));
     return statement.finally(() => timer.clear());
   }
 
-  renewalFailed(error: unknown): void {
+  onRenewalError(error: unknown): void {
     if (!hasCode(error, this.#connector.source.family.codes.lockTimeout)) return;
     const message = `locks cannot be renewed, so held ones are lost at their ttl: ${messageOf(error)}`;
     this.#report({ code: "TABLE_LOCKED", message });
   }
 
-  #poolerIsSlow(): void {
-    const message = `statements are waiting at the connection pooler of ${this.#connector.source.value}: its pool is probably full. Renewals wait there too, so held locks are lost if the delay exceeds their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or connect directly to the server`;
+  #warnSlowPooler(): void {
+    const message = `statements are waiting at the connection pooler of ${this.#connector.source.label}: its pool is probably full. Renewals wait there too, so held locks are lost if the delay exceeds their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or connect directly to the server`;
     this.#report({ code: "CONNECTIONS_TAKEN", message });
   }
 

@@ -1,9 +1,9 @@
 import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement } from "../../families/contract/database.js";
 import type { Ask, TableSearch } from "../../families/contract/table-place.js";
-import type { Opened } from "../connector.js";
+import type { OpenConnection } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
-import { bound } from "./bound-statement.js";
+import { bindStatement } from "./bound-statement.js";
 
 interface TableName {
   readonly table: string;
@@ -19,28 +19,30 @@ interface TableName {
 export class TableLocation {
   readonly table: string;
   readonly #source: ServerSource;
-  readonly #named: string | undefined;
+  readonly #configuredSchema: string | undefined;
   readonly #emit: ProviderContext["emit"];
   /** Caches the bound text of the provider's few dozen statements. `names` lists the binding for each placeholder. */
   readonly #templates = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
-  #known: string | undefined;
+  #knownSchema: string | undefined;
 
   constructor(source: ServerSource, { table, schema, emit }: TableName) {
     this.table = table;
     this.#source = source;
-    this.#named = schema === undefined ? undefined : source.family.checkSchema(schema);
+    this.#configuredSchema = schema === undefined ? undefined : source.family.checkSchema(schema);
     this.#emit = emit;
   }
 
   /** Throws if the tables have not been located yet. */
   get schema(): string {
-    if (this.#known === undefined) throw new Error("unreachable: the schema was read before the tables were located");
-    return this.#known;
+    if (this.#knownSchema === undefined) {
+      throw new Error("unreachable: the schema was read before the tables were located");
+    }
+    return this.#knownSchema;
   }
 
   /** Whether the tables are known to exist. */
-  get found(): boolean {
-    return this.#known !== undefined;
+  get isFound(): boolean {
+    return this.#knownSchema !== undefined;
   }
 
   /**
@@ -48,15 +50,15 @@ export class TableLocation {
    * text is cached, a given statement must always be called with the same binding names.
    */
   bind(sql: string, bindings: Bindings, schema: string = this.schema): BoundStatement {
-    const template = schema === this.#known ? this.#templates.get(sql) : undefined;
+    const template = schema === this.#knownSchema ? this.#templates.get(sql) : undefined;
     if (template !== undefined) {
       const values = template.names.map((name) => (name === "schema" ? schema : String(bindings[name])));
       return { text: template.text, values };
     }
-    const { text, values, names } = bound(this.#source.family, sql, bindings, schema);
+    const { text, values, names } = bindStatement(this.#source.family, sql, bindings, schema);
     // A statement with an array cannot be cached, because its text depends on the array's length.
-    const hasList = Object.values(bindings).some((value) => typeof value === "object");
-    if (schema === this.#known && !hasList) this.#templates.set(sql, { text, names });
+    const hasArray = Object.values(bindings).some((value) => typeof value === "object");
+    if (schema === this.#knownSchema && !hasArray) this.#templates.set(sql, { text, names });
     return { text, values };
   }
 
@@ -64,50 +66,50 @@ export class TableLocation {
    * Resolves with the schema, which is fixed once the table exists. Rejects with `LockConfigError` if the location is
    * ambiguous, so that another process could pick a different table.
    */
-  async find(opened: Opened, deadline: number): Promise<string> {
-    if (this.#known !== undefined) return this.#known;
+  async find(opened: OpenConnection, deadline: number): Promise<string> {
+    if (this.#knownSchema !== undefined) return this.#knownSchema;
     const { schema, exists } = await this.#source.family.locate(this.#search(opened, deadline));
     if (!exists) return schema;
-    this.#known ??= schema;
-    return this.#known;
+    this.#knownSchema ??= schema;
+    return this.#knownSchema;
   }
 
   /** Runs the statements that create missing tables, in the schema where the lease table is or should be. */
-  async create(opened: Opened, statements: readonly string[], deadline: number): Promise<void> {
+  async create(opened: OpenConnection, statements: readonly string[], deadline: number): Promise<void> {
     const { family } = this.#source;
     const search = this.#search(opened, deadline);
-    const statementsIn = (schema: string) => statements.map((sql) => bound(family, sql, {}, schema).text);
+    const statementsIn = (schema: string) => statements.map((sql) => bindStatement(family, sql, {}, schema).text);
     try {
       const schema = await family.createTables(search, statementsIn);
-      this.#known ??= schema;
+      this.#knownSchema ??= schema;
     } catch (error) {
       await search.run("ROLLBACK").catch(() => opened.connection.destroy());
       throw error;
     }
   }
 
-  #search(opened: Opened, deadline: number): TableSearch {
+  #search(opened: OpenConnection, deadline: number): TableSearch {
     const { prepare, searchPath } = this.#source;
     return {
       table: this.table,
-      named: this.#named,
-      known: this.#known,
+      named: this.#configuredSchema,
+      known: this.#knownSchema,
       searchPath,
       hasOwnPath: prepare !== undefined && opened.isPrepared,
       emit: this.#emit,
-      ask: this.askOn(opened, deadline),
-      run: (sql) => opened.connection.ask(sql, deadline),
+      ask: this.queryOn(opened, deadline),
+      run: (sql) => opened.connection.queryRows(sql, deadline),
     };
   }
 
   /** Returns a query function for statements that do not refer to dlock's tables. */
-  askOn({ connection, direct, dialect }: Opened, deadline: number): Ask {
+  queryOn({ connection, isDirect, dialect }: OpenConnection, deadline: number): Ask {
     const { family } = this.#source;
     return async (sql, bindings) => {
-      const { text, values } = bound(family, sql, bindings, "");
+      const { text, values } = bindStatement(family, sql, bindings, "");
       // Some poolers route a client by its first statement, so this statement must have the same form as all later
       // ones.
-      const sent = direct ? text : family.session.standalone(dialect, text);
+      const sent = isDirect ? text : family.session.standalone(dialect, text);
       return (await connection.run(sent, values, deadline)).rows;
     };
   }

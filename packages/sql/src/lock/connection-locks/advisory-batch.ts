@@ -1,15 +1,15 @@
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { storedKey } from "../../families/tables/stored-key.js";
-import { turnEnd } from "../leases/turn-end.js";
+import { afterPendingCallbacks } from "../leases/turn-end.js";
 import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 
-const mostTogether = 128;
+const maxBatchSize = 128;
 
 /** A request to acquire or release one lock. */
 interface Step extends Omit<LockStep, "signal"> {
-  readonly takes: boolean;
+  readonly isAcquire: boolean;
   /** For an acquisition, receives the result row. */
   readonly resolve: (row: Row | undefined) => void;
   readonly reject: (error: unknown) => void;
@@ -21,60 +21,63 @@ interface Step extends Omit<LockStep, "signal"> {
  */
 export class AdvisoryBatch {
   readonly #tokens: TokenTable;
-  readonly #free: string;
-  readonly #take: readonly string[];
+  readonly #releaseSql: string;
+  readonly #acquireSql: readonly string[];
   readonly #steps: Step[] = [];
-  #busy = false;
+  #isRunning = false;
 
   /** `releaseSql` and `acquireSql` are the family's statements for releasing and acquiring several locks together. */
-  constructor(tokens: TokenTable, free: string, take: readonly string[]) {
+  constructor(tokens: TokenTable, releaseSql: string, acquireSql: readonly string[]) {
     this.#tokens = tokens;
-    this.#free = free;
-    this.#take = take;
+    this.#releaseSql = releaseSql;
+    this.#acquireSql = acquireSql;
   }
 
   /** Queues an acquisition or a release. An acquisition resolves with its result row. */
-  add({ session, wanted, deadline }: LockStep, takes: boolean): Promise<Row | undefined> {
+  add({ session, target, deadline }: LockStep, isAcquire: boolean): Promise<Row | undefined> {
     return new Promise((resolve, reject) => {
-      this.#steps.push({ session, wanted, deadline, takes, resolve, reject });
-      if (this.#busy) return;
-      this.#busy = true;
-      void this.#runAll();
+      this.#steps.push({ session, target, deadline, isAcquire, resolve, reject });
+      if (this.#isRunning) return;
+      this.#isRunning = true;
+      void this.#drain();
     });
   }
 
-  async #runAll(): Promise<void> {
+  async #drain(): Promise<void> {
     for (;;) {
       // Let the callers that got their replies from the last batch queue their next requests first.
-      await turnEnd();
-      const steps = this.#steps.splice(0, mostTogether);
+      await afterPendingCallbacks();
+      const steps = this.#steps.splice(0, maxBatchSize);
       if (steps.length === 0) break;
       await this.#run(steps);
     }
-    this.#busy = false;
+    this.#isRunning = false;
   }
 
   /**
    * Sends one batch and settles its steps. A retry first releases the locks that it acquires: advisory locks are
    * reentrant, so the session could otherwise hold one twice after the failed attempt.
    */
-  async #run(steps: readonly Step[], again = false): Promise<void> {
-    const taking = steps.filter(({ takes }) => takes);
-    const freeing = again ? steps : steps.filter(({ takes }) => !takes);
-    const statements = [...(freeing.length > 0 ? [this.#free] : []), ...(taking.length > 0 ? this.#take : [])];
+  async #run(steps: readonly Step[], isRetry = false): Promise<void> {
+    const acquisitions = steps.filter(({ isAcquire }) => isAcquire);
+    const releases = isRetry ? steps : steps.filter(({ isAcquire }) => !isAcquire);
+    const statements = [
+      ...(releases.length > 0 ? [this.#releaseSql] : []),
+      ...(acquisitions.length > 0 ? this.#acquireSql : []),
+    ];
     const bindings = {
-      ids: JSON.stringify(freeing.map(({ wanted }) => wanted.id)),
+      ids: JSON.stringify(releases.map(({ target }) => target.id)),
       wanted: JSON.stringify(
-        taking.map(({ wanted: { id, key, claim, owner } }) => ({ id, key: storedKey(key), claim, owner })),
+        acquisitions.map(({ target: { id, key, claim, owner } }) => ({ id, key: storedKey(key), claim, owner })),
       ),
     };
-    const latest = steps.reduce((one, other) => (other.deadline > one.deadline ? other : one));
+    const latest = steps.reduce((a, b) => (b.deadline > a.deadline ? b : a));
     try {
       const replies = await this.#tokens.runAllOn(latest, statements, bindings);
       const rows = new Map(replies.at(-1)?.rows.map((row) => [row["claim"], row]));
-      for (const { resolve, wanted } of steps) resolve(rows.get(wanted.claim));
+      for (const { resolve, target } of steps) resolve(rows.get(target.claim));
     } catch (error) {
-      await this.#failed(steps, error);
+      await this.#retrySeparately(steps, error);
     }
   }
 
@@ -82,9 +85,9 @@ export class AdvisoryBatch {
    * Retries the steps one by one, so that an error for one lock does not fail the others. An acquisition with a
    * retryable error is rejected instead, because its claim handles the retry.
    */
-  async #failed(steps: readonly Step[], error: unknown): Promise<void> {
+  async #retrySeparately(steps: readonly Step[], error: unknown): Promise<void> {
     for (const step of steps) {
-      if (steps.length === 1 || (step.takes && isRetryable(error))) step.reject(error);
+      if (steps.length === 1 || (step.isAcquire && isRetryable(error))) step.reject(error);
       else await this.#run([step], true);
     }
   }

@@ -4,7 +4,7 @@ import type {
   AdvisoryModeStatements,
 } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
-import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import type { ReaderTable } from "./reader-table.js";
 import type { TokenTable } from "./token-table.js";
@@ -14,7 +14,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly sharesSessions = true;
   readonly modes: Guarantees["modes"];
   readonly downgrade: LockPrimitive["downgrade"];
-  readonly held: string;
+  readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
   readonly #table: string;
   readonly #tokens: TokenTable;
@@ -24,7 +24,7 @@ export class AdvisoryLock implements LockPrimitive {
   /** `readers` is given only if the server supports shared advisory locks. */
   constructor(table: string, tokens: TokenTable, readers: ReaderTable | undefined) {
     this.#statements = tokens.family.advisoryLocks;
-    this.held = this.#statements.held;
+    this.heldQuery = this.#statements.held;
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -34,7 +34,7 @@ export class AdvisoryLock implements LockPrimitive {
       this.downgrade = async (step, token) => {
         await this.#addReader(step, token);
         try {
-          await this.#isTaken(step, downgrade);
+          await this.#runAcquire(step, downgrade);
         } catch (error) {
           // The session may now hold either lock, and ending it is the only way to a known state.
           step.session.destroy();
@@ -48,31 +48,31 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#statements.idOf(this.#table, key);
   }
 
-  async take(step: LockStep): Promise<TakenLock | undefined> {
+  async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     const batch = this.#batchFor(step);
-    if (batch === undefined) return (await this.#isTaken(step, this.#inMode(step).take)) ? {} : undefined;
+    if (batch === undefined) return (await this.#runAcquire(step, this.#statementsFor(step).take)) ? {} : undefined;
     try {
-      const token = this.#tokens.countedIn(await batch.add(step, true), step.wanted.key);
+      const token = this.#tokens.tokenFromResult(await batch.add(step, true), step.target.key);
       return token === undefined ? undefined : { token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
-    return this.#takeThenCount(step);
+    return this.#acquireThenIssueToken(step);
   }
 
   /** The fallback for when another session has locked the lease table. The advisory lock itself can still be tried. */
-  async #takeThenCount(step: LockStep): Promise<TakenLock | undefined> {
-    const { take, free } = this.#inMode(step);
+  async #acquireThenIssueToken(step: LockStep): Promise<AcquiredLock | undefined> {
+    const { take, free } = this.#statementsFor(step);
     // The failed attempt may have acquired the lock. Release it first, or the session would hold it twice.
     await this.#tokens.runOn(step, free);
-    if (!(await this.#isTaken(step, take))) return undefined;
+    if (!(await this.#runAcquire(step, take))) return undefined;
     // Use another connection, because waiting for the table here would block the session's other locks.
-    return { token: await this.#countBeside(step) };
+    return { token: await this.#issueTokenSeparately(step) };
   }
 
   async wait(step: LockStep): Promise<boolean> {
     try {
-      return await this.#isTaken(step, this.#inMode(step).wait);
+      return await this.#runAcquire(step, this.#statementsFor(step).wait);
     } catch (error) {
       const { freeAll } = this.#statements;
       if (freeAll === undefined || !this.#tokens.isLockTimeout(error)) throw error;
@@ -83,40 +83,40 @@ export class AdvisoryLock implements LockPrimitive {
 
   nextToken(step: LockStep): Promise<FencingToken> {
     // If the lease table is locked, a wait on a shared session would block that session's other locks too.
-    const isAlone = step.wanted.mode === "exclusive" && !step.session.isShared;
-    return isAlone ? this.#tokens.nextTokenOn(step) : this.#countBeside(step);
+    const isAlone = step.target.mode === "exclusive" && !step.session.isShared;
+    return isAlone ? this.#tokens.nextTokenOn(step) : this.#issueTokenSeparately(step);
   }
 
   /** Issues the token on another connection, then verifies that the session is alive and so still holds the lock. */
-  async #countBeside(step: LockStep): Promise<FencingToken> {
-    const { session, wanted, deadline } = step;
-    const token = await this.#tokens.nextToken(wanted, deadline);
-    if (wanted.mode === "shared") await this.#addReader(step, token);
+  async #issueTokenSeparately(step: LockStep): Promise<FencingToken> {
+    const { session, target, deadline } = step;
+    const token = await this.#tokens.nextToken(target, deadline);
+    if (target.mode === "shared") await this.#addReader(step, token);
     await session.run("SELECT 1", [], deadline);
     return token;
   }
 
-  async free(step: LockStep): Promise<void> {
+  async release(step: LockStep): Promise<void> {
     const batch = this.#batchFor(step);
-    if (batch === undefined) await this.#tokens.runOn(step, this.#inMode(step).free);
+    if (batch === undefined) await this.#tokens.runOn(step, this.#statementsFor(step).free);
     else await batch.add(step, false);
-    if (step.wanted.mode === "shared") await this.readerTable?.remove(step.wanted);
-    void this.#tokens.leases.released();
+    if (step.target.mode === "shared") await this.readerTable?.remove(step.target);
+    void this.#tokens.leases.recordRelease();
   }
 
-  async readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
+  async listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]> {
     const sql = this.#statements.readers?.(this.#table);
     if (!sql) return [];
-    return (await this.readerTable?.show(sql, key, this.idOf(key), deadline)) ?? [];
+    return (await this.readerTable?.list(sql, key, this.idOf(key), deadline)) ?? [];
   }
 
-  async #addReader({ session, wanted, deadline }: LockStep, token: FencingToken): Promise<void> {
+  async #addReader({ session, target, deadline }: LockStep, token: FencingToken): Promise<void> {
     const { id } = await session.opened(deadline);
-    await this.readerTable?.add(wanted, token, deadline, id.backend);
+    await this.readerTable?.add(target, token, deadline, id.backend);
   }
 
   /** Returns the session's batch, or `undefined` if this lock cannot be batched. */
-  #batchFor({ session, wanted: { mode } }: LockStep): AdvisoryBatch | undefined {
+  #batchFor({ session, target: { mode } }: LockStep): AdvisoryBatch | undefined {
     const { together } = this.#statements;
     if (together === undefined || mode === "shared") return undefined;
     let batch = this.#batches.get(session);
@@ -127,12 +127,12 @@ export class AdvisoryLock implements LockPrimitive {
     return batch;
   }
 
-  #inMode({ wanted: { mode } }: LockStep): AdvisoryModeStatements {
+  #statementsFor({ target: { mode } }: LockStep): AdvisoryModeStatements {
     const { exclusive, shared = exclusive } = this.#statements;
     return mode === "exclusive" ? exclusive : shared;
   }
 
-  async #isTaken(step: LockStep, sql: string): Promise<boolean> {
+  async #runAcquire(step: LockStep, sql: string): Promise<boolean> {
     const [row] = (await this.#tokens.runOn(step, sql)).rows;
     return row?.["taken"] === "t" || Number(row?.["taken"]) === 1;
   }

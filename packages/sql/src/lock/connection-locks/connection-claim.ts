@@ -10,18 +10,18 @@ import {
   withAnySignal,
   withDeadline,
 } from "@dlock/core/adapter";
-import { ClaimSessions, type ConnectionAccess } from "./claim-sessions.js";
+import { ClaimSessions, type ConnectionContext } from "./claim-sessions.js";
 import type { LockSession } from "./lock-session.js";
 import { defaultDeadline } from "./token-table.js";
 
 /** The sweep deletes token rows that have not been written for a day, so a holder rewrites its row twice a day. */
-const rowKeptEvery = 12 * 60 * 60 * 1_000;
+const rowRefreshIntervalMs = 12 * 60 * 60 * 1_000;
 
 /** A claim for a lock that is held for as long as its connection is alive. */
 export class ConnectionClaim implements SessionClaim {
   readonly ttl: number;
   revoked = false;
-  readonly #access: ConnectionAccess;
+  readonly #context: ConnectionContext;
   readonly #sessions: ClaimSessions;
   /** Undefined if the server cannot downgrade atomically. */
   readonly downgrade: SessionClaim["downgrade"];
@@ -30,19 +30,19 @@ export class ConnectionClaim implements SessionClaim {
   /** The session that holds the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
-  #mayBeShown = false;
+  #mayHaveReaderRow = false;
   /** The highest floor passed to `raise`. If it exceeds the token, `inspect` shows it instead of the token. */
   #floor: FencingToken = 0n;
   /** Periodically rewrites the token row, from which `inspect` reads the holder. */
-  readonly #keepRow = new DeadlineTimer(() => this.#rowIsOld(), { background: true });
+  readonly #rowRefreshTimer = new DeadlineTimer(() => this.#refreshRow(), { background: true });
 
-  constructor(access: ConnectionAccess, request: ClaimRequest, ttl: number) {
+  constructor(context: ConnectionContext, request: ClaimRequest, ttl: number) {
     const { key, id, owner, mode, join } = request;
-    const { primitive } = access;
+    const { primitive } = context;
     this.ttl = ttl;
-    this.#access = access;
-    const wanted = { id: primitive.idOf(key), key, claim: id, owner, mode };
-    this.#sessions = new ClaimSessions(access, wanted, join, ttl, this.#steps.released);
+    this.#context = context;
+    const target = { id: primitive.idOf(key), key, claim: id, owner, mode };
+    this.#sessions = new ClaimSessions(context, target, join, ttl, this.#steps.released);
     if (primitive.downgrade !== undefined) this.downgrade = () => this.#steps.run(() => this.#downgrade());
   }
 
@@ -61,7 +61,7 @@ export class ConnectionClaim implements SessionClaim {
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(
       deadline,
-      () => this.#try(deadline),
+      () => this.#attempt(deadline),
       () => this.#undo(),
     );
   }
@@ -69,11 +69,11 @@ export class ConnectionClaim implements SessionClaim {
   async waitTurn(signal: Signal): Promise<void> {
     const { released } = this.#steps;
     if (signal.aborted || released.aborted) return;
-    await withAnySignal([signal, released], async (over) => {
+    await withAnySignal([signal, released], async (stopSignal) => {
       try {
-        await this.#steps.run(() => this.#wait(over));
+        await this.#steps.run(() => this.#wait(stopSignal));
       } catch (error) {
-        if (!over.aborted) throw error;
+        if (!stopSignal.aborted) throw error;
       }
     });
   }
@@ -81,18 +81,18 @@ export class ConnectionClaim implements SessionClaim {
   renew(): Promise<boolean> {
     const token = this.#token;
     if (token !== undefined && !this.#steps.released.aborted) {
-      for (const shown of this.#floor > token ? [token, this.#floor] : [token]) {
-        this.#access.revocations.check(this.#sessions.wanted.key, shown, () => this.#revoke());
+      for (const visibleToken of this.#floor > token ? [token, this.#floor] : [token]) {
+        this.#context.revocations.check(this.#sessions.target.key, visibleToken, () => this.#revoke());
       }
     }
-    return this.#beat();
+    return this.#heartbeat();
   }
 
-  async #beat(): Promise<boolean> {
+  async #heartbeat(): Promise<boolean> {
     const isOver = () => this.#steps.released.aborted || this.#lost.aborted;
     if (isOver() || this.#token === undefined) return false;
     try {
-      await this.#session?.beat();
+      await this.#session?.heartbeat();
     } catch (error) {
       if (!isOver()) throw error;
     }
@@ -100,11 +100,11 @@ export class ConnectionClaim implements SessionClaim {
   }
 
   async raise(floor: FencingToken): Promise<boolean> {
-    if (!(await this.#beat())) return false;
-    const { wanted } = this.#sessions;
-    checkFloor(floor, wanted.key);
+    if (!(await this.#heartbeat())) return false;
+    const { target } = this.#sessions;
+    checkFloor(floor, target.key);
     if (floor > this.#floor) this.#floor = floor;
-    await this.#access.tokens.raise(wanted, floor);
+    await this.#context.tokens.raise(target, floor);
     return true;
   }
 
@@ -112,38 +112,42 @@ export class ConnectionClaim implements SessionClaim {
     return this.#steps.release(() => this.#free());
   }
 
-  async #try(deadline: number): Promise<FencingToken | undefined> {
-    if (this.#lost.aborted) throw ended(this.#lost.reason);
+  async #attempt(deadline: number): Promise<FencingToken | undefined> {
+    if (this.#lost.aborted) throw connectionEndedError(this.#lost.reason);
     if (this.#token !== undefined) {
-      await this.#prove(deadline);
+      await this.#verifySession(deadline);
       return this.#token;
     }
-    await this.#sessions.settleDoubts();
+    await this.#sessions.confirmAbandonedEnded();
     // `waitTurn` has already acquired the lock.
-    if (this.#session !== undefined) return this.#hold(this.#session, undefined, deadline);
-    const taken = await this.#sessions.take(deadline);
-    this.#session = taken?.session;
-    return taken && this.#hold(taken.session, taken.token, deadline);
+    if (this.#session !== undefined) return this.#establishHold(this.#session, undefined, deadline);
+    const acquired = await this.#sessions.tryAcquire(deadline);
+    this.#session = acquired?.session;
+    return acquired && this.#establishHold(acquired.session, acquired.token, deadline);
   }
 
   /**
    * Verifies the session with a heartbeat. It needs a deadline, because a heartbeat can take a whole ttl and `release`
    * would have to wait for it.
    */
-  async #prove(deadline: number): Promise<void> {
-    await withDeadline(async () => this.#session?.beat(), deadline, silent, { background: true });
+  async #verifySession(deadline: number): Promise<void> {
+    await withDeadline(async () => this.#session?.heartbeat(), deadline, timeoutError, { background: true });
   }
 
   /** Turns an acquired lock into a hold with a fencing token. `issuedToken` is set if the token came with the lock. */
-  async #hold(session: LockSession, counted: FencingToken | undefined, deadline: number): Promise<FencingToken> {
-    const { wanted } = this.#sessions;
-    this.#mayBeShown ||= wanted.mode === "shared";
+  async #establishHold(
+    session: LockSession,
+    issuedToken: FencingToken | undefined,
+    deadline: number,
+  ): Promise<FencingToken> {
+    const { target } = this.#sessions;
+    this.#mayHaveReaderRow ||= target.mode === "shared";
     try {
-      const token = counted ?? (await this.#access.primitive.nextToken({ session, wanted, deadline }));
-      if (session.certainUntil === Number.NEGATIVE_INFINITY) throw ended(undefined);
-      session.enter(wanted.id, (reason) => this.#lose(reason));
+      const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline }));
+      if (session.certainUntil === Number.NEGATIVE_INFINITY) throw connectionEndedError(undefined);
+      session.register(target.id, (reason) => this.#onSessionLost(reason));
       this.#token = token;
-      this.#keepRow.set(monotonicNow() + rowKeptEvery);
+      this.#rowRefreshTimer.set(monotonicNow() + rowRefreshIntervalMs);
       return token;
     } catch (error) {
       await this.#undo();
@@ -156,32 +160,32 @@ export class ConnectionClaim implements SessionClaim {
     const session = this.#session;
     this.#session = undefined;
     this.#token = undefined;
-    this.#keepRow.clear();
+    this.#rowRefreshTimer.clear();
     if (session !== undefined) await this.#sessions.abandon(session);
   }
 
   async #wait(signal: Signal): Promise<void> {
     if (signal.aborted || this.#session !== undefined) return;
-    await this.#sessions.settleDoubts();
+    await this.#sessions.confirmAbandonedEnded();
     this.#session = await this.#sessions.wait(signal);
   }
 
   async #downgrade(): Promise<boolean> {
-    if (!(await this.#beat())) return false;
-    const { wanted } = this.#sessions;
-    if (wanted.mode === "shared") return true;
+    if (!(await this.#heartbeat())) return false;
+    const { target } = this.#sessions;
+    if (target.mode === "shared") return true;
     const [session, token] = [this.#session, this.#token];
     if (session === undefined || token === undefined) return false;
-    this.#mayBeShown = true;
-    await this.#access.primitive.downgrade?.({ session, wanted, deadline: defaultDeadline() }, token);
-    this.#sessions.wanted = { ...wanted, mode: "shared" };
+    this.#mayHaveReaderRow = true;
+    await this.#context.primitive.downgrade?.({ session, target, deadline: defaultDeadline() }, token);
+    this.#sessions.target = { ...target, mode: "shared" };
     return true;
   }
 
-  #rowIsOld(): void {
-    this.#keepRow.set(monotonicNow() + rowKeptEvery);
+  #refreshRow(): void {
+    this.#rowRefreshTimer.set(monotonicNow() + rowRefreshIntervalMs);
     // A failure is harmless: at worst, `inspect` misses the holder until the next refresh.
-    this.#access.tokens.raise(this.#sessions.wanted, this.#token ?? 0n).catch(() => {});
+    this.#context.tokens.raise(this.#sessions.target, this.#token ?? 0n).catch(() => {});
   }
 
   #revoke(): void {
@@ -190,37 +194,37 @@ export class ConnectionClaim implements SessionClaim {
     this.#lost.abort(new LockBackendError("the hold was revoked", { retryable: true }));
   }
 
-  #lose(reason: unknown): void {
-    this.#keepRow.clear();
+  #onSessionLost(reason: unknown): void {
+    this.#rowRefreshTimer.clear();
     if (this.#steps.released.aborted) return;
-    this.#lost.abort(ended(reason));
+    this.#lost.abort(connectionEndedError(reason));
   }
 
   async #free(): Promise<void> {
     const session = this.#session;
     this.#session = undefined;
-    this.#keepRow.clear();
+    this.#rowRefreshTimer.clear();
     if (session !== undefined) {
       try {
-        await this.#sessions.free(session);
-        this.#sessions.leave(session);
-        this.#mayBeShown = false;
+        await this.#sessions.release(session);
+        this.#sessions.returnSession(session);
+        this.#mayHaveReaderRow = false;
       } catch {
         await this.#sessions.abandon(session);
       }
     }
-    await this.#sessions.settleDoubts();
+    await this.#sessions.confirmAbandonedEnded();
     // The reader row outlives a terminated session. The server has just confirmed the termination, so it is reachable
     // again. The row is only informational, so the release does not wait for the delete.
-    if (this.#mayBeShown) void this.#access.primitive.readerTable?.remove(this.#sessions.wanted);
-    this.#mayBeShown = false;
+    if (this.#mayHaveReaderRow) void this.#context.primitive.readerTable?.remove(this.#sessions.target);
+    this.#mayHaveReaderRow = false;
   }
 }
 
-function silent(): LockBackendError {
+function timeoutError(): LockBackendError {
   return new LockBackendError("the database did not answer in time", { retryable: true });
 }
 
-function ended(reason: unknown): LockBackendError {
+function connectionEndedError(reason: unknown): LockBackendError {
   return new LockBackendError("the connection that held the lock has ended", { retryable: true, cause: reason });
 }

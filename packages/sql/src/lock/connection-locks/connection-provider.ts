@@ -11,7 +11,7 @@ import type { SqlProvider } from "../strategy/sql-provider.js";
 import type { StrategyParts } from "../strategy/strategy-parts.js";
 import type { Connector } from "../../client/connector.js";
 import { AdvisoryLock } from "./advisory-lock.js";
-import type { ConnectionAccess } from "./claim-sessions.js";
+import type { ConnectionContext } from "./claim-sessions.js";
 import { ConnectionClaim } from "./connection-claim.js";
 import type { LockPrimitive } from "./lock-primitive.js";
 import { ReaderTable } from "./reader-table.js";
@@ -29,7 +29,7 @@ const guarantees: Omit<Guarantees, "modes"> = {
   waiting: "push",
 };
 /** The default limit on connections for held and awaited locks together. */
-const connectionsByDefault = 20;
+const defaultConnections = 20;
 
 /** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {
@@ -55,18 +55,18 @@ class ConnectionProvider implements SqlProvider {
   readonly guarantees: Guarantees;
   readonly capacityFor: LockProvider["capacityFor"];
   readonly #connector: Connector;
-  readonly #access: ConnectionAccess;
+  readonly #context: ConnectionContext;
   readonly #emit: StrategyParts["emit"];
   /** The ttl values that have been rounded up, so that each is reported only once. */
-  readonly #raised = new Set<number>();
+  readonly #roundedTtls = new Set<number>();
 
   constructor({ connector, connections, emit, strategy }: StrategyParts, tokens: TokenTable, primitive: LockPrimitive) {
-    const size = connections ?? connectionsByDefault;
+    const size = connections ?? defaultConnections;
     const capacity = primitive.sharesSessions ? undefined : { most: size };
     this.capacityFor = () => capacity;
     this.#connector = connector;
     this.guarantees = { ...guarantees, modes: primitive.modes };
-    this.#access = {
+    this.#context = {
       pool: new SessionPool(connector, size, strategy),
       primitive,
       tokens,
@@ -77,7 +77,7 @@ class ConnectionProvider implements SqlProvider {
 
   claim(request: ClaimRequest): SessionClaim {
     checkRequest(this.guarantees, request);
-    return new ConnectionClaim(this.#access, request, this.#ttl(request));
+    return new ConnectionClaim(this.#context, request, this.#effectiveTtl(request));
   }
 
   inspect(key: string): Promise<LockStatus> {
@@ -86,46 +86,46 @@ class ConnectionProvider implements SqlProvider {
 
   /** The table only supplies the keys. Whether each lock is held takes another query to the server. */
   list(pattern: string): AsyncIterable<LockStatus> {
-    const keys = this.#access.tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
+    const keys = this.#context.tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
     return listLocks(keys, pattern, (key) => this.inspect(key));
   }
 
   async revoke(key: string, fencingToken: FencingToken): Promise<void> {
-    await keepProcessAlive(this.#access.revocations.revoke(checkKey(key), fencingToken));
+    await keepProcessAlive(this.#context.revocations.revoke(checkKey(key), fencingToken));
   }
 
   createSchema(): Promise<void> {
-    return keepProcessAlive(this.#access.tokens.create({ deadline: defaultDeadline() }));
+    return keepProcessAlive(this.#context.tokens.create({ deadline: defaultDeadline() }));
   }
 
   async connect(): Promise<void> {
-    await keepProcessAlive(this.#access.pool.check(defaultDeadline()));
-    await keepProcessAlive(this.#access.tokens.prepare({ deadline: defaultDeadline() }));
+    await keepProcessAlive(this.#context.pool.check(defaultDeadline()));
+    await keepProcessAlive(this.#context.tokens.prepare({ deadline: defaultDeadline() }));
   }
 
   async close(): Promise<void> {
-    this.#access.pool.close();
+    this.#context.pool.close();
     await keepProcessAlive(this.#connector.close());
   }
 
   async #inspect(key: string): Promise<LockStatus> {
-    const { primitive, tokens } = this.#access;
+    const { primitive, tokens } = this.#context;
     const bindings = bindingsOf({ id: primitive.idOf(checkKey(key)), key, claim: "", owner: "" });
-    const { rows } = await tokens.query(primitive.held, bindings, defaultDeadline());
+    const { rows } = await tokens.query(primitive.heldQuery, bindings, defaultDeadline());
     const holder = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
-    const holders = holder === undefined ? await primitive.readers(key, defaultDeadline()) : [holder];
+    const holders = holder === undefined ? await primitive.listReaders(key, defaultDeadline()) : [holder];
     return { key, holders, waiters: [] };
   }
 
   /** Rounds the ttl up to whole seconds on servers whose idle timeout has no finer resolution. */
-  #ttl({ ttl, key }: ClaimRequest): number {
-    if (!this.#access.tokens.family.session.countsSeconds) return ttl;
-    const raised = Math.ceil(ttl / 1_000) * 1_000;
-    if (raised !== ttl && !this.#raised.has(ttl)) {
-      this.#raised.add(ttl);
-      const message = `a ttl of ${ttl} ms was rounded up to ${raised} ms, because this server counts in seconds`;
+  #effectiveTtl({ ttl, key }: ClaimRequest): number {
+    if (!this.#context.tokens.family.session.countsSeconds) return ttl;
+    const roundedMs = Math.ceil(ttl / 1_000) * 1_000;
+    if (roundedMs !== ttl && !this.#roundedTtls.has(ttl)) {
+      this.#roundedTtls.add(ttl);
+      const message = `a ttl of ${ttl} ms was rounded up to ${roundedMs} ms, because this server counts in seconds`;
       this.#emit({ code: "TTL_RAISED", message, key });
     }
-    return raised;
+    return roundedMs;
   }
 }

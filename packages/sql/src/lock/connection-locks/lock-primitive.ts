@@ -2,7 +2,7 @@ import type { FencingToken, Guarantees, HolderStatus, LockMode, Signal } from "@
 import type { LockSession } from "./lock-session.js";
 
 /** Identifies a lock on the server, and the claim that requests it. */
-export interface WantedLock {
+export interface LockTarget {
   /** The server's identifier for the lock. Two keys with the same id exclude each other. */
   readonly id: string;
   readonly key: string;
@@ -14,14 +14,14 @@ export interface WantedLock {
 /** The arguments of one operation on a lock's session. */
 export interface LockStep {
   readonly session: LockSession;
-  readonly wanted: WantedLock;
+  readonly target: LockTarget;
   readonly deadline: number;
   /** Aborting destroys the session. */
   readonly signal?: Signal | undefined;
 }
 
 /** The result of a successful acquisition. */
-export interface TakenLock {
+export interface AcquiredLock {
   /** The fencing token, if it was issued together with the lock. Otherwise the caller gets it from `nextToken`. */
   readonly token?: FencingToken | undefined;
 }
@@ -40,21 +40,21 @@ export interface LockPrimitive {
   /** Maps a key to its `LockTarget.id`. */
   idOf(key: string): string;
   /** Tries the lock without waiting. Resolves with `undefined` if it is not free. */
-  take(step: LockStep): Promise<TakenLock | undefined>;
+  tryAcquire(step: LockStep): Promise<AcquiredLock | undefined>;
   /** Waits for the lock for a limited time. Resolves with false on a timeout. */
   wait(step: LockStep): Promise<boolean>;
   /** Issues the fencing token, and afterwards verifies that the session still holds the lock. */
   nextToken(step: LockStep): Promise<FencingToken>;
-  free(step: LockStep): Promise<void>;
+  release(step: LockStep): Promise<void>;
   /** Atomically converts an exclusive lock to a shared lock. */
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
   /** A query, for any connection, that returns a row if the lock is held exclusively. */
-  readonly held: string;
+  readonly heldQuery: string;
   /**
    * `remove` deletes a reader's row, as `release` does, and never rejects. Undefined if the server has no shared locks
    * of this kind.
    */
-  readonly readerTable: { remove(wanted: WantedLock): Promise<void> } | undefined;
+  readonly readerTable: { remove(target: LockTarget): Promise<void> } | undefined;
   /** Lists the shared holders, using another connection. */
-  readers(key: string, deadline: number): Promise<readonly HolderStatus[]>;
+  listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]>;
 }

@@ -1,11 +1,11 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { driftMargin, monotonicNow, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../families/contract/database.js";
-import type { Connector, Opened } from "../../client/connector.js";
+import type { Connector, OpenConnection } from "../../client/connector.js";
 
-const longestUnused = 10_000;
+const maxUnusedMs = 10_000;
 /** A session that is still opening after this long is not worth waiting for. */
-const longestOpening = 3_000;
+const maxOpeningMs = 3_000;
 
 /**
  * A connection that holds locks.
@@ -16,25 +16,25 @@ const longestOpening = 3_000;
  */
 export class LockSession {
   /** The server ends the session after this long without a statement. */
-  readonly idle: number;
+  readonly idleTimeoutMs: number;
   readonly #connector: Connector;
-  readonly #ready: Promise<Opened>;
+  readonly #ready: Promise<OpenConnection>;
   /** The registered locks: for each lock id, the callback to call if the session ends. */
   readonly #locks = new Map<string, (reason: unknown) => void>();
-  readonly #since = monotonicNow();
-  #opened: Opened | undefined;
-  #over = false;
+  readonly #createdAt = monotonicNow();
+  #opened: OpenConnection | undefined;
+  #hasEnded = false;
   /** Whether the server has ever been seen to accept writes. */
   #wasPrimary = false;
-  #beating: Promise<unknown> | undefined;
+  #pendingHeartbeat: Promise<unknown> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Whether one claim needs the session to itself, because it is blocked in a wait or has a transaction open. */
-  exclusive = false;
+  isDedicated = false;
 
   /** `onClosed` is called once the session no longer counts against the server's connection limit. */
-  constructor(opened: Promise<Opened>, idle: number, connector: Connector, ended: () => void) {
+  constructor(opened: Promise<OpenConnection>, idleTimeoutMs: number, connector: Connector, onClosed: () => void) {
     this.#ready = opened;
-    this.idle = idle;
+    this.idleTimeoutMs = idleTimeoutMs;
     this.#connector = connector;
     opened.then(
       (ready) => {
@@ -43,37 +43,39 @@ export class LockSession {
         connection.onLost(() => {
           this.#end(connection.lost.reason);
           // The connection counts against the server's limit until the server knows that it is closed.
-          void connection.destroy().then(ended);
+          void connection.destroy().then(onClosed);
         });
-        this.#schedule();
-        if (this.empty && !this.exclusive) this.release();
+        this.#scheduleHeartbeat();
+        if (this.isEmpty && !this.isDedicated) this.release();
       },
       (error: unknown) => {
         this.#end(error);
-        ended();
+        onClosed();
       },
     );
   }
 
   /** Whether the session is still opening and has not yet taken too long. */
-  get isComing(): boolean {
-    return !this.#over && this.#opened === undefined && monotonicNow() - this.#since < longestOpening;
+  get isOpening(): boolean {
+    return !this.#hasEnded && this.#opened === undefined && monotonicNow() - this.#createdAt < maxOpeningMs;
   }
 
   /** Whether the session has ended, or has been idle for so long that the server may end it soon. */
-  get stale(): boolean {
-    return this.#over || (this.#opened !== undefined && this.certainUntil - monotonicNow() < this.idle / 2);
+  get isStale(): boolean {
+    return (
+      this.#hasEnded || (this.#opened !== undefined && this.certainUntil - monotonicNow() < this.idleTimeoutMs / 2)
+    );
   }
 
   /** Whether no lock is registered, neither a held lock nor one that is being acquired. */
-  get empty(): boolean {
+  get isEmpty(): boolean {
     return this.#locks.size === 0;
   }
 
   /** The time until which the server is guaranteed to keep the session and its locks. */
   get certainUntil(): number {
-    const sent = this.#opened?.connection.acknowledged ?? Number.NEGATIVE_INFINITY;
-    return this.#over ? Number.NEGATIVE_INFINITY : sent + this.idle - driftMargin(this.idle);
+    const sentAt = this.#opened?.connection.lastConfirmedSendAt ?? Number.NEGATIVE_INFINITY;
+    return this.#hasEnded ? Number.NEGATIVE_INFINITY : sentAt + this.idleTimeoutMs - driftMargin(this.idleTimeoutMs);
   }
 
   /** Whether more than one lock is registered. */
@@ -81,43 +83,43 @@ export class LockSession {
     return this.#locks.size > 1;
   }
 
-  carries(id: string): boolean {
+  hasLock(id: string): boolean {
     return this.#locks.has(id);
   }
 
   /** Registers a lock that is held or being acquired. `onLost` is called if the session ends while it is registered. */
-  enter(id: string, lost: (reason: unknown) => void = () => {}): void {
-    this.#locks.set(id, lost);
-    this.#schedule();
+  register(id: string, onLost: (reason: unknown) => void = () => {}): void {
+    this.#locks.set(id, onLost);
+    this.#scheduleHeartbeat();
   }
 
-  leave(id: string): void {
+  unregister(id: string): void {
     this.#locks.delete(id);
-    if (this.empty) clearTimeout(this.#timer);
+    if (this.isEmpty) clearTimeout(this.#timer);
   }
 
   /**
    * Marks the session as unused. It is closed before the server's idle timeout, which would log an error on the server.
    */
   release(): void {
-    this.exclusive = false;
+    this.isDedicated = false;
     clearTimeout(this.#timer);
-    if (this.#over || this.#opened === undefined) return;
+    if (this.#hasEnded || this.#opened === undefined) return;
     this.#timer = setTimeout(
       () => {
-        if (this.empty && !this.exclusive) this.close();
+        if (this.isEmpty && !this.isDedicated) this.close();
       },
-      Math.min(this.idle / 3, longestUnused),
+      Math.min(this.idleTimeoutMs / 3, maxUnusedMs),
     );
     this.#timer.unref();
   }
 
   /** Waits until the connection is open. */
-  async opened(deadline: number): Promise<Opened> {
+  async opened(deadline: number): Promise<OpenConnection> {
     if (this.#opened !== undefined) return this.#opened;
-    const late = () =>
+    const timeoutError = () =>
       new LockBackendError("no connection could be opened in time", { retryable: true, noEffect: true });
-    return withDeadline(() => this.#ready, deadline, late, { background: true });
+    return withDeadline(() => this.#ready, deadline, timeoutError, { background: true });
   }
 
   /**
@@ -126,7 +128,7 @@ export class LockSession {
    */
   async runAll(statements: readonly BoundStatement[], deadline: number, signal?: Signal): Promise<readonly Reply[]> {
     const { connection } = await this.#assertAlive(await this.opened(deadline));
-    if (this.isShared) return connection.runAll(statements, Math.max(deadline, monotonicNow() + this.idle));
+    if (this.isShared) return connection.runAll(statements, Math.max(deadline, monotonicNow() + this.idleTimeoutMs));
     return connection.runAll(statements, deadline, signal);
   }
 
@@ -140,27 +142,27 @@ export class LockSession {
    * Sends a heartbeat and resolves on its reply. Concurrent calls share one heartbeat. It times out only after
    * `idleTimeoutMs`, because until then a reply still proves that the session is alive.
    */
-  beat(): Promise<unknown> {
-    this.#beating ??= this.#ready
+  heartbeat(): Promise<unknown> {
+    this.#pendingHeartbeat ??= this.#ready
       .then((opened) => this.#assertAlive(opened))
-      .then((opened) => this.#ask(opened))
+      .then((opened) => this.#checkStillPrimary(opened))
       .finally(() => {
-        this.#beating = undefined;
-        this.#schedule();
+        this.#pendingHeartbeat = undefined;
+        this.#scheduleHeartbeat();
       });
-    return this.#beating;
+    return this.#pendingHeartbeat;
   }
 
   /**
    * Ends the session and rejects if the server has become read-only. After a failover, the new primary may grant the
    * same locks.
    */
-  async #ask({ connection }: Opened): Promise<void> {
+  async #checkStillPrimary({ connection }: OpenConnection): Promise<void> {
     const { heartbeat } = this.#connector.source.family.session;
-    const [role] = await connection.ask(heartbeat, monotonicNow() + this.idle);
-    const [takesWrites, tookWrites] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
-    this.#wasPrimary ||= takesWrites || tookWrites;
-    if (takesWrites || !this.#wasPrimary) return;
+    const [role] = await connection.queryRows(heartbeat, monotonicNow() + this.idleTimeoutMs);
+    const [isWritable, wasWritable] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
+    this.#wasPrimary ||= isWritable || wasWritable;
+    if (isWritable || !this.#wasPrimary) return;
     const replaced = new LockBackendError("the server takes no writes any more", { retryable: true });
     await connection.destroy(replaced);
     throw replaced;
@@ -170,15 +172,15 @@ export class LockSession {
    * Rejects if this process was paused for so long that the server must have ended the session. This avoids sending a
    * statement that is certain to fail.
    */
-  async #assertAlive(opened: Opened): Promise<Opened> {
+  async #assertAlive(opened: OpenConnection): Promise<OpenConnection> {
     const { connection } = opened;
-    if (monotonicNow() < connection.answered + this.idle) return opened;
+    if (monotonicNow() < connection.lastReplyAt + this.idleTimeoutMs) return opened;
     await connection.destroy();
     throw new LockBackendError("the session was idle for too long", { retryable: true, noEffect: true });
   }
 
   /** Whether the connection was ever open, so that statements may have run on it. */
-  get used(): boolean {
+  get wasOpened(): boolean {
     return this.#opened !== undefined;
   }
 
@@ -201,21 +203,21 @@ export class LockSession {
   }
 
   #end(reason: unknown): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
     clearTimeout(this.#timer);
-    for (const tell of this.#locks.values()) tell(reason);
+    for (const onLost of this.#locks.values()) onLost(reason);
   }
 
-  #schedule(): void {
+  #scheduleHeartbeat(): void {
     clearTimeout(this.#timer);
-    if (this.empty || this.#over || this.#opened === undefined) return;
-    const next = this.#opened.connection.acknowledged + this.idle / 3 - monotonicNow();
-    const beat = () => {
+    if (this.isEmpty || this.#hasEnded || this.#opened === undefined) return;
+    const delayMs = this.#opened.connection.lastConfirmedSendAt + this.idleTimeoutMs / 3 - monotonicNow();
+    const heartbeat = () => {
       // Errors can be ignored here: a claim that needs the outcome calls `heartbeat` itself.
-      this.beat().catch(() => {});
+      this.heartbeat().catch(() => {});
     };
-    this.#timer = setTimeout(beat, Math.min(Math.max(next, 1), 2 ** 31 - 1));
+    this.#timer = setTimeout(heartbeat, Math.min(Math.max(delayMs, 1), 2 ** 31 - 1));
     this.#timer.unref();
   }
 }

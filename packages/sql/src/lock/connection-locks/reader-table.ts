@@ -3,7 +3,7 @@ import { monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { ReaderStatements } from "../../families/contract/statements/readers.js";
 import { tokenIn } from "../../families/tables/corrupt-row.js";
 import { storedKey } from "../../families/tables/stored-key.js";
-import type { WantedLock } from "./lock-primitive.js";
+import type { LockTarget } from "./lock-primitive.js";
 import { bindingsOf, type TokenTable } from "./token-table.js";
 
 /** The number of reader releases between sweeps. A sweep scans the whole table. */
@@ -16,7 +16,7 @@ const sweepEvery = 512;
 export class ReaderTable {
   readonly statements: ReaderStatements;
   readonly #tokens: TokenTable;
-  #left = 0;
+  #removedCount = 0;
 
   constructor(tokens: TokenTable, statements: ReaderStatements) {
     this.#tokens = tokens;
@@ -24,25 +24,25 @@ export class ReaderTable {
   }
 
   /** Records a reader and its token. On PostgreSQL, `backend` is the process ID of the reader's session. */
-  async add(wanted: WantedLock, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
-    const bindings = { ...bindingsOf(wanted), token: String(token), backend };
+  async add(target: LockTarget, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
+    const bindings = { ...bindingsOf(target), token: String(token), backend };
     await this.#tokens.query(this.statements.add, bindings, deadline);
   }
 
   /** Deletes a reader's row. Never rejects. */
-  async remove(wanted: WantedLock): Promise<void> {
+  async remove(target: LockTarget): Promise<void> {
     try {
       const deadline = monotonicNow() + 1_000;
-      await this.#tokens.query(this.statements.remove, bindingsOf(wanted), deadline);
-      this.#left += 1;
-      if (this.#left % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
+      await this.#tokens.query(this.statements.remove, bindingsOf(target), deadline);
+      this.#removedCount += 1;
+      if (this.#removedCount % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
     } catch {
       // A later sweep deletes the row.
     }
   }
 
   /** Lists the readers of a key with the query `sql`. `id` is the server's identifier for the lock. */
-  async show(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
+  async list(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
     const { rows } = await this.#tokens.query(sql, { key: storedKey(key), id }, deadline);
     return rows.map(({ owner, token }) => {
       const fencingToken = tokenIn(String(token), this.statements.name, key, "holderToken");

@@ -5,11 +5,11 @@ import type { Bindings } from "../../families/contract/database.js";
 import { reservedKey } from "../../families/tables/stored-key.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
-const mostTogether = 500;
+const maxBatchSize = 500;
 
-interface Question {
+interface RevocationCheck {
   readonly row: string;
-  readonly revoked: () => void;
+  readonly onRevoked: () => void;
 }
 
 /**
@@ -18,9 +18,9 @@ interface Question {
  */
 export class Revocations {
   readonly #tokens: TokenTable;
-  readonly #questions = new Batch<Question>((questions) => {
-    void this.#ask(questions);
-  }, mostTogether);
+  readonly #checks = new Batch<RevocationCheck>((checks) => {
+    void this.#runChecks(checks);
+  }, maxBatchSize);
 
   constructor(tokens: TokenTable) {
     this.#tokens = tokens;
@@ -28,22 +28,22 @@ export class Revocations {
 
   async revoke(key: string, token: FencingToken): Promise<void> {
     const run = (sql: string, bindings: Bindings) => this.#tokens.query(sql, bindings, defaultDeadline());
-    await this.#tokens.statements.nextToken(run, { key: rowOf(key, token), claim: "", owner: "revocation" });
+    await this.#tokens.statements.nextToken(run, { key: revocationKey(key, token), claim: "", owner: "revocation" });
   }
 
   /** Checks in the background whether the hold with this token was revoked, and calls `onRevoked` if so. */
-  check(key: string, token: FencingToken, revoked: () => void): void {
-    this.#questions.add({ row: rowOf(key, token), revoked });
+  check(key: string, token: FencingToken, onRevoked: () => void): void {
+    this.#checks.add({ row: revocationKey(key, token), onRevoked });
   }
 
-  async #ask(questions: readonly Question[]): Promise<void> {
-    const rows = questions.map(({ row }) => row);
+  async #runChecks(checks: readonly RevocationCheck[]): Promise<void> {
+    const rows = checks.map(({ row }) => row);
     // Errors can be ignored: the hold does not depend on this check, and its next renewal checks again.
     const found = await this.#tokens.leases.remaining(rows, { deadline: defaultDeadline() }).catch(() => undefined);
-    for (const { row, revoked } of questions) if (found?.has(row)) revoked();
+    for (const { row, onRevoked: revoked } of checks) if (found?.has(row)) revoked();
   }
 }
 
-function rowOf(key: string, token: FencingToken): string {
+function revocationKey(key: string, token: FencingToken): string {
   return reservedKey(`revoked/${createHash("sha256").update(`${token} ${key}`).digest("hex")}`);
 }

@@ -3,7 +3,7 @@ import type { Reply } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { textOf } from "../leases/column-text.js";
-import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
@@ -18,14 +18,14 @@ const sweepEvery = 512;
 export class RowLock implements LockPrimitive {
   readonly sharesSessions = false;
   readonly modes: Guarantees["modes"] = ["exclusive", "shared"];
-  readonly held: string;
+  readonly heldQuery: string;
   readonly #rows: LockRowStatements;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable;
-  #taken = 0;
+  #releaseCount = 0;
 
   constructor(rows: LockRowStatements, tokens: TokenTable, readers: ReaderTable) {
-    this.held = rows.held;
+    this.heldQuery = rows.held;
     this.#rows = rows;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -35,10 +35,10 @@ export class RowLock implements LockPrimitive {
     return this.#rows.gateOf?.(key) ?? key;
   }
 
-  async take(step: LockStep): Promise<TakenLock | undefined> {
+  async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     const { look, free } = this.#rows;
     for (let tries = 1; ; tries++) {
-      const { isLocked, token } = await this.#lockNow(step);
+      const { isLocked, token } = await this.#tryLockRow(step);
       if (isLocked) return { token };
       // Keep the gate while inserting a missing row, or the first claims for a key could all make each other fail.
       // Limit the tries, because other sessions can lock the row without the gate.
@@ -52,7 +52,7 @@ export class RowLock implements LockPrimitive {
   async wait(step: LockStep): Promise<boolean> {
     const { free } = this.#rows;
     try {
-      if (await this.#takes("wait", step)) return true;
+      if (await this.#lockRow("wait", step)) return true;
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
       await this.#tokens.runAllOn(step, free);
@@ -73,42 +73,42 @@ export class RowLock implements LockPrimitive {
    * the next holder, so it must not be told that it holds the lock.
    */
   async nextToken(step: LockStep): Promise<FencingToken> {
-    const { session, wanted, deadline } = step;
-    const token = await this.#tokens.nextToken(wanted, deadline);
-    if (wanted.mode === "exclusive") {
+    const { session, target, deadline } = step;
+    const token = await this.#tokens.nextToken(target, deadline);
+    if (target.mode === "exclusive") {
       await session.run("SELECT 1", [], deadline);
     } else {
-      await this.readerTable.add(wanted, token, deadline);
+      await this.readerTable.add(target, token, deadline);
       // The lock on its own row shows other sessions that this reader is alive.
       await this.#tokens.runAllOn(step, [this.readerTable.statements.lock, ...this.#rows.forget]);
     }
     return token;
   }
 
-  async free(step: LockStep): Promise<void> {
+  async release(step: LockStep): Promise<void> {
     await this.#tokens.runAllOn(step, this.#rows.free);
-    if (step.wanted.mode === "shared") await this.readerTable.remove(step.wanted);
-    void this.#tokens.leases.released();
-    this.#taken += 1;
-    if (this.#taken % sweepEvery === 0) void this.#sweep();
+    if (step.target.mode === "shared") await this.readerTable.remove(step.target);
+    void this.#tokens.leases.recordRelease();
+    this.#releaseCount += 1;
+    if (this.#releaseCount % sweepEvery === 0) void this.#sweep();
   }
 
-  readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
-    return this.readerTable.show(this.readerTable.statements.locked, key, key, deadline);
+  listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]> {
+    return this.readerTable.list(this.readerTable.statements.locked, key, key, deadline);
   }
 
   /**
    * Tries to lock the row. If there is a gate, the session holds it from before the token is issued until the release.
    * A token in the result therefore means that the session has the gate.
    */
-  async #lockNow(step: LockStep): Promise<TakenLock & { readonly isLocked: boolean }> {
+  async #tryLockRow(step: LockStep): Promise<AcquiredLock & { readonly isLocked: boolean }> {
     const { begin, takeGate, take, forget, free } = this.#rows;
-    if (takeGate === undefined || step.wanted.mode === "shared") return { isLocked: await this.#takes("take", step) };
+    if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
     // The token must be committed before the holder uses it.
     const statements = [begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
-      const token = this.#tokens.countedIn(replies[takeGate.length]?.rows[0], step.wanted.key);
+      const token = this.#tokens.tokenFromResult(replies[takeGate.length]?.rows[0], step.target.key);
       return { isLocked: hasRow(replies[statements.indexOf(take.exclusive)]), token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
@@ -116,13 +116,13 @@ export class RowLock implements LockPrimitive {
     // Another session has locked the lease table, but the row can still be tried. First release the gate, which the
     // session may have acquired.
     await this.#tokens.runAllOn(step, free);
-    return { isLocked: await this.#takes("take", step) };
+    return { isLocked: await this.#lockRow("take", step) };
   }
 
   /** Locks the row without issuing a token. */
-  async #takes(how: "take" | "wait", step: LockStep): Promise<boolean> {
-    const { begin, [how]: lock } = this.#rows;
-    return hasRow((await this.#tokens.runAllOn(step, [begin, lock[step.wanted.mode]])).at(-1));
+  async #lockRow(operation: "take" | "wait", step: LockStep): Promise<boolean> {
+    const { begin, [operation]: lock } = this.#rows;
+    return hasRow((await this.#tokens.runAllOn(step, [begin, lock[step.target.mode]])).at(-1));
   }
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
@@ -132,8 +132,8 @@ export class RowLock implements LockPrimitive {
       await this.#tokens.runOn(step, insert);
       return;
     }
-    const gate = { ...step, wanted: { ...step.wanted, id: alone.idOf(step.wanted.key) } };
-    await this.#tokens.runOn(gate, alone.enter);
+    const insertLock = { ...step, target: { ...step.target, id: alone.idOf(step.target.key) } };
+    await this.#tokens.runOn(insertLock, alone.enter);
     // No `finally` is needed: after a failure the caller ends the session, which releases this insert lock.
     if (!hasRow(await this.#tokens.runOn(step, look))) {
       await this.#tokens.runOn(step, insert).catch((error: unknown) => {
@@ -141,7 +141,7 @@ export class RowLock implements LockPrimitive {
         if (!hasCode(error, inserted)) throw error;
       });
     }
-    await this.#tokens.runOn(gate, alone.leave);
+    await this.#tokens.runOn(insertLock, alone.leave);
   }
 
   /** Deletes the unlocked rows of keys that no longer have a token row. This is only housekeeping. */

@@ -2,7 +2,7 @@ import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { waitSlice } from "../../families/contract/session.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
-import type { Connector, Opened } from "../../client/connector.js";
+import type { Connector, OpenConnection } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
 
 /** A pool of at most `size` sessions that hold locks. A claim that finds none available waits in a queue. */
@@ -12,7 +12,7 @@ export class SessionPool {
   readonly #strategy: string;
   readonly #sessions = new Set<LockSession>();
   readonly #queue: ConnectionQueue;
-  #closed = false;
+  #isClosed = false;
 
   /** `strategy` is only used in the error for a server that cannot support it. */
   constructor(connector: Connector, size: number, strategy: string) {
@@ -32,35 +32,39 @@ export class SessionPool {
    * Returns a shareable session and registers the lock `id` in it, or returns `undefined` if none is available. Two
    * claims for the same lock never share a session, because both would get the lock.
    */
-  share(id: string, idle: number): LockSession | undefined {
-    if (this.#closed) throw new LockClosedError();
+  getShared(id: string, idleTimeoutMs: number): LockSession | undefined {
+    if (this.#isClosed) throw new LockClosedError();
     for (const session of this.#sessions) {
-      if (session.exclusive || session.idle !== idle || session.carries(id) || session.stale) continue;
-      session.enter(id);
+      if (session.isDedicated || session.idleTimeoutMs !== idleTimeoutMs || session.hasLock(id) || session.isStale) {
+        continue;
+      }
+      session.register(id);
       return session;
     }
-    const session = this.own(idle);
+    const session = this.getDedicated(idleTimeoutMs);
     if (session === undefined) return undefined;
-    session.exclusive = false;
-    session.enter(id);
+    session.isDedicated = false;
+    session.register(id);
     return session;
   }
 
   /** Returns a session for the caller's exclusive use, or `undefined` if none is available. */
-  own(idle: number): LockSession | undefined {
-    if (this.#closed) throw new LockClosedError();
-    const idlers = [...this.#sessions].filter((session) => !session.exclusive && session.empty);
-    const found = idlers.find((session) => session.idle === idle && !session.stale) ?? this.#openAnother(idle);
+  getDedicated(idleTimeoutMs: number): LockSession | undefined {
+    if (this.#isClosed) throw new LockClosedError();
+    const unused = [...this.#sessions].filter((session) => !session.isDedicated && session.isEmpty);
+    const found =
+      unused.find((session) => session.idleTimeoutMs === idleTimeoutMs && !session.isStale) ??
+      this.#openAnother(idleTimeoutMs);
     if (found === undefined) {
       // Close the unused sessions, which are stale or have a different idle timeout, to make room for a new one.
-      for (const session of idlers) session.close();
+      for (const session of unused) session.close();
       return undefined;
     }
-    found.exclusive = true;
+    found.isDedicated = true;
     return found;
   }
 
-  get wanted(): boolean {
+  get hasWaiters(): boolean {
     return !this.#queue.isEmpty;
   }
 
@@ -72,63 +76,68 @@ export class SessionPool {
     find: () => LockSession | undefined,
     deadline: number,
     signal: Signal,
-    last = false,
+    queueFirst = false,
   ): Promise<LockSession | undefined> {
     for (let waits = 0, since = monotonicNow(); ; waits++) {
       if (signal.aborted) {
         // This call may have been woken just as it was aborted, so pass the wake-up on.
-        if (waits > 0) this.#queue.next();
+        if (waits > 0) this.#queue.wakeNext();
         return undefined;
       }
-      const found = last && waits === 0 && this.wanted ? undefined : find();
+      const found = queueFirst && waits === 0 && this.hasWaiters ? undefined : find();
       if (found !== undefined || monotonicNow() >= deadline) return found;
       await this.#queue.wait({ since, deadline, signal, background: false });
     }
   }
 
   /** Returns a session to the pool and wakes the next queued claim. */
-  give(session: LockSession): void {
-    if (session.empty) session.release();
-    this.#queue.next();
+  release(session: LockSession): void {
+    if (session.isEmpty) session.release();
+    this.#queue.wakeNext();
   }
 
   /** Rejects all queued and future calls. The connector closes the open connections. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#queue.reject(new LockClosedError());
   }
 
-  #openAnother(idle: number): LockSession | undefined {
+  #openAnother(idleTimeoutMs: number): LockSession | undefined {
     if (this.#sessions.size >= this.size) return undefined;
-    if (this.alive && this.#queue.isPaused) return undefined;
-    const opened = this.#open(idle, monotonicNow() + defaultBackendTimeout);
+    if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
+    const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
     opened.then(
       // The server accepts connections, so wake a claim that an earlier refusal may have held back.
-      () => this.#queue.next(),
+      () => this.#queue.wakeNext(),
       (error: unknown) => {
         // As long as some sessions work, treat the pool as full and let claims queue for those.
-        if (this.alive && isRetryable(error)) this.#queue.pause();
+        if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
       },
     );
-    const session = new LockSession(opened, idle, this.#connector, () => {
+    const session = new LockSession(opened, idleTimeoutMs, this.#connector, () => {
       this.#sessions.delete(session);
-      this.#queue.next();
+      this.#queue.wakeNext();
     });
     this.#sessions.add(session);
     return session;
   }
 
-  get alive(): boolean {
-    return [...this.#sessions].some((session) => session.used && !session.stale);
+  get hasUsableSession(): boolean {
+    return [...this.#sessions].some((session) => session.wasOpened && !session.isStale);
   }
 
-  async #open(idle: number, deadline: number): Promise<Opened> {
-    const opened = await this.#connector.open(deadline, { idle, lockWait: waitSlice, alone: true, holdsLocks: true });
-    const { connection, dialect, version, direct } = opened;
+  async #open(idleTimeoutMs: number, deadline: number): Promise<OpenConnection> {
+    const opened = await this.#connector.open(deadline, {
+      idle: idleTimeoutMs,
+      lockWait: waitSlice,
+      alone: true,
+      holdsLocks: true,
+    });
+    const { connection, dialect, version, isDirect } = opened;
     const oldest = this.#connector.source.family.session.oldest[dialect]?.sessions;
-    if (direct && (oldest === undefined || version >= oldest.version)) return opened;
+    if (isDirect && (oldest === undefined || version >= oldest.version)) return opened;
     await connection.close();
-    if (direct) throw new LockConfigError("database", version, `${oldest?.name} or later`);
+    if (isDirect) throw new LockConfigError("database", version, `${oldest?.name} or later`);
     throw new LockConfigError(
       "strategy",
       this.#strategy,

@@ -11,12 +11,12 @@ import { LeaseTable } from "../leases/lease-table.js";
 import type { Connector } from "../../client/connector.js";
 import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import type { LockStep, WantedLock } from "./lock-primitive.js";
+import type { LockStep, LockTarget } from "./lock-primitive.js";
 
 /** The pool for statements outside the lock sessions can be small, because they are few and short. */
 const connections = 2;
 
-type TokenRequest = Pick<WantedLock, "key" | "claim" | "owner">;
+type TokenRequest = Pick<LockTarget, "key" | "claim" | "owner">;
 
 /** Uses the lease table only as a counter of fencing tokens, for the strategies whose locks are not stored in it. */
 export class TokenTable {
@@ -25,40 +25,40 @@ export class TokenTable {
   readonly #location: TableLocation;
   readonly #database: ServerDatabase;
   readonly statements: ServerLeaseStatements;
-  readonly #besides: readonly OwnTable[];
-  #ready = false;
+  readonly #extraTables: readonly OwnTable[];
+  #isReady = false;
 
   /** `extraTables` are the tables that the strategy needs in addition to the lease table. */
-  constructor(connector: Connector, location: TableLocation, besides: readonly OwnTable[] = []) {
+  constructor(connector: Connector, location: TableLocation, extraTables: readonly OwnTable[] = []) {
     const { table } = location;
     this.family = connector.source.family;
     this.#location = location;
     this.#database = new ServerDatabase(connector, location, connections);
     this.statements = this.family.leases(table);
     this.leases = new LeaseTable(this.#database, this.statements, table);
-    this.#besides = besides;
+    this.#extraTables = extraTables;
   }
 
   /** Creates any missing tables. */
   async create(limits: CallLimits): Promise<void> {
     await this.leases.table.create(limits);
-    this.#ready = false;
+    this.#isReady = false;
     await this.prepare(limits);
   }
 
   /** Makes sure that the tables exist. It queries the server only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
-    if (this.#ready) return;
+    if (this.#isReady) return;
     await this.leases.table.prepare(limits);
-    for (const { name, schema } of this.#besides) {
+    for (const { name, schema } of this.#extraTables) {
       await this.leases.table.ensure({ schema, exists: this.family.leases(name).exists }, limits);
     }
-    this.#ready = true;
+    this.#isReady = true;
   }
 
   /** If the error reports a missing table, makes the next `prepare` check the tables again. */
-  doubt(error: unknown): void {
-    if (this.#database.isMissingTable(error)) this.#ready = false;
+  recheckIfMissing(error: unknown): void {
+    if (this.#database.isMissingTable(error)) this.#isReady = false;
   }
 
   /** Runs an autocommit statement on a connection that holds no locks. */
@@ -70,21 +70,21 @@ export class TokenTable {
    * Issues and commits the next token on a separate connection. Inside the lock's transaction, a rollback would cause
    * the same token to be issued again.
    */
-  nextToken(wanted: TokenRequest, deadline: number): Promise<FencingToken> {
-    return this.#next((sql, bindings) => this.#database.query(sql, bindings, { deadline }), wanted, deadline);
+  nextToken(target: TokenRequest, deadline: number): Promise<FencingToken> {
+    return this.#next((sql, bindings) => this.#database.query(sql, bindings, { deadline }), target, deadline);
   }
 
   /** Issues the next token on the lock's own session. */
   nextTokenOn(step: LockStep): Promise<FencingToken> {
-    return this.#next((sql) => this.runOn(step, sql), step.wanted, step.deadline);
+    return this.#next((sql) => this.runOn(step, sql), step.target, step.deadline);
   }
 
   /**
    * Reads the result of a statement that both locks and issues a token. Returns `undefined` if the lock was not free.
    */
-  countedIn(row: Row | undefined, key: string): FencingToken | undefined {
+  tokenFromResult(row: Row | undefined, key: string): FencingToken | undefined {
     if (row?.["taken"] !== "t") return undefined;
-    if (row["token"] === null) throw this.leases.corrupt(key, "version");
+    if (row["token"] === null) throw this.leases.corruptRowError(key, "version");
     return BigInt(textOf(row["token"]));
   }
 
@@ -94,8 +94,8 @@ export class TokenTable {
   }
 
   /** Runs a statement on the lock's session, with the lock's bindings. */
-  runOn({ session, wanted, deadline, signal }: LockStep, sql: string): Promise<Reply> {
-    const { text, values } = this.#location.bind(sql, bindingsOf(wanted));
+  runOn({ session, target, deadline, signal }: LockStep, sql: string): Promise<Reply> {
+    const { text, values } = this.#location.bind(sql, bindingsOf(target));
     return session.run(text, values, deadline, signal);
   }
 
@@ -106,13 +106,13 @@ export class TokenTable {
   runAllOn(
     step: LockStep,
     statements: readonly string[],
-    bindings: Bindings = bindingsOf(step.wanted),
+    bindings: Bindings = bindingsOf(step.target),
   ): Promise<readonly Reply[]> {
     const { session, deadline, signal } = step;
-    let failed = false;
+    let isRetry = false;
     return this.#withTables(async () => {
-      if (failed) await session.run("ROLLBACK", [], deadline, signal);
-      failed = true;
+      if (isRetry) await session.run("ROLLBACK", [], deadline, signal);
+      isRetry = true;
       const bound = statements.map((sql) => this.#location.bind(sql, bindings));
       return session.runAll(bound, deadline, signal);
     }, deadline);
@@ -122,12 +122,12 @@ export class TokenTable {
    * Makes every later token exceed `floor`, and keeps the row for at least another day. Only the holder may call this.
    * It ignores who owns the last token, because a dead claim may have been issued one late.
    */
-  async raise(wanted: TokenRequest, floor: FencingToken): Promise<void> {
-    const bindings = { key: storedKey(wanted.key), floor: String(floor) };
+  async raise(target: TokenRequest, floor: FencingToken): Promise<void> {
+    const bindings = { key: storedKey(target.key), floor: String(floor) };
     const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
     if ((await raise()).affected > 0) return;
     // The row was swept during a hold that lasted for days, so create it again.
-    await this.nextToken(wanted, defaultDeadline());
+    await this.nextToken(target, defaultDeadline());
     await raise();
   }
 
@@ -142,7 +142,7 @@ export class TokenTable {
   #next(run: RunStatement, { key, claim, owner }: TokenRequest, deadline: number): Promise<FencingToken> {
     return this.#withTables(async () => {
       const token = await this.statements.nextToken(run, { key: storedKey(key), claim, owner });
-      if (token === undefined) throw this.leases.corrupt(key, "version");
+      if (token === undefined) throw this.leases.corruptRowError(key, "version");
       return token;
     }, deadline);
   }
@@ -152,11 +152,11 @@ export class TokenTable {
    * different one.
    */
   async #withTables<Value>(work: () => Promise<Value>, deadline: number): Promise<Value> {
-    if (!this.#ready) await this.prepare({ deadline });
+    if (!this.#isReady) await this.prepare({ deadline });
     try {
       return await work();
     } catch (error) {
-      if (!this.#database.isMissingTable(error)) throw this.leases.table.explain(error);
+      if (!this.#database.isMissingTable(error)) throw this.leases.table.translateError(error);
       await this.create({ deadline });
       return await work();
     }
@@ -164,7 +164,7 @@ export class TokenTable {
 }
 
 /** Returns every binding that a statement about a lock can use. */
-export function bindingsOf({ id, key, claim, owner }: Omit<WantedLock, "mode">): Bindings {
+export function bindingsOf({ id, key, claim, owner }: Omit<LockTarget, "mode">): Bindings {
   return { id, gate: id, key: storedKey(key), claim, owner };
 }
 

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { groupGone } from "../../families/contract/statements/holders.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
-import { checkLimit, groupOf, isGroup, isReaderGroup, type SharingTerms } from "./holder-group.js";
+import { checkLimit, newGroupName, isGroup, isReaderGroup, type SharingOptions } from "./holder-group.js";
 import type { Occupancy } from "./occupancy.js";
 
 /** Whether a reader or a semaphore claim may join a lease. */
@@ -17,27 +17,27 @@ export type Admission =
  * different limit.
  */
 export function decideAdmission(
-  terms: SharingTerms,
-  { claim, expires, clock, others, first, writers }: Occupancy,
+  options: SharingOptions,
+  { claim, expires, clock, memberCount, firstExpiry, writerWaitsUntil }: Occupancy,
 ): Admission {
-  const held = isGroup(claim) ? others > 0 : expires > clock;
-  if (held) checkLimit(terms, claim);
-  const reads = terms.mode === "shared";
+  const isHeld = isGroup(claim) ? memberCount > 0 : expires > clock;
+  if (isHeld) checkLimit(options, claim);
+  const isReader = options.mode === "shared";
   const readersWereLast = isReaderGroup(claim) || (claim === "" && expires === groupGone);
-  if (reads && readersWereLast && writers > clock) return { until: writers };
-  if (!held) return { join: groupOf(terms) };
-  if (!isGroup(claim) || isReaderGroup(claim) !== reads) return { until: expires };
-  return reads || others < terms.limit ? { join: claim } : { until: first };
+  if (isReader && readersWereLast && writerWaitsUntil > clock) return { until: writerWaitsUntil };
+  if (!isHeld) return { join: newGroupName(options) };
+  if (!isGroup(claim) || isReaderGroup(claim) !== isReader) return { until: expires };
+  return isReader || memberCount < options.limit ? { join: claim } : { until: firstExpiry };
 }
 
 /**
  * Returns the milliseconds until a claim may join, unless a holder releases earlier. `perMs` is the number of database
  * time units in a millisecond.
  */
-export function timeUntilAdmission(terms: SharingTerms, seen: Occupancy, perMs: bigint): number {
+export function timeUntilAdmission(options: SharingOptions, snapshot: Occupancy, perMs: bigint): number {
   try {
-    const { until } = decideAdmission(terms, seen);
-    return until === undefined ? 0 : remainingOf(Number(until - seen.clock) / Number(perMs));
+    const { until } = decideAdmission(options, snapshot);
+    return until === undefined ? 0 : remainingOf(Number(until - snapshot.clock) / Number(perMs));
   } catch (error) {
     // The limits conflict. End the wait, so that the claim's next attempt reports the error.
     if (error instanceof LockConfigError) return 0;

@@ -1,13 +1,13 @@
 import { type ClaimRequest, limitConflict } from "@dlock/core/adapter";
 
 /** The fields of a request that determine which claims it can share a lease with. */
-export type SharingTerms = Pick<ClaimRequest, "key" | "id" | "mode" | "limit">;
+export type SharingOptions = Pick<ClaimRequest, "key" | "id" | "mode" | "limit">;
 
 /**
  * Returns the name for a new holder group: the readers or semaphore holders that share one lease. The lease stores this
  * name instead of a claim id. It contains the first member's id, so it differs from the names of all earlier groups.
  */
-export function groupOf({ mode, limit, id }: Omit<SharingTerms, "key">): string {
+export function newGroupName({ mode, limit, id }: Omit<SharingOptions, "key">): string {
   return mode === "shared" ? `shared/${id}` : `limit=${limit}/${id}`;
 }
 
@@ -24,7 +24,7 @@ export function isReaderGroup(claim: string): boolean {
 /**
  * Throws `LockConfigError` if the lease's holders, named by its `claim` column, use a different limit than the request.
  */
-export function checkLimit(request: Pick<SharingTerms, "key" | "limit">, claim: string): void {
-  const used = Number(/^limit=(\d+)\//.exec(claim)?.[1] ?? 1);
-  if (used !== request.limit) throw limitConflict(request, used);
+export function checkLimit(request: Pick<SharingOptions, "key" | "limit">, claim: string): void {
+  const currentLimit = Number(/^limit=(\d+)\//.exec(claim)?.[1] ?? 1);
+  if (currentLimit !== request.limit) throw limitConflict(request, currentLimit);
 }

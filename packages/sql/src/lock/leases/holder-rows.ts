@@ -13,7 +13,7 @@ import { tokenIn } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
-import { asSeen, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
+import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
 
 /** Matches no claim, for queries that are not about a particular claim. */
@@ -56,28 +56,28 @@ export class HolderRows {
   }
 
   /** Reads the state of the claims' key, and inserts its lease row if there is none. */
-  async look(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
+  async read(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
     const { key, claims: ids } = this.#bindingsOf(claims);
     for (;;) {
-      const askedAt = monotonicNow();
-      const [row] = await this.#rows([key], ids, limits);
+      const sentAt = monotonicNow();
+      const [row] = await this.#readRows([key], ids, limits);
       if (row !== undefined) {
-        const seen = occupancyOf(row);
-        this.#clock.learn(Number(seen.clock), askedAt);
-        return seen;
+        const snapshot = occupancyOf(row);
+        this.#clock.learn(Number(snapshot.clock), sentAt);
+        return snapshot;
       }
       await this.#query(this.#statements.insertLease, { key }, limits);
     }
   }
 
   /** Throws `LockBackendError` if the rows contain a token or an expiry time that is out of range. */
-  check(seen: Occupancy, key: string): void {
-    checkOccupancy(seen, { key, leases: this.#leases.table.name, holders: this.#name }, this.perMs);
+  check(snapshot: Occupancy, key: string): void {
+    checkOccupancy(snapshot, { key, leases: this.#leases.table.name, holders: this.#name }, this.perMs);
   }
 
   /** Reads the state of several keys. The result is indexed by stored key. */
   async occupancies(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, Occupancy>> {
-    const rows = await this.#rows(keys, [noClaim], limits);
+    const rows = await this.#readRows(keys, [noClaim], limits);
     return new Map(rows.map((row) => [textOf(row["key"]), occupancyOf(row)]));
   }
 
@@ -88,7 +88,7 @@ export class HolderRows {
   async join(
     requests: readonly ClaimRequest[],
     group: string,
-    seen: Occupancy,
+    snapshot: Occupancy,
     limits: CallLimits,
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
@@ -101,17 +101,17 @@ export class HolderRows {
     const room = mode === "shared" ? unlimited : limit;
     const bindings = {
       ...this.#bindingsOf(requests),
-      ...asSeen(seen),
+      ...expectedBindings(snapshot),
       entering: JSON.stringify(entering),
       count: entering.length,
       room,
-      hadRoom: Number(seen.ended !== undefined && seen.others + seen.ended < room),
+      hadRoom: Number(snapshot.expiredCount !== undefined && snapshot.memberCount + snapshot.expiredCount < room),
       group,
       owner,
       ttl: Math.ceil(ttl),
       deadline: this.#clock.at(limits.deadline),
     };
-    return this.#tokensIn(await this.#use(limits, (run) => this.#statements.join(run, bindings)), key);
+    return this.#tokensIn(await this.#withTable(limits, (run) => this.#statements.join(run, bindings)), key);
   }
 
   /** Resolves with the tokens of the claims that are already in the group, by claim id. */
@@ -139,12 +139,12 @@ export class HolderRows {
   downgrade(claim: ClaimKey, group: string, limits: CallLimits): Promise<boolean> {
     // Avoid a query for the column name. Renewals wait for the downgrade, so on a slow network each extra round trip
     // could lose the lock.
-    this.#groupColumn ??= groupColumnOf(this.#leases.table.found);
-    return this.#use(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
+    this.#groupColumn ??= groupColumnOf(this.#leases.table.existsRow);
+    return this.#withTable(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
   }
 
   /** Registers a waiting writer. For `ttl` milliseconds, new readers let it go first. */
-  async wait(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
+  async addWaitingWriter(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.wait, { ...this.#bindings(claim), ttl }, limits);
   }
 
@@ -154,8 +154,8 @@ export class HolderRows {
   }
 
   /** Sets the lease to expire when the last member of its group expires. */
-  async settle(key: string, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.settle, { key: this.#leases.stored(key) }, limits);
+  async syncLeaseExpiry(key: string, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.settle, { key: this.#leases.storedKey(key) }, limits);
   }
 
   /** Deletes old rows. Never rejects. */
@@ -165,7 +165,7 @@ export class HolderRows {
 
   /** Lists the members of a holder group. */
   async holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
-    const bindings = { key: this.#leases.stored(key), group };
+    const bindings = { key: this.#leases.storedKey(key), group };
     const { rows } = await this.#query(this.#statements.holders, bindings, limits);
     const mode: LockMode = isReaderGroup(group) ? "shared" : "exclusive";
     return rows.map((row) => ({
@@ -179,20 +179,20 @@ export class HolderRows {
 
   /** Revokes or evicts the group member that has this token. */
   async end(
-    how: "revoke" | "evict",
+    action: "revoke" | "evict",
     key: string,
     group: string,
     token: FencingToken,
     limits: CallLimits,
   ): Promise<void> {
-    const stored = this.#leases.stored(key);
+    const stored = this.#leases.storedKey(key);
     const { rows } = await this.#query(this.#statements.holders, { key: stored, group }, limits);
-    const row = rows.find((one) => this.#tokenIn(one, key) === token);
+    const row = rows.find((member) => this.#tokenIn(member, key) === token);
     if (row === undefined) return;
     const claim = textOf(row["claim"]);
-    if (how === "evict") {
+    if (action === "evict") {
       await this.leave([{ key, id: claim }], limits);
-      await this.settle(key, limits);
+      await this.syncLeaseExpiry(key, limits);
     } else if (!isRevokedId(claim)) {
       const bindings = { key: stored, claim, revoked: revokedId(claim), token: String(token) };
       await this.#query(this.#statements.revoke, bindings, limits);
@@ -203,7 +203,7 @@ export class HolderRows {
     return holderTable(this.#leases.table.name);
   }
 
-  async #rows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
+  async #readRows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
     const { rows } = await this.#query(this.#statements.look, { keys, claims }, limits);
     const stale = rows.filter((row) => Number(row["stale"]) > 0).map((row) => textOf(row["key"]));
     // The query has already ignored the stale rows. If this delete fails, the next read tries again.
@@ -220,18 +220,18 @@ export class HolderRows {
   }
 
   #bindings({ key, id }: ClaimKey): { readonly key: string; readonly claim: string } {
-    return { key: this.#leases.stored(key), claim: id };
+    return { key: this.#leases.storedKey(key), claim: id };
   }
 
   #bindingsOf(claims: readonly ClaimKey[]): { readonly key: string; readonly claims: readonly string[] } {
-    return { key: this.#leases.stored(claims[0]?.key ?? ""), claims: claims.map(({ id }) => id) };
+    return { key: this.#leases.storedKey(claims[0]?.key ?? ""), claims: claims.map(({ id }) => id) };
   }
 
   #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
-    return this.#use(limits, (run) => run(sql, bindings));
+    return this.#withTable(limits, (run) => run(sql, bindings));
   }
 
-  async #use<Value>(limits: CallLimits, step: (run: RunStatement) => Promise<Value>): Promise<Value> {
+  async #withTable<Value>(limits: CallLimits, step: (run: RunStatement) => Promise<Value>): Promise<Value> {
     if (this.#groupColumn === undefined) await this.create(limits);
     const withColumn = (run: RunStatement) =>
       step((sql, values) => run(putGroupColumn(sql, this.#groupColumn), values));

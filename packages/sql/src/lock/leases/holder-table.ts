@@ -3,16 +3,16 @@ import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import type { HolderStatements } from "../../families/contract/statements/holders.js";
 import { decideAdmission } from "./admission.js";
-import { groupOf } from "./holder-group.js";
+import { newGroupName } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
 import { KeyBatch } from "./key-batch.js";
 import { LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
-import type { Leases, Taken } from "./leases.js";
+import type { HoldTable, AcquireResult } from "./leases.js";
 import { revokedId } from "./revoked-claim.js";
 
 /** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
-const mostRefusals = 4;
+const maxFailedJoins = 4;
 /** The number of release batches between sweeps. */
 const sweepEvery = 32;
 
@@ -26,38 +26,43 @@ interface HolderRenewal extends ClaimKey {
  *
  * Joins, renewals and releases from one process for the same key are batched.
  */
-export class HolderTable implements Leases {
+export class HolderTable implements HoldTable {
   readonly rows: HolderRows;
   readonly #leases: LeaseTable;
-  readonly #entries = new KeyBatch<ClaimRequest, Taken>((requests, limits) => this.#enter(requests, limits));
-  readonly #exits = new KeyBatch<ClaimKey, void>((claims, limits) => this.#leave(claims, limits));
+  readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>((requests, limits) => this.#joinAll(requests, limits));
+  readonly #releases = new KeyBatch<ClaimKey, void>((claims, limits) => this.#releaseAll(claims, limits));
   readonly #renewals = new LeaseBatch<HolderRenewal, boolean>({
-    one: (renewal, limits) => this.rows.renew([renewal], renewal.ttl, limits),
-    all: async (renewals, limits) =>
+    runOne: (renewal, limits) => this.rows.renew([renewal], renewal.ttl, limits),
+    runAll: async (renewals, limits) =>
       (await this.rows.renew(renewals, renewals[0]?.ttl ?? 0, limits)) ? renewals.map(() => true) : [],
-    alike: ({ key, ttl }) => `${ttl} ${key}`,
+    groupKey: ({ key, ttl }) => `${ttl} ${key}`,
   });
-  readonly #written = new WeakSet<ClaimRequest>();
-  #exitCount = 0;
+  readonly #attempted = new WeakSet<ClaimRequest>();
+  #releaseCount = 0;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
     this.rows = new HolderRows(leases, statements);
   }
 
-  take(request: ClaimRequest, limits: CallLimits): Promise<Taken> {
+  acquire(request: ClaimRequest, limits: CallLimits): Promise<AcquireResult> {
     const { key, mode, limit, ttl } = request;
-    return this.#entries.add(`${mode} ${limit} ${ttl} ${key}`, request, limits);
+    return this.#joins.add(`${mode} ${limit} ${ttl} ${key}`, request, limits);
   }
 
   /** Whether an attempt got far enough that the claim may have a row, even if its last statement was never sent. */
   mayHaveRow(request: ClaimRequest): boolean {
-    return this.#written.has(request);
+    return this.#attempted.has(request);
   }
 
-  async renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits, how = { shorter: false }): Promise<boolean> {
+  async renew(
+    { key, id }: ClaimRequest,
+    ttl: number,
+    limits: CallLimits,
+    options = { isShorter: false },
+  ): Promise<boolean> {
     if (!(await this.#renewals.add({ key, id, ttl }, limits))) return false;
-    if (how.shorter) await this.rows.settle(key, limits);
+    if (options.isShorter) await this.rows.syncLeaseExpiry(key, limits);
     return true;
   }
 
@@ -67,37 +72,37 @@ export class HolderTable implements Leases {
 
   /** Converts an exclusive holder to a reader. Resolves with false if the claim does not hold the lock. Idempotent. */
   async downgrade(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
-    if (await this.rows.downgrade(request, groupOf({ ...request, mode: "shared" }), limits)) return true;
-    if ((await this.rows.look([request], limits)).present > 0) return true;
+    if (await this.rows.downgrade(request, newGroupName({ ...request, mode: "shared" }), limits)) return true;
+    if ((await this.rows.read([request], limits)).presentCount > 0) return true;
     await this.rows.leave([request], limits);
     return false;
   }
 
-  giveUp(request: ClaimRequest, limits: CallLimits): Promise<void> {
-    return this.#exits.add(request.key, request, limits);
+  release(request: ClaimRequest, limits: CallLimits): Promise<void> {
+    return this.#releases.add(request.key, request, limits);
   }
 
   /** Revokes or evicts the hold with this token, whether it is exclusive or shared. */
-  async end(how: "revoke" | "evict", key: string, token: FencingToken, limits: CallLimits): Promise<void> {
-    const group = await this.#leases.end(how, key, token, limits);
-    if (group !== undefined) await this.rows.end(how, key, group, token, limits);
+  async end(action: "revoke" | "evict", key: string, token: FencingToken, limits: CallLimits): Promise<void> {
+    const group = await this.#leases.end(action, key, token, limits);
+    if (group !== undefined) await this.rows.end(action, key, group, token, limits);
   }
 
   /** Admits a batch of claims that have the same key and options, in order. */
-  async #enter(requests: readonly ClaimRequest[], limits: CallLimits): Promise<readonly Taken[]> {
+  async #joinAll(requests: readonly ClaimRequest[], limits: CallLimits): Promise<readonly AcquireResult[]> {
     const tokens = new Map<string, FencingToken>();
     // A claim may retry before it gets a reply, so it can appear in the batch twice.
     const claims = [...new Map(requests.map((request) => [request.id, request])).values()];
-    let tried = false;
-    let refusals = 0;
-    let before = "";
+    let hasTried = false;
+    let failedJoins = 0;
+    let previousState = "";
     for (;;) {
       const waiting = claims.filter(({ id }) => !tokens.has(id));
       const [first] = waiting;
       if (first === undefined) break;
-      const seen = await this.rows.look(waiting, limits);
-      this.rows.check(seen, first.key);
-      if (seen.present > 0) {
+      const snapshot = await this.rows.read(waiting, limits);
+      this.rows.check(snapshot, first.key);
+      if (snapshot.presentCount > 0) {
         // An earlier attempt took effect although its reply was lost.
         const found = await this.rows.tokens(waiting, limits);
         const present = waiting.filter(({ id }) => found.has(id));
@@ -107,35 +112,35 @@ export class HolderTable implements Leases {
         }
         continue;
       }
-      const { join } = decideAdmission(first, seen);
-      const state = `${seen.version} ${seen.expires}`;
-      refusals = state === before ? refusals + 1 : 0;
-      before = state;
-      if (join === undefined || refusals === mostRefusals || monotonicNow() >= limits.deadline) {
-        if (tried) await this.rows.leave(waiting, limits);
+      const { join } = decideAdmission(first, snapshot);
+      const state = `${snapshot.version} ${snapshot.expires}`;
+      failedJoins = state === previousState ? failedJoins + 1 : 0;
+      previousState = state;
+      if (join === undefined || failedJoins === maxFailedJoins || monotonicNow() >= limits.deadline) {
+        if (hasTried) await this.rows.leave(waiting, limits);
         break;
       }
-      tried = true;
-      for (const request of waiting) this.#written.add(request);
-      const entered = await this.rows.join(waiting, join, seen, limits);
-      for (const [id, token] of entered) tokens.set(id, token);
-      if (entered.size > 0) {
-        const isSweepDue = this.#leases.acquired();
+      hasTried = true;
+      for (const request of waiting) this.#attempted.add(request);
+      const admitted = await this.rows.join(waiting, join, snapshot, limits);
+      for (const [id, token] of admitted) tokens.set(id, token);
+      if (admitted.size > 0) {
+        const isSweepDue = this.#leases.recordAcquisition();
         if (isSweepDue) void this.rows.sweep(limits);
       }
       // Another process changed the lease first. The group may still have room, so back off and retry.
-      if (entered.size === 0) await delay(Math.random() * 2 ** refusals, { background: false });
+      if (admitted.size === 0) await delay(Math.random() * 2 ** failedJoins, { background: false });
     }
     return requests.map(({ id }) => ({ token: tokens.get(id) }));
   }
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
-  async #leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
+  async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
     await this.rows.leave([...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))], limits);
-    await this.rows.settle(claims[0]?.key ?? "", limits);
-    await this.#leases.released();
-    this.#exitCount += 1;
-    if (this.#exitCount % sweepEvery === 0) await this.rows.sweep(limits);
+    await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
+    await this.#leases.recordRelease();
+    this.#releaseCount += 1;
+    if (this.#releaseCount % sweepEvery === 0) await this.rows.sweep(limits);
     return [];
   }
 }

@@ -1,79 +1,79 @@
 import { delay, monotonicNow, PlainSignal } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 
-interface Call<Item, Answer> {
+interface Call<Item, Result> {
   readonly item: Item;
   readonly limits: CallLimits;
-  resolve(answer: Answer): void;
+  resolve(result: Result): void;
   reject(error: unknown): void;
 }
 
-const mostTogether = 1_024;
+const maxBatchSize = 1_024;
 /** The next batch waits at most this long for the previous reply, which may never arrive. */
-const slow = 250;
+const maxReplyWaitMs = 250;
 
 /**
  * Sends one request at a time for each key, and batches the calls that arrive in the meantime. Each request locks the
  * key's row, so concurrent requests would only wait for each other.
  */
-export class KeyBatch<Item, Answer> {
-  readonly #ask: (items: readonly Item[], limits: CallLimits) => Promise<readonly Answer[]>;
-  readonly #waiting = new Map<string, Call<Item, Answer>[]>();
+export class KeyBatch<Item, Result> {
+  readonly #runBatch: (items: readonly Item[], limits: CallLimits) => Promise<readonly Result[]>;
+  readonly #waiting = new Map<string, Call<Item, Result>[]>();
 
   /** `runBatch` must resolve with one result for each item. */
-  constructor(ask: (items: readonly Item[], limits: CallLimits) => Promise<readonly Answer[]>) {
-    this.#ask = ask;
+  constructor(runBatch: (items: readonly Item[], limits: CallLimits) => Promise<readonly Result[]>) {
+    this.#runBatch = runBatch;
   }
 
   /**
    * Calls are batched only if they have the same `groupKey`, which consists of the lock key and any options that must
    * match.
    */
-  add(alike: string, item: Item, limits: CallLimits): Promise<Answer> {
+  add(groupKey: string, item: Item, limits: CallLimits): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const waiting = this.#waiting.get(alike);
+      const waiting = this.#waiting.get(groupKey);
       const call = { item, limits, resolve, reject };
       if (waiting !== undefined) {
         waiting.push(call);
         return;
       }
-      this.#waiting.set(alike, [call]);
-      void this.#serve(alike);
+      this.#waiting.set(groupKey, [call]);
+      void this.#drain(groupKey);
     });
   }
 
-  async #serve(alike: string): Promise<void> {
+  async #drain(groupKey: string): Promise<void> {
     for (;;) {
-      const [first, ...others] = this.#waiting.get(alike) ?? [];
+      const [first, ...others] = this.#waiting.get(groupKey) ?? [];
       if (first === undefined) break;
       const { deadline } = first.limits;
       // A batch uses its earliest deadline, so combine only calls that lose little time by that.
-      const little = Math.max(0, deadline - monotonicNow()) / 8;
-      const together = [first];
-      const later: Call<Item, Answer>[] = [];
+      const toleranceMs = Math.max(0, deadline - monotonicNow()) / 8;
+      const batch = [first];
+      const later: Call<Item, Result>[] = [];
       for (const call of others) {
-        const isAlike = Math.abs(call.limits.deadline - deadline) <= little;
-        if (isAlike && together.length < mostTogether) together.push(call);
+        const hasSimilarDeadline = Math.abs(call.limits.deadline - deadline) <= toleranceMs;
+        if (hasSimilarDeadline && batch.length < maxBatchSize) batch.push(call);
         else later.push(call);
       }
-      this.#waiting.set(alike, later);
-      const answered = new PlainSignal();
-      void this.#send(together).then(() => answered.abort("answered"));
-      await delay(slow, { signal: answered.signal, background: true });
+      this.#waiting.set(groupKey, later);
+      const replied = new PlainSignal();
+      void this.#send(batch).then(() => replied.abort("answered"));
+      await delay(maxReplyWaitMs, { signal: replied.signal, background: true });
     }
-    this.#waiting.delete(alike);
+    this.#waiting.delete(groupKey);
   }
 
   /** Never rejects. */
-  async #send(calls: readonly Call<Item, Answer>[]): Promise<void> {
+  async #send(calls: readonly Call<Item, Result>[]): Promise<void> {
     const deadline = Math.min(...calls.map(({ limits }) => limits.deadline));
     const limits = calls.length === 1 ? calls[0]?.limits : undefined;
     try {
-      const answers = await this.#ask(
+      const results = await this.#runBatch(
         calls.map(({ item }) => item),
         limits ?? { deadline },
       );
-      calls.forEach((call, at) => call.resolve(answers[at] as Answer));
+      calls.forEach((call, index) => call.resolve(results[index] as Result));
     } catch (error) {
       for (const call of calls) call.reject(error);
     }

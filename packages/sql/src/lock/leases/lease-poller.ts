@@ -1,66 +1,66 @@
 import { type Signal } from "@dlock/core";
 import { monotonicNow, delay, onAbort } from "@dlock/core/adapter";
-import { HintBudget } from "./hint-budget.js";
+import { NotifyRateLimiter } from "./hint-budget.js";
 
 /** The delay between polls of a lease that stays held. It grows exponentially from `minMs` to `maxMs`. */
 export interface PollInterval {
-  readonly shortest: number;
-  readonly longest: number;
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
 /** Reads the current state of several keys. A key that is missing from the result is free. */
-export type Look<Seen = number> = (keys: readonly string[], deadline: number) => Promise<ReadonlyMap<string, Seen>>;
+export type Poll<State = number> = (keys: readonly string[], deadline: number) => Promise<ReadonlyMap<string, State>>;
 
-interface Wait<Seen> {
+interface Wait<State> {
   readonly key: string;
   /** Computes from the polled state how many milliseconds the wait is expected to last. */
-  timeLeft(seen: Seen): number;
+  timeLeft(snapshot: State): number;
   /**
    * Called once for each notification. Returns the delay until the next poll, or `undefined` to end the wait without
    * one.
    */
-  hintDelay(): number | undefined;
-  due: number;
-  pause: number;
+  onNotification(): number | undefined;
+  nextPollAt: number;
+  delayMs: number;
   /** Whether any poll found the lease held. */
-  held: boolean;
+  wasHeld: boolean;
   end(error?: unknown): void;
 }
 
 /** All waits for one key. */
-interface KeyWaits<Seen> {
-  readonly waits: Set<Wait<Seen>>;
-  readonly budget: HintBudget;
+interface KeyWaits<State> {
+  readonly waits: Set<Wait<State>>;
+  readonly rateLimiter: NotifyRateLimiter;
   /** Whether a notification has requested a poll that has not started yet. */
-  hinted: boolean;
+  isNotified: boolean;
 }
 
-const mostKeys = 512;
+const maxKeysPerPoll = 512;
 /** Polls that are due within this time of each other are combined. */
-const together = 5;
-const lookTimeout = 1_000;
+const coalesceMs = 5;
+const pollTimeoutMs = 1_000;
 
 /**
  * Polls the leases that this process is waiting for. One query covers all waits that are due, and only one query runs
  * at a time. Each wait backs off with jitter, but is polled no later than when its lease expires.
  */
-export class LeasePoller<Seen = number> {
-  readonly #look: Look<Seen>;
-  readonly #waits = new Set<Wait<Seen>>();
-  readonly #byKey = new Map<string, KeyWaits<Seen>>();
+export class LeasePoller<State = number> {
+  readonly #poll: Poll<State>;
+  readonly #waits = new Set<Wait<State>>();
+  readonly #byKey = new Map<string, KeyWaits<State>>();
   #pollInterval: PollInterval;
   #sleep = new AbortController();
-  #running = false;
-  #unansweredSince: number | undefined;
+  #isRunning = false;
+  #inFlightSince: number | undefined;
 
-  constructor(look: Look<Seen>, pollInterval: PollInterval) {
-    this.#look = look;
+  constructor(poll: Poll<State>, pollInterval: PollInterval) {
+    this.#poll = poll;
     this.#pollInterval = pollInterval;
   }
 
   /** When the poll in flight was sent, or `undefined` if there is none. */
-  get unansweredSince(): number | undefined {
-    return this.#unansweredSince;
+  get inFlightSince(): number | undefined {
+    return this.#inFlightSince;
   }
 
   /**
@@ -70,24 +70,24 @@ export class LeasePoller<Seen = number> {
   wait(
     key: string,
     signal: Signal,
-    timeLeft: (seen: Seen) => number = Number,
-    hintDelay: () => number | undefined = () => 0,
+    timeLeft: (snapshot: State) => number = Number,
+    onNotification: () => number | undefined = () => 0,
   ): Promise<boolean> {
     return new Promise((resolve, reject) => {
       let stop = () => {};
-      const wait: Wait<Seen> = {
+      const wait: Wait<State> = {
         key,
         timeLeft,
-        hintDelay,
-        due: monotonicNow(),
-        pause: this.#pollInterval.shortest,
-        held: false,
+        onNotification,
+        nextPollAt: monotonicNow(),
+        delayMs: this.#pollInterval.minMs,
+        wasHeld: false,
         end: (error) => {
           this.#remove(wait);
           stop();
           // Cancel the timer after the last wait, or it would keep the process alive.
           if (this.#waits.size === 0) this.#sleep.abort();
-          if (error === undefined) resolve(wait.held);
+          if (error === undefined) resolve(wait.wasHeld);
           else reject(error);
         },
       };
@@ -106,49 +106,53 @@ export class LeasePoller<Seen = number> {
    */
   wake(key?: string): void {
     if (key === undefined) {
-      for (const wait of this.#waits) wait.due = 0;
+      for (const wait of this.#waits) wait.nextPollAt = 0;
       this.#sleep.abort();
       return;
     }
-    const isSooner = this.#takeHint(this.#byKey.get(key));
+    const isSooner = this.#handleNotification(this.#byKey.get(key));
     if (isSooner) this.#sleep.abort();
   }
 
   /** Changes the interval and polls all waits immediately. */
   set pollInterval(pollInterval: PollInterval) {
     this.#pollInterval = pollInterval;
-    for (const wait of this.#waits) wait.pause = pollInterval.shortest;
+    for (const wait of this.#waits) wait.delayMs = pollInterval.minMs;
     this.wake();
   }
 
   /** Reschedules the key's waits after a notification. Returns true if any of them is now due sooner. */
-  #takeHint(waits: KeyWaits<Seen> | undefined): boolean {
-    if (waits === undefined || waits.hinted) return false;
-    const [now, soonest] = [monotonicNow(), waits.budget.delay];
+  #handleNotification(waits: KeyWaits<State> | undefined): boolean {
+    if (waits === undefined || waits.isNotified) return false;
+    const [now, rateLimitMs] = [monotonicNow(), waits.rateLimiter.delayMs];
     let isSooner = false;
     for (const wait of waits.waits) {
-      const later = wait.hintDelay();
-      if (later === undefined) {
+      const requestedMs = wait.onNotification();
+      if (requestedMs === undefined) {
         wait.end();
         continue;
       }
       // A delayed poll is expected to find the lease held, so it does not count against the rate limit.
-      waits.hinted ||= later === 0;
-      const due = now + Math.max(later, soonest);
-      isSooner ||= due < wait.due;
-      wait.due = Math.min(wait.due, due);
+      waits.isNotified ||= requestedMs === 0;
+      const pollAt = now + Math.max(requestedMs, rateLimitMs);
+      isSooner ||= pollAt < wait.nextPollAt;
+      wait.nextPollAt = Math.min(wait.nextPollAt, pollAt);
     }
     return isSooner;
   }
 
-  #add(wait: Wait<Seen>): void {
+  #add(wait: Wait<State>): void {
     this.#waits.add(wait);
-    const others = this.#byKey.get(wait.key) ?? { waits: new Set(), budget: new HintBudget(), hinted: false };
-    this.#byKey.set(wait.key, others);
-    others.waits.add(wait);
+    const keyWaits = this.#byKey.get(wait.key) ?? {
+      waits: new Set(),
+      rateLimiter: new NotifyRateLimiter(),
+      isNotified: false,
+    };
+    this.#byKey.set(wait.key, keyWaits);
+    keyWaits.waits.add(wait);
   }
 
-  #remove(wait: Wait<Seen>): void {
+  #remove(wait: Wait<State>): void {
     this.#waits.delete(wait);
     const waits = this.#byKey.get(wait.key)?.waits;
     if (waits === undefined) return;
@@ -157,55 +161,55 @@ export class LeasePoller<Seen = number> {
   }
 
   async #run(): Promise<void> {
-    if (this.#running) return;
-    this.#running = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
     while (this.#waits.size > 0) {
       this.#sleep = new AbortController();
-      const left = Math.min(...[...this.#waits].map(({ due }) => due)) - monotonicNow();
-      if (left > 0) await delay(left, { signal: this.#sleep.signal, background: false });
-      else await this.#ask();
+      const remainingMs = Math.min(...[...this.#waits].map(({ nextPollAt }) => nextPollAt)) - monotonicNow();
+      if (remainingMs > 0) await delay(remainingMs, { signal: this.#sleep.signal, background: false });
+      else await this.#pollDue();
     }
-    this.#running = false;
+    this.#isRunning = false;
   }
 
-  async #ask(): Promise<void> {
-    const soon = monotonicNow() + together;
+  async #pollDue(): Promise<void> {
+    const cutoffAt = monotonicNow() + coalesceMs;
     const keys = new Set<string>();
-    const due: Wait<Seen>[] = [];
+    const due: Wait<State>[] = [];
     for (const wait of this.#waits) {
-      if (wait.due <= soon && keys.size < mostKeys) {
+      if (wait.nextPollAt <= cutoffAt && keys.size < maxKeysPerPoll) {
         keys.add(wait.key);
         due.push(wait);
       }
     }
     // Reset the schedule first, so that a notification that arrives during this poll triggers another one.
-    for (const wait of due) wait.due = Number.POSITIVE_INFINITY;
-    const hinted = [...keys].filter((key) => this.#byKey.get(key)?.hinted);
-    for (const key of hinted) this.#clearHint(key);
-    this.#unansweredSince = monotonicNow();
+    for (const wait of due) wait.nextPollAt = Number.POSITIVE_INFINITY;
+    const notifiedKeys = [...keys].filter((key) => this.#byKey.get(key)?.isNotified);
+    for (const key of notifiedKeys) this.#clearNotified(key);
+    this.#inFlightSince = monotonicNow();
     try {
-      const leases = await this.#look([...keys], monotonicNow() + lookTimeout);
-      for (const wait of due) this.#tell(wait, leases.get(wait.key));
+      const leases = await this.#poll([...keys], monotonicNow() + pollTimeoutMs);
+      for (const wait of due) this.#applyResult(wait, leases.get(wait.key));
       // If a key still has waiters, its notification was a false alarm.
-      for (const key of hinted) this.#byKey.get(key)?.budget.spend();
+      for (const key of notifiedKeys) this.#byKey.get(key)?.rateLimiter.recordUselessPoll();
     } catch (error) {
       for (const wait of due) wait.end(error);
     } finally {
-      this.#unansweredSince = undefined;
+      this.#inFlightSince = undefined;
     }
   }
 
-  #clearHint(key: string): void {
+  #clearNotified(key: string): void {
     const waits = this.#byKey.get(key);
-    if (waits) waits.hinted = false;
+    if (waits) waits.isNotified = false;
   }
 
-  #tell(wait: Wait<Seen>, seen: Seen | undefined): void {
-    const left = seen === undefined ? 0 : wait.timeLeft(seen);
-    if (left <= 0) return wait.end();
-    wait.held = true;
-    const next = monotonicNow() + Math.min(left, wait.pause * (0.5 + Math.random() / 2));
-    wait.due = Math.min(wait.due, next);
-    wait.pause = Math.min(wait.pause * 1.5, this.#pollInterval.longest);
+  #applyResult(wait: Wait<State>, snapshot: State | undefined): void {
+    const remainingMs = snapshot === undefined ? 0 : wait.timeLeft(snapshot);
+    if (remainingMs <= 0) return wait.end();
+    wait.wasHeld = true;
+    const pollAt = monotonicNow() + Math.min(remainingMs, wait.delayMs * (0.5 + Math.random() / 2));
+    wait.nextPollAt = Math.min(wait.nextPollAt, pollAt);
+    wait.delayMs = Math.min(wait.delayMs * 1.5, this.#pollInterval.maxMs);
   }
 }

@@ -7,12 +7,12 @@ import { nameOfCut } from "../../families/tables/stored-key.js";
 import { textOf } from "./column-text.js";
 import { isGroup } from "./holder-group.js";
 import { LeaseBatch } from "./lease-batch.js";
-import { type Attempt, leaseTaker } from "./lease-taker.js";
-import { leaseUpdate, type OwnLease } from "./lease-update.js";
-import type { Leases, Taken } from "./leases.js";
+import { type Attempt, acquireOperation } from "./lease-taker.js";
+import { updateOperation, type HeldLease } from "./lease-update.js";
+import type { HoldTable, AcquireResult } from "./leases.js";
 import { PreparedTable } from "./prepared-table.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
-import { turnEnd } from "./turn-end.js";
+import { afterPendingCallbacks } from "./turn-end.js";
 
 /** The number of releases between sweeps. A sweep can delete more rows than that many acquisitions add. */
 const sweepEvery = 100;
@@ -22,7 +22,7 @@ const sweepEvery = 100;
  */
 const maxUnswept = 120;
 /** How long an attempt waits for a release from this process to finish. The reply to that release may never arrive. */
-const releaseTime = 50;
+const maxReleaseWaitMs = 50;
 
 /** The most recent acquisition of a lease. */
 export interface LastAcquisition {
@@ -31,82 +31,86 @@ export interface LastAcquisition {
 }
 
 /** Implements exclusive locks on the lease table, with one row for each key and one statement for each operation. */
-export class LeaseTable implements Leases {
+export class LeaseTable implements HoldTable {
   readonly table: PreparedTable;
   readonly #statements: LeaseStatements;
-  readonly #takes: LeaseBatch<Attempt, Taken>;
-  readonly #renewals: LeaseBatch<OwnLease, boolean>;
-  readonly #releases: LeaseBatch<OwnLease, boolean>;
+  readonly #acquisitions: LeaseBatch<Attempt, AcquireResult>;
+  readonly #renewals: LeaseBatch<HeldLease, boolean>;
+  readonly #releases: LeaseBatch<HeldLease, boolean>;
   /** The latest release in flight for each key. These promises never reject. */
   readonly #releasing = new Map<string, Promise<unknown>>();
-  #released = 0;
-  #unswept = 0;
+  #releaseCount = 0;
+  #acquisitionsSinceSweep = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string) {
     const { renew, renewAll, giveUp, giveUpAll } = statements;
     this.table = new PreparedTable(database, statements, name);
     this.#statements = statements;
-    this.#takes = new LeaseBatch(leaseTaker(this.table));
-    this.#renewals = new LeaseBatch(leaseUpdate(this.table, renew, renewAll));
-    this.#releases = new LeaseBatch(leaseUpdate(this.table, giveUp, giveUpAll));
+    this.#acquisitions = new LeaseBatch(acquireOperation(this.table));
+    this.#renewals = new LeaseBatch(updateOperation(this.table, renew, renewAll));
+    this.#releases = new LeaseBatch(updateOperation(this.table, giveUp, giveUpAll));
   }
 
-  async take(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<Taken> {
+  async acquire(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<AcquireResult> {
     if (turn === turns.newcomer) {
       // The next local waiter starts its attempt as soon as the previous one gets the lock. If that attempt overtook
       // the previous holder's release, it would have to join the queue.
-      await turnEnd();
+      await afterPendingCallbacks();
       const releasing = this.#releasing.get(request.key);
-      if (releasing) await Promise.race([releasing, timeForRelease(limits)]);
+      if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    const taken = await this.#takes.ask({ request, turn }, limits);
-    if (taken.token !== undefined) this.acquired();
-    return taken;
+    const result = await this.#acquisitions.run({ request, turn }, limits);
+    if (result.token !== undefined) this.recordAcquisition();
+    return result;
   }
 
   renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits): Promise<boolean> {
-    return this.#renewals.add({ key: this.stored(key), claim: id, ttl: Math.ceil(ttl) }, limits);
+    return this.#renewals.add({ key: this.storedKey(key), claim: id, ttl: Math.ceil(ttl) }, limits);
   }
 
   raise({ key, id }: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {
-    return this.#wrote(this.#statements.raise, { key: this.stored(key), claim: id, floor: String(floor) }, limits);
+    return this.#updateOne(
+      this.#statements.raise,
+      { key: this.storedKey(key), claim: id, floor: String(floor) },
+      limits,
+    );
   }
 
-  async giveUp({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
-    const lease = { key: this.stored(key), claim: id };
-    const releasing = this.#releases.ask(lease, limits);
+  async release({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
+    const lease = { key: this.storedKey(key), claim: id };
+    const releasing = this.#releases.run(lease, limits);
     const forget = (): void => {
-      if (this.#releasing.get(key) === over) this.#releasing.delete(key);
+      if (this.#releasing.get(key) === settled) this.#releasing.delete(key);
     };
-    const over: Promise<unknown> = releasing.then(forget, forget);
-    this.#releasing.set(key, over);
-    if (!(await releasing)) await this.#wrote(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
-    await this.released();
+    const settled: Promise<unknown> = releasing.then(forget, forget);
+    this.#releasing.set(key, settled);
+    if (!(await releasing)) await this.#updateOne(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
+    await this.recordRelease();
   }
 
   /** Counts a release of any lock that gets its tokens from this table, and sweeps periodically. Never rejects. */
-  async released(): Promise<void> {
-    this.#released += 1;
-    if (this.#released % sweepEvery === 0) await this.#sweep();
+  async recordRelease(): Promise<void> {
+    this.#releaseCount += 1;
+    if (this.#releaseCount % sweepEvery === 0) await this.#sweep();
   }
 
   /**
    * Counts an acquisition, and starts a background sweep if releases have not triggered one. Returns true if it did.
    */
-  acquired(): boolean {
-    this.#unswept += 1;
-    if (this.#unswept < maxUnswept) return false;
+  recordAcquisition(): boolean {
+    this.#acquisitionsSinceSweep += 1;
+    if (this.#acquisitionsSinceSweep < maxUnswept) return false;
     void this.#sweep();
     return true;
   }
 
   #sweep(): Promise<void> {
-    this.#unswept = 0;
+    this.#acquisitionsSinceSweep = 0;
     return this.table.sweep();
   }
 
   /** Converts a key to the form in which the table stores it. */
-  stored(key: string): string {
+  storedKey(key: string): string {
     return this.#statements.stored(key);
   }
 
@@ -121,7 +125,7 @@ export class LeaseTable implements Leases {
 
   /** Resolves with the lease's exclusive holder, or with the name of the group that shares it. */
   async holder(key: string, limits: CallLimits): Promise<HolderStatus | { readonly group: string } | undefined> {
-    const [lease] = (await this.table.query(this.#statements.holder, { key: this.stored(key) }, limits)).rows;
+    const [lease] = (await this.table.query(this.#statements.holder, { key: this.storedKey(key) }, limits)).rows;
     if (lease === undefined) return undefined;
     const claim = textOf(lease["claim"]);
     if (isGroup(claim)) return { group: claim };
@@ -134,18 +138,18 @@ export class LeaseTable implements Leases {
    * Revokes or evicts an exclusive holder with this token. If a group shares the lease, resolves with its name instead.
    */
   async end(
-    how: "revoke" | "evict",
+    action: "revoke" | "evict",
     key: string,
     token: FencingToken,
     limits: CallLimits,
   ): Promise<string | undefined> {
-    const stored = this.stored(key);
-    const [lease] = (await this.table.query(this.#statements.holder, { key: stored }, limits)).rows;
+    const storedKey = this.storedKey(key);
+    const [lease] = (await this.table.query(this.#statements.holder, { key: storedKey }, limits)).rows;
     const claim = textOf(lease?.["claim"] ?? "");
     if (isGroup(claim)) return claim;
-    if (lease === undefined || (how === "revoke" && isRevokedId(claim))) return undefined;
-    const bindings = { key: stored, claim, revoked: revokedId(claim), version: String(token) };
-    await this.table.query(this.#statements[how], bindings, limits);
+    if (lease === undefined || (action === "revoke" && isRevokedId(claim))) return undefined;
+    const bindings = { key: storedKey, claim, revoked: revokedId(claim), version: String(token) };
+    await this.table.query(this.#statements[action], bindings, limits);
     return undefined;
   }
 
@@ -153,18 +157,19 @@ export class LeaseTable implements Leases {
    * Yields the keys that have a lease, one page at a time. With `includeFree` it also yields recently used keys, but
    * skips truncated ones: the server identifies a connection lock by the hash of its full key.
    */
-  async *keys(limits: () => CallLimits, all: boolean = false): AsyncGenerator<readonly string[], void> {
+  async *keys(limits: () => CallLimits, includeFree: boolean = false): AsyncGenerator<readonly string[], void> {
     for (let after = ""; ;) {
       const { rows } = await keepProcessAlive(
-        this.table.query(this.#statements.keys, { after, all: Number(all) }, limits()),
+        this.table.query(this.#statements.keys, { after, all: Number(includeFree) }, limits()),
       );
-      const last = rows.at(-1);
-      const next = last === undefined ? after : textOf(last["position"] ?? last["key"]);
+      const lastAcquisition = rows.at(-1);
+      const next =
+        lastAcquisition === undefined ? after : textOf(lastAcquisition["position"] ?? lastAcquisition["key"]);
       // This also stops at a key from another program that cannot be decoded losslessly, which would otherwise be
       // returned forever.
       if (next === after) return;
       const found = rows.map((row) => textOf(row["key"]));
-      yield found.filter((key) => this.stored(key) === key || (!all && nameOfCut(key) !== undefined));
+      yield found.filter((key) => this.storedKey(key) === key || (!includeFree && nameOfCut(key) !== undefined));
       after = next;
     }
   }
@@ -174,9 +179,9 @@ export class LeaseTable implements Leases {
    * `ifUnlockedAnd`, it resolves with `undefined` when a transaction has locked the row or the condition is false. Not
    * available on SQLite.
    */
-  async last(key: string, limits: CallLimits, unlocked?: string): Promise<LastAcquisition | undefined> {
-    const sql = `${this.#statements.last}${unlocked === undefined ? "" : ` AND ${unlocked} FOR UPDATE SKIP LOCKED`}`;
-    const [row] = (await this.table.query(sql, { key: this.stored(key) }, limits)).rows;
+  async lastAcquisition(key: string, limits: CallLimits, ifUnlockedAnd?: string): Promise<LastAcquisition | undefined> {
+    const sql = `${this.#statements.last}${ifUnlockedAnd === undefined ? "" : ` AND ${ifUnlockedAnd} FOR UPDATE SKIP LOCKED`}`;
+    const [row] = (await this.table.query(sql, { key: this.storedKey(key) }, limits)).rows;
     return row && { claim: textOf(row["claim"]), version: textOf(row["token"]) };
   }
 
@@ -185,17 +190,17 @@ export class LeaseTable implements Leases {
    * already gone.
    */
   async evict(key: string, limits: CallLimits): Promise<boolean> {
-    const stored = this.stored(key);
-    for (let seen: string | undefined; ;) {
-      const [lease] = (await this.table.query(this.#statements.holder, { key: stored }, limits)).rows;
+    const storedKey = this.storedKey(key);
+    for (let snapshot: string | undefined; ;) {
+      const [lease] = (await this.table.query(this.#statements.holder, { key: storedKey }, limits)).rows;
       const claim = lease && textOf(lease["claim"]);
-      if (lease === undefined || claim === undefined || (seen !== undefined && claim !== seen)) return false;
+      if (lease === undefined || claim === undefined || (snapshot !== undefined && claim !== snapshot)) return false;
       // Without a version, this hold cannot be distinguished from a later one.
-      if (lease["token"] === null) throw this.corrupt(key, "version");
-      const bindings = { key: stored, claim, version: textOf(lease["token"]) };
-      if (await this.#wrote(this.#statements.evict, bindings, limits)) return true;
+      if (lease["token"] === null) throw this.corruptRowError(key, "version");
+      const bindings = { key: storedKey, claim, version: textOf(lease["token"]) };
+      if (await this.#updateOne(this.#statements.evict, bindings, limits)) return true;
       // The version changed because it was raised or another reader joined. Retry as long as the holder is the same.
-      seen = claim;
+      snapshot = claim;
     }
   }
 
@@ -205,15 +210,15 @@ export class LeaseTable implements Leases {
   }
 
   /** Creates the error for a column value that dlock cannot have written. */
-  corrupt(key: string, column: "version" | "expires"): LockBackendError {
+  corruptRowError(key: string, column: "version" | "expires"): LockBackendError {
     return corruptRow(this.table.name, key, column);
   }
 
-  async #wrote(sql: string, bindings: Bindings, limits: CallLimits): Promise<boolean> {
+  async #updateOne(sql: string, bindings: Bindings, limits: CallLimits): Promise<boolean> {
     return (await this.table.query(sql, bindings, limits)).affected === 1;
   }
 }
 
-function timeForRelease({ deadline, signal }: CallLimits): Promise<void> {
-  return delay(Math.min(releaseTime, (deadline - monotonicNow()) / 2), { signal, background: true });
+function waitForRelease({ deadline, signal }: CallLimits): Promise<void> {
+  return delay(Math.min(maxReleaseWaitMs, (deadline - monotonicNow()) / 2), { signal, background: true });
 }

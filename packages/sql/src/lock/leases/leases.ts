@@ -4,24 +4,24 @@ import type { CallLimits } from "../../families/contract/database.js";
 import type { Turn } from "../../families/contract/statements/leases.js";
 
 /** A table that stores holds: the lease table for exclusive holds, or the holders table for shared ones. */
-export interface Leases {
+export interface HoldTable {
   /**
    * Acquires the lease if it is available or the claim already holds it. Rejects with `LockConfigError` if the current
    * holders use a different limit.
    */
-  take(request: ClaimRequest, limits: CallLimits, turn: Turn): Promise<Taken>;
+  acquire(request: ClaimRequest, limits: CallLimits, turn: Turn): Promise<AcquireResult>;
   /**
    * Resolves with false if the hold is definitely gone. `isShorter` means that the new expiry may be earlier than the
    * old one.
    */
-  renew(request: ClaimRequest, ttl: number, limits: CallLimits, how: { readonly shorter: boolean }): Promise<boolean>;
+  renew(request: ClaimRequest, ttl: number, limits: CallLimits, how: { readonly isShorter: boolean }): Promise<boolean>;
   /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
-  giveUp(request: ClaimRequest, limits: CallLimits): Promise<void>;
+  release(request: ClaimRequest, limits: CallLimits): Promise<void>;
 }
 
 /** The result of an attempt to acquire a lease. */
-export interface Taken {
+export interface AcquireResult {
   /** Undefined if the lease is not available. */
   readonly token: FencingToken | undefined;
   /** The claim or holder group that holds the lease, if known. */

@@ -11,26 +11,26 @@ export interface Occupancy {
   readonly expires: bigint;
   readonly clock: bigint;
   /** The number of members in the holder group. Admission uses it only for claims that are not members. */
-  readonly others: number;
+  readonly memberCount: number;
   /**
    * The number of expired rows in the group, if the database reports it. A renewal for such a row may still be in
    * flight.
    */
-  readonly ended?: number | undefined;
+  readonly expiredCount?: number | undefined;
   /** The earliest and the latest expiry time among the members. */
-  readonly first: bigint;
-  readonly last: bigint;
+  readonly firstExpiry: bigint;
+  readonly lastExpiry: bigint;
   /** Until when a waiting writer has precedence over new readers. */
-  readonly writers: bigint;
+  readonly writerWaitsUntil: bigint;
   /** How many of the queried claims are already members. */
-  readonly present: number;
+  readonly presentCount: number;
 }
 
 /** Parses a row from the query that reads a lease together with its holders. */
 export function occupancyOf(row: Row): Occupancy {
   const number = (column: string, missing = 0n) => {
-    const written = textOf(row[column]);
-    return /^-?\d+$/.test(written) ? BigInt(written) : missing;
+    const text = textOf(row[column]);
+    return /^-?\d+$/.test(text) ? BigInt(text) : missing;
   };
   return {
     claim: textOf(row["claim"]),
@@ -38,12 +38,12 @@ export function occupancyOf(row: Row): Occupancy {
     version: number("version", -1n),
     expires: number("expires", largestToken),
     clock: number("clock"),
-    others: Number(row["others"]),
-    ended: row["ended"] === undefined ? undefined : Number(row["ended"]),
-    first: number("first"),
-    last: number("last"),
-    writers: number("writers"),
-    present: Number(row["present"]),
+    memberCount: Number(row["others"]),
+    expiredCount: row["ended"] === undefined ? undefined : Number(row["ended"]),
+    firstExpiry: number("first"),
+    lastExpiry: number("last"),
+    writerWaitsUntil: number("writers"),
+    presentCount: Number(row["present"]),
   };
 }
 
@@ -52,20 +52,20 @@ export function occupancyOf(row: Row): Occupancy {
  * the message. `perMs` is the number of database time units in a millisecond.
  */
 export function checkOccupancy(
-  { present, version, expires, clock, last, writers }: Occupancy,
+  { presentCount, version, expires, clock, lastExpiry, writerWaitsUntil }: Occupancy,
   { key, leases, holders }: { readonly key: string; readonly leases: string; readonly holders: string },
   perMs: bigint,
 ): void {
-  const countable = version >= 0n && (version < largestToken || present > 0);
-  if (!countable) throw corruptRow(leases, key, "version");
+  const isVersionValid = version >= 0n && (version < largestToken || presentCount > 0);
+  if (!isVersionValid) throw corruptRow(leases, key, "version");
   const isCorrupt = (time: bigint) => isTooLate(time, clock, perMs);
   // Check the holders first: the lease's expiry is derived from theirs, so a damaged holder row is the root cause.
-  if (isCorrupt(last) || isCorrupt(writers)) throw corruptRow(holders, key, "holderExpires");
+  if (isCorrupt(lastExpiry) || isCorrupt(writerWaitsUntil)) throw corruptRow(holders, key, "holderExpires");
   if (isCorrupt(expires)) throw corruptRow(leases, key, "expires");
 }
 
 /** Returns the bindings for a compare-and-swap, which writes the lease only if it still matches this snapshot. */
-export function asSeen({ claim, version, expires }: Occupancy): {
+export function expectedBindings({ claim, version, expires }: Occupancy): {
   readonly seen: string;
   readonly version: string;
   readonly until: string;

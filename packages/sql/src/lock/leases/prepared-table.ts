@@ -14,8 +14,8 @@ export class PreparedTable {
   readonly statements: LeaseStatements;
   readonly clock: ServerClock = new ServerClock();
   readonly #database: Database;
-  #ready = false;
-  #found: Row | undefined;
+  #isReady = false;
+  #existsRow: Row | undefined;
 
   constructor(database: Database, statements: LeaseStatements, name: string) {
     this.#database = database;
@@ -24,16 +24,16 @@ export class PreparedTable {
   }
 
   /** The row that the `exists` query returned when the table was prepared. */
-  get found(): Row | undefined {
-    return this.#found;
+  get existsRow(): Row | undefined {
+    return this.#existsRow;
   }
 
   /** Creates the table if it is missing. Rejects with `LockConfigError` if this release does not support its layout. */
   async create(limits: CallLimits): Promise<void> {
-    this.#found = await this.#ensure(this.statements, limits);
+    this.#existsRow = await this.#ensure(this.statements, limits);
     if (await this.#hasLayout(limits)) return;
     // The layout row is missing, so the table must have been emptied. Insert the row again.
-    await this.#explained(this.statements.mark, limits);
+    await this.#queryUnprepared(this.statements.mark, limits);
     await this.#hasLayout(limits);
   }
 
@@ -45,16 +45,16 @@ export class PreparedTable {
 
   /** Makes sure that the table exists. It queries the database only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
-    if (this.#ready) return;
+    if (this.#isReady) return;
     await this.create(limits);
     await this.#database.settle?.(limits);
     await this.sweep();
-    this.#ready = true;
+    this.#isReady = true;
   }
 
   /** Like `prepare`, but always queries the database, which proves that it is reachable. */
-  async reach(limits: CallLimits): Promise<void> {
-    this.#ready = false;
+  async verify(limits: CallLimits): Promise<void> {
+    this.#isReady = false;
     await this.prepare(limits);
   }
 
@@ -77,16 +77,16 @@ export class PreparedTable {
       try {
         return await step((sql, bindings) => this.#database.query(sql, bindings, limits));
       } catch (error) {
-        if (!this.#database.isMissingTable(error)) throw this.explain(error);
+        if (!this.#database.isMissingTable(error)) throw this.translateError(error);
         // The SQLite file may have been deleted, or this may be a different server.
-        this.#ready = false;
+        this.#isReady = false;
         await create?.();
       }
     }
   }
 
   /** Translates an error about unexpected columns to a `LockConfigError`. Other errors are returned unchanged. */
-  explain(error: unknown): unknown {
+  translateError(error: unknown): unknown {
     if (!this.#database.isForeignTable(error)) return error;
     const accepted = `a table with the columns that schema() creates, or a name that is not yet used in ${this.#database.place}`;
     return new LockConfigError("table", this.name, accepted, undefined, error);
@@ -107,8 +107,8 @@ export class PreparedTable {
    * table exists.
    */
   async #ensure({ exists, schema }: CreatedTable, limits: CallLimits): Promise<Row | undefined> {
-    const [found] = (await this.#database.query(exists, {}, limits)).rows;
-    if (found !== undefined) return found;
+    const [existsRow] = (await this.#database.query(exists, {}, limits)).rows;
+    if (existsRow !== undefined) return existsRow;
     if (this.#database.create) {
       await this.#database.create(schema, limits);
     } else {
@@ -123,17 +123,17 @@ export class PreparedTable {
    * Resolves with false if the layout row is missing. Rejects with `LockConfigError` if it names a different layout.
    */
   async #hasLayout(limits: CallLimits): Promise<boolean> {
-    const askedAt = monotonicNow();
-    const [row] = (await this.#explained(this.statements.look, limits)).rows;
+    const sentAt = monotonicNow();
+    const [row] = (await this.#queryUnprepared(this.statements.look, limits)).rows;
     if (row === undefined) return false;
-    if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), askedAt);
-    const [found, { layout }] = [Number(row["layout"]), this.statements];
-    if (found === layout) return true;
-    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${found}, which the table has in ${this.#database.place}`;
+    if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
+    const [existsRow, { layout }] = [Number(row["layout"]), this.statements];
+    if (existsRow === layout) return true;
+    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${existsRow}, which the table has in ${this.#database.place}`;
     throw new LockConfigError("table", this.name, accepted);
   }
 
-  #explained(sql: string, limits: CallLimits): Promise<Reply> {
-    return this.#database.query(sql, {}, limits).catch((error: unknown) => Promise.reject(this.explain(error)));
+  #queryUnprepared(sql: string, limits: CallLimits): Promise<Reply> {
+    return this.#database.query(sql, {}, limits).catch((error: unknown) => Promise.reject(this.translateError(error)));
   }
 }

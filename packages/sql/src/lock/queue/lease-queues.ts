@@ -3,19 +3,19 @@ import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { turns } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
-import type { Place } from "./place.js";
-import type { QueueRows, QueueView } from "./queue-rows.js";
+import type { QueueEntry } from "./place.js";
+import type { QueueRows, QueueSnapshot } from "./queue-rows.js";
 
 /**
  * Only an upper bound, so that queue entries are refreshed before they expire. Each entry requests shorter delays
  * itself.
  */
-const pollInterval = { shortest: 2_000, longest: 2_000 };
+const pollInterval = { minMs: 2_000, maxMs: 2_000 };
 /**
  * Queueing is disabled for this long after a permanent error, which means that the table or a permission is missing.
  */
-const refusalPause = 60_000;
-const leaveTimeout = 1_000;
+const disableMs = 60_000;
+const leaveTimeoutMs = 1_000;
 
 /**
  * Manages this process's entries in the wait queues of leases. One poll serves all entries that are due. It also writes
@@ -24,100 +24,103 @@ const leaveTimeout = 1_000;
  * The queue only provides fairness. After any error the entry is dropped, and its claim falls back to plain polling.
  */
 export class LeaseQueues {
-  readonly poller: LeasePoller<QueueView>;
+  readonly poller: LeasePoller<QueueSnapshot>;
   readonly #rows: QueueRows;
   /** The entries that are currently waiting, by stored key. */
-  readonly #waiting = new Map<string, Set<Place>>();
-  #isTold = false;
-  #refusedUntil = 0;
+  readonly #waiting = new Map<string, Set<QueueEntry>>();
+  #isSubscribed = false;
+  #disabledUntil = 0;
 
   /** `beforePoll` is called before each poll. If it throws, the waits fail with that error. */
-  constructor(rows: QueueRows, beforeLook: () => void) {
+  constructor(rows: QueueRows, beforePoll: () => void) {
     this.#rows = rows;
     this.poller = new LeasePoller((keys, deadline) => {
-      beforeLook();
-      return this.#noted(this.#look(keys, { deadline }));
+      beforePoll();
+      return this.#trackFailure(this.#poll(keys, { deadline }));
     }, pollInterval);
   }
 
   get isAvailable(): boolean {
-    return this.#refusedUntil === 0 || monotonicNow() >= this.#refusedUntil;
+    return this.#disabledUntil === 0 || monotonicNow() >= this.#disabledUntil;
   }
 
   /** Set this to true once the poller receives a notification for every release. */
-  set isTold(isTold: boolean) {
-    this.#isTold = isTold;
+  set isSubscribed(isSubscribed: boolean) {
+    this.#isSubscribed = isSubscribed;
     this.poller.wake();
   }
 
   /** Like `LeasePoller.wait`, but resolves when it is the entry's turn. */
-  async wait(place: Place, signal: Signal): Promise<boolean> {
-    const places = this.#waiting.get(place.key) ?? new Set();
-    this.#waiting.set(place.key, places.add(place));
+  async wait(entry: QueueEntry, signal: Signal): Promise<boolean> {
+    const entries = this.#waiting.get(entry.key) ?? new Set();
+    this.#waiting.set(entry.key, entries.add(entry));
     try {
-      const timeLeft = (view: QueueView) => place.see(view, this.#isTold);
-      const held = await this.poller.wait(place.key, signal, timeLeft, () => place.hearRelease());
-      return held || place.turn === turns.early;
+      const timeLeft = (snapshot: QueueSnapshot) => entry.update(snapshot, this.#isSubscribed);
+      const wasHeld = await this.poller.wait(entry.key, signal, timeLeft, () => entry.onReleaseNotification());
+      return wasHeld || entry.turn === turns.early;
     } catch (error) {
-      void this.leave(place);
+      void this.leave(entry);
       if (isRetryable(error)) throw error;
       return true;
     } finally {
-      const wasWaiting = places.delete(place);
-      if (wasWaiting && places.size === 0) this.#waiting.delete(place.key);
+      const wasWaiting = entries.delete(entry);
+      if (wasWaiting && entries.size === 0) this.#waiting.delete(entry.key);
     }
   }
 
   /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
-  async peek(place: Place, deadline: number): Promise<void> {
-    const views = await this.#noted(this.#rows.look([place.key], { deadline })).catch(() => {
-      void this.leave(place);
+  async peek(entry: QueueEntry, deadline: number): Promise<void> {
+    const snapshots = await this.#trackFailure(this.#rows.read([entry.key], { deadline })).catch(() => {
+      void this.leave(entry);
     });
-    const view = views?.get(place.key);
-    if (view !== undefined) place.see(view, this.#isTold);
+    const snapshot = snapshots?.get(entry.key);
+    if (snapshot !== undefined) entry.update(snapshot, this.#isSubscribed);
   }
 
   /**
    * Removes the entry from its queue. If the claim got the lease (`holdsLease`), the entries that it overtook are
    * deleted too. Never rejects, because entries expire anyway.
    */
-  leave(place: Place, holds: boolean = false): Promise<void> {
-    place.left ??= this.#delete(place, holds && place.ahead > 0);
-    return place.left;
+  leave(entry: QueueEntry, holdsLease: boolean = false): Promise<void> {
+    entry.leaving ??= this.#delete(entry, holdsLease && entry.ahead > 0);
+    return entry.leaving;
   }
 
   /** Wakes the local waiters after this process has released the stored key, unless a notification will do that. */
-  released(key: string): void {
-    if (!this.#isTold) this.poller.wake(key);
+  onLocalRelease(key: string): void {
+    if (!this.#isSubscribed) this.poller.wake(key);
   }
 
-  async #look(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueView>> {
-    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((place) => place.isDue));
+  async #poll(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
+    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((entry) => entry.needsWrite));
     if (due.length > 0) {
-      const entering = this.#rows.enter(due, limits);
-      for (const place of due) place.written(entering);
-      await entering;
+      const writing = this.#rows.upsert(due, limits);
+      for (const entry of due) entry.recordWrite(writing);
+      await writing;
     }
-    const views = await this.#rows.look(keys, limits);
-    const unmarked = keys.filter((key) => views.get(key)?.unmarked && this.#waiting.has(key));
+    const snapshots = await this.#rows.read(keys, limits);
+    const unmarked = keys.filter((key) => snapshots.get(key)?.isUnmarked && this.#waiting.has(key));
     if (unmarked.length > 0) await this.#rows.mark(unmarked, limits);
-    return views;
+    return snapshots;
   }
 
-  async #delete(place: Place, passed: boolean): Promise<void> {
-    if (place.writing === undefined) return;
-    const limits = { deadline: monotonicNow() + leaveTimeout };
-    await place.writing;
-    const deletions = [this.#rows.leave(place, limits), ...(passed ? [this.#rows.pass(place, limits)] : [])];
-    await Promise.allSettled(deletions.map((deletion) => this.#noted(deletion)));
+  async #delete(entry: QueueEntry, hasOvertaken: boolean): Promise<void> {
+    if (entry.lastWrite === undefined) return;
+    const limits = { deadline: monotonicNow() + leaveTimeoutMs };
+    await entry.lastWrite;
+    const deletions = [
+      this.#rows.leave(entry, limits),
+      ...(hasOvertaken ? [this.#rows.deleteAhead(entry, limits)] : []),
+    ];
+    await Promise.allSettled(deletions.map((deletion) => this.#trackFailure(deletion)));
   }
 
   /** Passes on the outcome of the call, and disables queueing for a while after a permanent error. */
-  async #noted<Answer>(call: Promise<Answer>): Promise<Answer> {
+  async #trackFailure<Result>(call: Promise<Result>): Promise<Result> {
     try {
       return await call;
     } catch (error) {
-      if (!isRetryable(error)) this.#refusedUntil = monotonicNow() + refusalPause;
+      if (!isRetryable(error)) this.#disabledUntil = monotonicNow() + disableMs;
       throw error;
     }
   }

@@ -2,66 +2,66 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { type Turn, turns } from "../../families/contract/statements/leases.js";
 import { type EnteringPlace, placeTtl } from "../../families/contract/statements/queue.js";
 import { isReaderGroup } from "../leases/holder-group.js";
-import type { QueueView } from "./queue-rows.js";
+import type { QueueSnapshot } from "./queue-rows.js";
 
 /** The assumed duration of a hand-off from one claim to the next, when there is no measurement. */
-const handOff = 10;
+const handOffMs = 10;
 
 /**
  * For this long after a hold begins, the next claim sends attempts instead of polls. That saves the hand-off a round
  * trip.
  */
-const shortHold = 16;
+const shortHoldMs = 16;
 
 /** This close to the expected end of a short hold, attempts are sent back to back, because a timer can be this late. */
-const lastMoment = 2;
+const timerSlackMs = 2;
 
 /** The assumed time from a release until the next claim holds the lease. */
-const takeTime = 2;
+const acquireMs = 2;
 
 /** The longest delay between polls for a claim with `ahead` entries in front of it. */
-const longestPause = (ahead: number): number => 100 + handOff * ahead;
+const maxPollDelayMs = (ahead: number): number => 100 + handOffMs * ahead;
 
 /**
  * How long a lease must stay free before a claim overtakes the entries ahead of it, whose processes may have died. This
  * is longer than the poll delay of the first entry.
  */
-const patience = (ahead: number): number => (ahead === 0 ? 0 : Math.min(200 + 50 * ahead, 2_000));
+const overtakeAfterMs = (ahead: number): number => (ahead === 0 ? 0 : Math.min(200 + 50 * ahead, 2_000));
 
 /**
  * One claim's entry in the wait queue of a lease. It decides when the claim polls next, and when it may acquire the
  * lease.
  */
-export class Place implements EnteringPlace {
+export class QueueEntry implements EnteringPlace {
   /** The key in its stored form. */
   readonly key: string;
   readonly claim: string;
   ticket = "0";
   /** The last statement that wrote the entry's row, if any. Never rejects. */
-  writing: Promise<unknown> | undefined;
+  lastWrite: Promise<unknown> | undefined;
   /** Set when the claim leaves the queue, and resolves when its row has been deleted. Never rejects. */
-  left: Promise<void> | undefined;
+  leaving: Promise<void> | undefined;
   /** The number of entries ahead of this one at the last poll. */
   ahead = 0;
   /** The priority with which the claim may acquire the lease, as of the last poll. */
   #turn: Turn = turns.newcomer;
   /** When the row must be rewritten so that it does not expire. */
-  #due = 0;
+  #refreshAt = 0;
   /** How many releases must happen before the release that frees the lease for this claim. */
-  #releases = 0;
+  #releasesAhead = 0;
   /** The state of the queue at the first poll. The version is the time of an acquisition, in microseconds. */
   #start: { readonly version: number; readonly ahead: number } | undefined;
   /** Until this time, the claim sends attempts instead of polls. */
   #earlyUntil = 0;
   /** When the current hold will end if it lasts as long as the previous holds did on average. */
-  #expectedEnd = 0;
+  #expectedEndAt = 0;
   /**
    * Whether a notification has ended a wait without a poll. Any user can send notifications, so this is allowed only
    * once.
    */
-  #hasTrusted = false;
+  #hasSkippedPoll = false;
   /** Whether a notification has indicated that this entry is now first. That triggers one extra poll. */
-  #hasHeardOfFront = false;
+  #hasPolledAtFront = false;
   /** The last observed state of the lease, and when it was first seen in that state. */
   #lease = { version: "", free: false, since: 0 };
 
@@ -71,11 +71,11 @@ export class Place implements EnteringPlace {
   }
 
   get isInQueue(): boolean {
-    return this.left === undefined;
+    return this.leaving === undefined;
   }
 
-  get isDue(): boolean {
-    return this.isInQueue && this.#due <= monotonicNow();
+  get needsWrite(): boolean {
+    return this.isInQueue && this.#refreshAt <= monotonicNow();
   }
 
   /** The priority with which the claim may acquire the lease now. */
@@ -86,83 +86,83 @@ export class Place implements EnteringPlace {
 
   /** Whether the current hold is expected to end sooner than a timer could fire. */
   get isHoldEnding(): boolean {
-    const left = this.#expectedEnd - monotonicNow();
-    return left > 0 && left < lastMoment;
+    const remainingMs = this.#expectedEndAt - monotonicNow();
+    return remainingMs > 0 && remainingMs < timerSlackMs;
   }
 
   /** Records a statement that writes the row, and schedules the next refresh. */
-  written(statement: Promise<unknown>): void {
-    this.writing = statement.catch(() => {});
-    this.#due = monotonicNow() + placeTtl / 3;
+  recordWrite(statement: Promise<unknown>): void {
+    this.lastWrite = statement.catch(() => {});
+    this.#refreshAt = monotonicNow() + placeTtl / 3;
   }
 
   /**
    * Updates the entry from a poll. Returns the milliseconds until the next poll, or 0 if the claim should make an
    * attempt now. `isSubscribed` means that releases arrive as notifications.
    */
-  see(view: QueueView, isTold: boolean): number {
+  update(snapshot: QueueSnapshot, isSubscribed: boolean): number {
     const now = monotonicNow();
-    this.#note(view, now);
+    this.#recordSnapshot(snapshot, now);
     const { free, since } = this.#lease;
-    const left = free ? patience(this.ahead) - (now - since) : view.remaining;
-    const isNext = this.ahead === 0 || left <= 0;
+    const remainingMs = free ? overtakeAfterMs(this.ahead) - (now - since) : snapshot.remaining;
+    const isNext = this.ahead === 0 || remainingMs <= 0;
     // Only a free lease counts: while it is still held, more claims may join the queue.
-    const isAlone = free && view.length === (view.places.has(this.claim) ? 1 : 0);
+    const isAlone = free && snapshot.length === (snapshot.entries.has(this.claim) ? 1 : 0);
     this.#turn = !isNext ? turns.newcomer : isAlone ? turns.alone : turns.beforeOthers;
-    if (left <= 0) return 0;
+    if (remainingMs <= 0) return 0;
     if (!free) {
       // Make an attempt now: it either finds that this claim already holds the lease, or that it must request
       // precedence over readers.
-      if (view.holder === this.claim || isReaderGroup(view.holder)) return 0;
-      if (isTold) return left;
-      if (this.ahead === 0) this.#expect(view, now);
+      if (snapshot.holder === this.claim || isReaderGroup(snapshot.holder)) return 0;
+      if (isSubscribed) return remainingMs;
+      if (this.ahead === 0) this.#predictHoldEnd(snapshot, now);
       if (this.turn === turns.early) return 0;
     }
     // The first entry polls often enough to be late by at most an eighth of the hold. The others estimate their wait
     // from how long the first has waited, and poll a little earlier. The second must learn that it has become first
     // before the next hold ends.
     const holds = this.ahead === 1 ? 0.5 : 0.7 * this.ahead;
-    const pause = this.ahead === 0 ? (now - since) / 8 : (holds * view.longestWait) / view.length;
-    return Math.min(left, Math.max(1, pause), longestPause(this.ahead));
+    const delayMs = this.ahead === 0 ? (now - since) / 8 : (holds * snapshot.longestWaitMs) / snapshot.length;
+    return Math.min(remainingMs, Math.max(1, delayMs), maxPollDelayMs(this.ahead));
   }
 
   /**
    * Counts a release notification. Returns the delay until the next poll, or `undefined` if the claim should make an
    * attempt without one. Even an entry far back polls eventually, because entries ahead of it may have left.
    */
-  hearRelease(): number | undefined {
-    const before = Math.max(0, this.#releases);
-    this.#releases -= 1;
-    if (this.#turn !== turns.newcomer && !this.#hasTrusted) {
-      this.#hasTrusted = true;
+  onReleaseNotification(): number | undefined {
+    const releasesAhead = Math.max(0, this.#releasesAhead);
+    this.#releasesAhead -= 1;
+    if (this.#turn !== turns.newcomer && !this.#hasSkippedPoll) {
+      this.#hasSkippedPoll = true;
       return undefined;
     }
-    if (before !== 1 || this.#hasHeardOfFront) return handOff * before;
+    if (releasesAhead !== 1 || this.#hasPolledAtFront) return handOffMs * releasesAhead;
     // Poll once during the next hold, so that no poll is needed between its release and this claim's attempt.
-    this.#hasHeardOfFront = true;
-    return takeTime;
+    this.#hasPolledAtFront = true;
+    return acquireMs;
   }
 
   /**
    * Predicts when the current hold ends. An entry that has moved up to the front has seen how long the key is typically
    * held.
    */
-  #expect({ version, age }: QueueView, now: number): void {
+  #predictHoldEnd({ version, ageMs }: QueueSnapshot, now: number): void {
     if (!this.#start?.ahead) return;
-    const period = (Number(version) - this.#start.version) / 1_000 / this.#start.ahead;
-    this.#expectedEnd = now - age + period;
-    this.#earlyUntil = this.#lease.since + shortHold;
+    const averageHoldMs = (Number(version) - this.#start.version) / 1_000 / this.#start.ahead;
+    this.#expectedEndAt = now - ageMs + averageHoldMs;
+    this.#earlyUntil = this.#lease.since + shortHoldMs;
   }
 
-  #note({ version, remaining, length, places }: QueueView, now: number): void {
-    const [own, free] = [places.get(this.claim), remaining <= 0];
+  #recordSnapshot({ version, remaining, length, entries }: QueueSnapshot, now: number): void {
+    const [own, free] = [entries.get(this.claim), remaining <= 0];
     // The row has expired, or a claim that overtook this entry has deleted it. Write it again.
-    if (own === undefined) this.#due = 0;
+    if (own === undefined) this.#refreshAt = 0;
     else this.ticket = own.ticket;
     if (version !== this.#lease.version || free !== this.#lease.free) this.#lease = { version, free, since: now };
     const ahead = own?.ahead ?? length;
     this.#start ??= { version: Number(version), ahead };
     this.ahead = ahead;
-    this.#releases = free ? ahead - 1 : ahead;
+    this.#releasesAhead = free ? ahead - 1 : ahead;
   }
 }

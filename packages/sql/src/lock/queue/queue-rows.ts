@@ -9,27 +9,27 @@ import { LeaseBatch } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
 
 /** A snapshot of a lease and its wait queue. */
-export interface QueueView {
+export interface QueueSnapshot {
   /** The claim or holder group that held the lease last. */
   readonly holder: string;
   /** Changes with each acquisition. */
   readonly version: string;
   /** Milliseconds since the last acquisition. It is meaningless if the version was raised. */
-  readonly age: number;
+  readonly ageMs: number;
   /** Milliseconds until the lease expires, or 0 if it is free. */
   readonly remaining: number;
   /**
    * Whether the lease is held but not yet marked as having a queue. The mark keeps newcomers from jumping the queue.
    */
-  readonly unmarked: boolean;
+  readonly isUnmarked: boolean;
   /** The number of entries in the queue. */
   readonly length: number;
   /** How long the first entry has waited. */
-  longestWait: number;
+  longestWaitMs: number;
   /**
    * The first entry and the entries of this process, by claim id. `ahead` is the number of entries in front of each.
    */
-  readonly places: Map<string, { readonly ahead: number; readonly ticket: string }>;
+  readonly entries: Map<string, { readonly ahead: number; readonly ticket: string }>;
 }
 
 /** The number of departures between sweeps, which delete the entries of processes that died long ago. */
@@ -41,12 +41,12 @@ export class QueueRows {
   readonly #statements: QueueStatements;
   readonly #sweep: string;
   /** Distinguishes this provider's entries from those of other providers. */
-  readonly #process = randomUUID();
-  readonly #exits = new LeaseBatch<EnteringPlace, true>({
-    one: (place, limits) => this.#delete([place], limits).then(() => true),
-    all: (places, limits) => this.#delete(places, limits).then(() => places.map(() => true)),
+  readonly #providerId = randomUUID();
+  readonly #departures = new LeaseBatch<EnteringPlace, true>({
+    runOne: (entry, limits) => this.#delete([entry], limits).then(() => true),
+    runAll: (entries, limits) => this.#delete(entries, limits).then(() => entries.map(() => true)),
   });
-  #exitCount = 0;
+  #departureCount = 0;
 
   /** Queue entries are rows in the holders table, so `sweep` is that table's sweep statement. */
   constructor(table: PreparedTable, statements: QueueStatements, sweep: string) {
@@ -56,33 +56,33 @@ export class QueueRows {
   }
 
   /** Inserts the entries, or renews them if they exist. */
-  async enter(places: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
+  async upsert(entries: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
     const { enter, textInJson = String } = this.#statements;
-    const json = JSON.stringify(places.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
-    await this.#query(enter, { places: json, process: this.#process }, limits);
+    const json = JSON.stringify(entries.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
+    await this.#query(enter, { places: json, process: this.#providerId }, limits);
   }
 
   /** Resolves with a snapshot for each key that has a lease row. */
-  async look(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueView>> {
-    const { rows } = await this.#query(this.#statements.look, { keys, process: this.#process }, limits);
-    const views = new Map<string, QueueView>();
+  async read(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
+    const { rows } = await this.#query(this.#statements.look, { keys, process: this.#providerId }, limits);
+    const snapshots = new Map<string, QueueSnapshot>();
     for (const row of rows) {
       const key = textOf(row["key"]);
-      const view: QueueView = views.get(key) ?? {
+      const snapshot: QueueSnapshot = snapshots.get(key) ?? {
         holder: textOf(row["holder"]),
         version: textOf(row["version"]),
-        age: (Number(row["clock"]) - Number(row["version"])) / 1_000,
+        ageMs: (Number(row["clock"]) - Number(row["version"])) / 1_000,
         remaining: remainingOf(row["remaining"]),
-        unmarked: Number(row["unmarked"]) === 1,
+        isUnmarked: Number(row["unmarked"]) === 1,
         length: Number(row["places"]),
-        longestWait: 0,
-        places: new Map(),
+        longestWaitMs: 0,
+        entries: new Map(),
       };
-      views.set(key, view);
-      view.longestWait = Math.max(view.longestWait, Number(row["waited"]));
-      view.places.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
+      snapshots.set(key, snapshot);
+      snapshot.longestWaitMs = Math.max(snapshot.longestWaitMs, Number(row["waited"]));
+      snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
     }
-    return views;
+    return snapshots;
   }
 
   /** Marks the leases as having a queue, so that newcomers cannot acquire them. */
@@ -94,20 +94,20 @@ export class QueueRows {
    * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same ticket, and so
    * keeps its position.
    */
-  async pass({ key, ticket }: EnteringPlace, limits: CallLimits): Promise<void> {
+  async deleteAhead({ key, ticket }: EnteringPlace, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.pass, { key, ticket }, limits);
   }
 
-  async leave(place: EnteringPlace, limits: CallLimits): Promise<void> {
+  async leave(entry: EnteringPlace, limits: CallLimits): Promise<void> {
     // `add` defers the delete to the next turn of the event loop, so a claim that got the lease returns to its caller
     // first.
-    await this.#exits.add(place, limits);
-    this.#exitCount += 1;
-    if (this.#exitCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
+    await this.#departures.add(entry, limits);
+    this.#departureCount += 1;
+    if (this.#departureCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
   }
 
-  async #delete(places: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
-    const bindings = { keys: places.map(({ key }) => key), claims: places.map(({ claim }) => claim) };
+  async #delete(entries: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
+    const bindings = { keys: entries.map(({ key }) => key), claims: entries.map(({ claim }) => claim) };
     await this.#query(this.#statements.leave, bindings, limits);
   }
 
@@ -116,12 +116,12 @@ export class QueueRows {
    * later release created.
    */
   #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
-    const missing = () =>
+    const rejectMissingTable = () =>
       Promise.reject(new LockBackendError("the holders table does not exist", { retryable: false }));
     return this.#table.use(
       limits,
-      (run) => run(putGroupColumn(sql, groupColumnOf(this.#table.found)), bindings),
-      missing,
+      (run) => run(putGroupColumn(sql, groupColumnOf(this.#table.existsRow)), bindings),
+      rejectMissingTable,
     );
   }
 }

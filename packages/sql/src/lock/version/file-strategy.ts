@@ -12,7 +12,7 @@ import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
 import { LeaseProvider } from "./lease-provider.js";
 
 /** Reads do not block SQLite's writer, so waiters can poll frequently. */
-const settings = { exclusion: "host", failover: "none", pollInterval: { shortest: 5, longest: 50 } } as const;
+const settings = { exclusion: "host", failover: "none", pollInterval: { minMs: 5, maxMs: 50 } } as const;
 
 /** Creates the provider for the `version` strategy on an SQLite file. */
 export function openFile(source: FileSource, options: SqlOptions): LeaseProvider {

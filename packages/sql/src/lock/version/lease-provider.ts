@@ -17,11 +17,11 @@ import type { LastAcquisition, LeaseTable } from "../leases/lease-table.js";
 import { LeaseQueues } from "../queue/lease-queues.js";
 import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
-import type { LeaseAccess } from "./turn-wait.js";
+import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
 
 /** While notifications arrive, polling is only a fallback and can be slow. */
-const listeningInterval: PollInterval = { shortest: 2_000, longest: 2_000 };
+const listeningInterval: PollInterval = { minMs: 2_000, maxMs: 2_000 };
 
 /** The settings that differ between SQLite and servers. */
 interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
@@ -34,7 +34,7 @@ interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
 /** The provider for the `version` strategy. */
 export class LeaseProvider implements VersionProvider {
   readonly guarantees: Guarantees;
-  readonly #access: LeaseAccess;
+  readonly #context: LeaseContext;
   readonly #listener: ReleaseListener | undefined;
   readonly #pollInterval: PollInterval;
 
@@ -51,7 +51,7 @@ export class LeaseProvider implements VersionProvider {
     };
     this.#listener = listener;
     this.#pollInterval = pollInterval;
-    this.#access = {
+    this.#context = {
       leases,
       holders,
       leasePoller: new LeasePoller((keys, deadline) => {
@@ -68,7 +68,7 @@ export class LeaseProvider implements VersionProvider {
 
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim(this.#access, request);
+    return new VersionClaim(this.#context, request);
   }
 
   /**
@@ -77,17 +77,17 @@ export class LeaseProvider implements VersionProvider {
    */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#access, queues: undefined }, request);
+    return new VersionClaim({ ...this.#context, queues: undefined }, request);
   }
 
   /** Makes sure that the lease table exists. */
   prepare(deadline: number): Promise<void> {
-    return this.#access.leases.table.prepare({ deadline });
+    return this.#context.leases.table.prepare({ deadline });
   }
 
   /** See `LeaseTable.lastAcquisition`. */
-  last(key: string, deadline: number, unlocked?: string): Promise<LastAcquisition | undefined> {
-    return this.#access.leases.last(key, { deadline }, unlocked);
+  lastAcquisition(key: string, deadline: number, ifUnlockedAnd?: string): Promise<LastAcquisition | undefined> {
+    return this.#context.leases.lastAcquisition(key, { deadline }, ifUnlockedAnd);
   }
 
   async inspect(key: string): Promise<LockStatus> {
@@ -95,7 +95,7 @@ export class LeaseProvider implements VersionProvider {
   }
 
   async #inspect(key: string): Promise<LockStatus> {
-    const { leases, holders: group } = this.#access;
+    const { leases, holders: group } = this.#context;
     const holder = await keepProcessAlive(leases.holder(key, defaultLimits()));
     if (holder === undefined) return { key, holders: [], waiters: [] };
     const holders =
@@ -106,52 +106,52 @@ export class LeaseProvider implements VersionProvider {
   }
 
   list(pattern: string): AsyncIterable<LockStatus> {
-    const { leases } = this.#access;
+    const { leases } = this.#context;
     return listLocks(leases.keys(defaultLimits), pattern, async (key) => {
-      const cut = leases.stored(key) === key ? undefined : nameOfCut(key);
+      const cut = leases.storedKey(key) === key ? undefined : nameOfCut(key);
       return cut === undefined ? this.#inspect(key) : { ...(await this.#inspect(cut)), key, keyIsCut: true };
     });
   }
 
   async forceRelease(key: string): Promise<boolean> {
-    return keepProcessAlive(this.#access.leases.evict(checkKey(key), defaultLimits()));
+    return keepProcessAlive(this.#context.leases.evict(checkKey(key), defaultLimits()));
   }
 
   async revoke(key: string, fencingToken: FencingToken): Promise<void> {
-    await keepProcessAlive(this.#access.holders.end("revoke", checkKey(key), fencingToken, defaultLimits()));
+    await keepProcessAlive(this.#context.holders.end("revoke", checkKey(key), fencingToken, defaultLimits()));
   }
 
   async evict(key: string, fencingToken: FencingToken): Promise<void> {
-    await keepProcessAlive(this.#access.holders.end("evict", checkKey(key), fencingToken, defaultLimits()));
+    await keepProcessAlive(this.#context.holders.end("evict", checkKey(key), fencingToken, defaultLimits()));
   }
 
   async createSchema(): Promise<void> {
-    await keepProcessAlive(this.#access.leases.table.create(defaultLimits()));
-    await keepProcessAlive(this.#access.holders.rows.create(defaultLimits()));
+    await keepProcessAlive(this.#context.leases.table.create(defaultLimits()));
+    await keepProcessAlive(this.#context.holders.rows.create(defaultLimits()));
   }
 
   async connect(): Promise<void> {
-    await keepProcessAlive(this.#access.leases.table.reach(defaultLimits()));
+    await keepProcessAlive(this.#context.leases.table.verify(defaultLimits()));
     if (this.#listener) await keepProcessAlive(this.#listener.check());
   }
 
   close(): Promise<void> {
-    return keepProcessAlive(this.#access.leases.table.close());
+    return keepProcessAlive(this.#context.leases.table.close());
   }
 
   /** Subscribes to release notifications, if they are enabled, so that the pollers can slow down. */
   #listen(): void {
-    const { leasePoller, groupPoller, queues } = this.#access;
+    const { leasePoller, groupPoller, queues } = this.#context;
     this.#listener?.start({
-      released: (key) => {
+      onRelease: (key) => {
         for (const poller of [leasePoller, groupPoller, queues?.poller]) poller?.wake(key);
       },
       // Setting the interval also polls every wait once, which catches releases from before the subscription.
-      listening: (listens) => {
-        const interval = listens ? listeningInterval : this.#pollInterval;
+      onListeningChange: (isListening) => {
+        const interval = isListening ? listeningInterval : this.#pollInterval;
         groupPoller.pollInterval = interval;
         leasePoller.pollInterval = interval;
-        if (queues) queues.isTold = listens;
+        if (queues) queues.isSubscribed = isListening;
       },
     });
   }

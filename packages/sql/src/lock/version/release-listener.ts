@@ -7,17 +7,17 @@ import { storedKeyLength } from "../../families/tables/stored-key.js";
 /** Receives the events of a `ReleaseListener`. */
 export interface ReleaseHandler {
   /** Reports that the lease of this stored key was released. Any database user can send this, so it may be false. */
-  released(key: string): void;
+  onRelease(key: string): void;
   /** Reports whether every release from now on will be delivered. */
-  listening(listens: boolean): void;
+  onListeningChange(isListening: boolean): void;
 }
 
 /** The timeout for connecting and for each statement. */
-const listenTimeout = 10_000;
+const listenTimeoutMs = 10_000;
 /**
  * How often the connection is checked. Without a check, a dead connection looks the same as one with no notifications.
  */
-const proofInterval = 5_000;
+const healthCheckIntervalMs = 5_000;
 
 /**
  * Receives release notifications from PostgreSQL with `LISTEN`. It connects when the first claim waits, and reconnects
@@ -26,8 +26,8 @@ const proofInterval = 5_000;
 export class ReleaseListener {
   readonly #connector: Connector;
   readonly #channel: string;
-  #begun = false;
-  #refusal: LockConfigError | undefined;
+  #isStarted = false;
+  #configError: LockConfigError | undefined;
 
   constructor(connector: Connector, channel: string) {
     this.#connector = connector;
@@ -39,9 +39,9 @@ export class ReleaseListener {
    * once it is known that notifications cannot be received.
    */
   start(handler: ReleaseHandler): void {
-    if (this.#refusal) throw this.#refusal;
-    if (this.#begun) return;
-    this.#begun = true;
+    if (this.#configError) throw this.#configError;
+    if (this.#isStarted) return;
+    this.#isStarted = true;
     void this.#keepListening(handler);
   }
 
@@ -52,38 +52,38 @@ export class ReleaseListener {
   }
 
   async #keepListening(handler: ReleaseHandler): Promise<void> {
-    for (let failures = 0; !this.#connector.closed && !this.#refusal; failures++) {
-      let listens = false;
+    for (let failures = 0; !this.#connector.isClosed && !this.#configError; failures++) {
+      let isListening = false;
       let connection: Connection | undefined;
       try {
         ({ connection } = await this.#open());
         connection.onNotification((_, key) => {
-          if (key.length <= storedKeyLength) handler.released(key);
+          if (key.length <= storedKeyLength) handler.onRelease(key);
         });
         // Repeat LISTEN as the health check until it fails. Repeating it on the same connection loses no notifications.
         for (;;) {
-          await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeout);
-          if (!listens) handler.listening(true);
-          listens = true;
+          await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeoutMs);
+          if (!isListening) handler.onListeningChange(true);
+          isListening = true;
           failures = 0;
-          await delay(proofInterval, { background: true, signal: connection.lost });
+          await delay(healthCheckIntervalMs, { background: true, signal: connection.lost });
         }
       } catch {
         // Waiters fall back to polling. Destroy the connection, because a server that rejects LISTEN (a replica) would
         // leave it open.
         void connection?.destroy();
-        if (listens) handler.listening(false);
+        if (isListening) handler.onListeningChange(false);
       }
       await delay(backoff(failures), { background: true });
     }
   }
 
   async #open() {
-    const opened = await this.#connector.open(monotonicNow() + listenTimeout, { alone: true });
-    if (opened.direct) return opened;
+    const opened = await this.#connector.open(monotonicNow() + listenTimeoutMs, { alone: true });
+    if (opened.isDirect) return opened;
     await opened.connection.close();
     const accepted = "a direct connection to PostgreSQL, because LISTEN receives nothing through a transaction pooler";
-    this.#refusal = new LockConfigError("notify", true, accepted);
-    throw this.#refusal;
+    this.#configError = new LockConfigError("notify", true, accepted);
+    throw this.#configError;
   }
 }

@@ -8,9 +8,9 @@ import { QueueRows } from "../queue/queue-rows.js";
 import { LeaseProvider } from "./lease-provider.js";
 import { ReleaseListener } from "./release-listener.js";
 
-const settings = { exclusion: "server", failover: "may-forget", pollInterval: { shortest: 10, longest: 100 } } as const;
+const settings = { exclusion: "server", failover: "may-forget", pollInterval: { minMs: 10, maxMs: 100 } } as const;
 /** Statements are short, so more connections help only an application that acquires hundreds of locks concurrently. */
-const connectionsByDefault = 4;
+const defaultConnections = 4;
 /** The bindings for a no-op renewal. The row with the empty key has no claim, so nothing matches. */
 const emptyRenewal = { key: "", claim: "nobody", claims: ["nobody"], ttl: 1 };
 
@@ -22,15 +22,21 @@ export function openVersion({
   connector,
   location,
   table,
-  connections = connectionsByDefault,
+  connections = defaultConnections,
   notify,
   queue,
 }: StrategyParts): LeaseProvider {
   const { family } = connector.source;
   const holderStatements = family.holders(table, { notify });
   const statements = withHolders(family.leases(table, { notify }), holderStatements);
-  const urgent = [statements, holderStatements].map(({ renew }) => [putGroupColumn(renew), emptyRenewal] as const);
-  const leases = new LeaseTable(new ServerDatabase(connector, location, connections, urgent), statements, table);
+  const warmUpStatements = [statements, holderStatements].map(
+    ({ renew }) => [putGroupColumn(renew), emptyRenewal] as const,
+  );
+  const leases = new LeaseTable(
+    new ServerDatabase(connector, location, connections, warmUpStatements),
+    statements,
+    table,
+  );
   const holders = new HolderTable(leases, holderStatements);
   const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holderStatements.sweep) : undefined;
   if (notify && !family.notifies) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");

@@ -26,7 +26,7 @@ const placeholders = {
 } as const;
 
 /** Formats a `Date` in UTC, as Drizzle's timestamp columns do. The driver would use the process's time zone. */
-function written(value: unknown, dialect: SqlExecutor["dialect"]): unknown {
+function formatValue(value: unknown, dialect: SqlExecutor["dialect"]): unknown {
   if (!(value instanceof Date)) return value;
   const time = value.toISOString();
   return dialect === "postgres" ? time : time.slice(0, -1).replace("T", " ");
@@ -49,11 +49,11 @@ export function drizzleExecutor<Sql>(
     dialect,
     transaction: "rollback" in db ? db : undefined,
     async run(text, values) {
-      const parts = text.replaceAll(placeholders[dialect], (found, quoted?: string) => quoted ?? "\0").split("\0");
+      const parts = text.replaceAll(placeholders[dialect], (match, quoted?: string) => quoted ?? "\0").split("\0");
       // Wrap each value in `sql.param`, or Drizzle would expand an array into several parameters.
       const query = sql(
         Object.assign(parts, { raw: parts }),
-        ...values.map((value) => sql.param(written(value, dialect))),
+        ...values.map((value) => sql.param(formatValue(value, dialect))),
       );
       try {
         return families[dialect].transactions.answerOf(await db.execute(query));

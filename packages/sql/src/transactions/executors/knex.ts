@@ -18,11 +18,11 @@ export interface ApplicationTransaction {
 /** Creates the error for an executor or connection that turns out to be outside any transaction. */
 export function noOpenTransactionError(): LockConfigError {
   const message = "There is no open transaction: it has not begun, or it has already ended. Take the lock after BEGIN.";
-  return noTransaction("no transaction", message);
+  return invalidTransactionError("no transaction", message);
 }
 
 /** Creates the error for a value that is not an open transaction on a supported driver. */
-function noTransaction(value: unknown, message?: string): LockConfigError {
+function invalidTransactionError(value: unknown, message?: string): LockConfigError {
   const accepted =
     "an open transaction of a knex on pg, mysql2 or better-sqlite3, or an executor such as pgExecutor(client) in a transaction";
   return new LockConfigError("trx", value, accepted, undefined, undefined, message);
@@ -31,13 +31,13 @@ function noTransaction(value: unknown, message?: string): LockConfigError {
 /** Wraps a knex transaction, which may also be on SQLite. Throws `LockConfigError` unless the transaction is open. */
 export function knexExecutor(trx: ApplicationTransaction): Omit<SqlExecutor, "dialect"> {
   if (!trx?.isTransaction || trx.executionPromise === undefined) {
-    throw noTransaction(typeof trx === "function" ? "a knex" : trx);
+    throw invalidTransactionError(typeof trx === "function" ? "a knex" : trx);
   }
-  if (trx.isCompleted()) throw noTransaction("a transaction that has ended");
+  if (trx.isCompleted()) throw invalidTransactionError("a transaction that has ended");
   // The cast is safe, because every version of knex has these members.
   const client = trx.client as KnexClient;
   const server = serverFamilyOf(client.driverName);
-  if (server === undefined && client.driverName !== fileDriver) throw noTransaction(client.driverName);
+  if (server === undefined && client.driverName !== fileDriver) throw invalidTransactionError(client.driverName);
   const family = server?.transactions ?? sqliteTransactions;
   return {
     ...outermostOf(trx),

@@ -10,7 +10,7 @@ export interface KyselyLike {
   ): Promise<{ readonly rows: readonly unknown[]; readonly numAffectedRows?: bigint | undefined }>;
 }
 
-let queries = 0;
+let queryCount = 0;
 
 /**
  * Wraps a Kysely instance or transaction for `lockInTransaction` and the row helpers. Kysely's plugins are bypassed, so
@@ -25,8 +25,8 @@ export function kyselyExecutor(db: KyselyLike, dialect: SqlExecutor["dialect"]):
     async run(sql, parameters) {
       // This is the node that `CompiledQuery.raw` would build.
       const query = { kind: "RawNode", sqlFragments: [sql], parameters: [] };
-      queries += 1;
-      const queryId = { queryId: `dlock-${queries}` };
+      queryCount += 1;
+      const queryId = { queryId: `dlock-${queryCount}` };
       const { rows, numAffectedRows } = await plain.executeQuery({ sql, parameters, query, queryId });
       return { rows, affected: Number(numAffectedRows ?? rows.length) };
     },

@@ -43,11 +43,11 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
     );
   }
   let transaction = connection && {};
-  const see = ({ serverStatus }: Mysql2Status) => {
+  const recordStatus = ({ serverStatus }: Mysql2Status) => {
     transaction = (serverStatus & inTransaction) === 0 ? undefined : (transaction ?? {});
   };
   const checkTransaction = async () => {
-    if (connection !== undefined) see((await client.query("DO 0"))[0] as Mysql2Status);
+    if (connection !== undefined) recordStatus((await client.query("DO 0"))[0] as Mysql2Status);
   };
   return {
     dialect: "mysql",
@@ -57,12 +57,12 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
     checkTransaction,
     async run(sql, values) {
       // Let the server bind the values. Correct escaping on the client would depend on the server's sql_mode.
-      const answer = await (values.length === 0 ? client.query(sql) : client.execute(sql, [...values] as never[]));
+      const reply = await (values.length === 0 ? client.query(sql) : client.execute(sql, [...values] as never[]));
       // A deadlock or DDL may have ended the transaction. mysql2 hides the server status after a result set, so a
       // locking read needs an extra query.
       if (/\bFOR UPDATE\b/i.test(sql)) await checkTransaction();
-      else if (connection !== undefined && !Array.isArray(answer[0])) see(answer[0] as Mysql2Status);
-      return mysqlTransactions.answerOf(answer);
+      else if (connection !== undefined && !Array.isArray(reply[0])) recordStatus(reply[0] as Mysql2Status);
+      return mysqlTransactions.answerOf(reply);
     },
   };
 }

@@ -35,7 +35,7 @@ interface Transaction {
  * Without an error listener, losing an idle connection (for example during a lock wait) would be an uncaught exception.
  * The next statement reports the failure.
  */
-const tolerate = (): void => {};
+const ignoreError = (): void => {};
 
 /** Tracks the transaction that a client is in, using the status that the server sends after each statement. */
 class TransactionTracker {
@@ -47,10 +47,10 @@ class TransactionTracker {
     this.#client = client;
     const known = client.getTransactionStatus?.() ?? undefined;
     this.#isKnown = known !== undefined;
-    this.#see(known ?? "T");
+    this.#recordStatus(known ?? "T");
     connection.on("readyForQuery", ({ status }) => {
       this.#isKnown = true;
-      this.#see(status);
+      this.#recordStatus(status);
     });
   }
 
@@ -65,19 +65,19 @@ class TransactionTracker {
   }
 
   /** The status is `I` when idle, and `T` or `E` inside a transaction. */
-  #see(status: string): void {
+  #recordStatus(status: string): void {
     if (status === "I") {
-      this.#client.off?.("error", tolerate);
+      this.#client.off?.("error", ignoreError);
       this.#current?.end();
       this.#current = undefined;
     } else if (this.#current === undefined) {
-      this.#client.on?.("error", tolerate);
-      this.#current = begun();
+      this.#client.on?.("error", ignoreError);
+      this.#current = newTransaction();
     }
   }
 }
 
-function begun(): Transaction {
+function newTransaction(): Transaction {
   let end = () => {};
   const ended = new Promise<void>((resolve) => {
     end = resolve;

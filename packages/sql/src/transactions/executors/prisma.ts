@@ -66,14 +66,14 @@ export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect
 export function serverErrorOf(error: unknown): unknown {
   const known = error as PrismaError | undefined;
   const { driverAdapterError, code: own, message } = known?.meta ?? {};
-  const said = (driverAdapterError ?? known)?.cause ?? { originalCode: own, originalMessage: message };
-  const { originalCode: code = "", originalMessage, severity } = said as NonNullable<AdapterError["cause"]>;
+  const details = (driverAdapterError ?? known)?.cause ?? { originalCode: own, originalMessage: message };
+  const { originalCode: code = "", originalMessage, severity } = details as NonNullable<AdapterError["cause"]>;
   const isNumber = /^\d{4}$/.test(code);
   // Codes that start with 45 come from the MariaDB driver itself, and may mean that no reply arrived. PostgreSQL's
   // errors always have a severity.
-  const isOfDriver = code.startsWith("45") && severity === undefined;
+  const isDriverError = code.startsWith("45") && severity === undefined;
   // A PostgreSQL SQLSTATE contains a digit, which distinguishes it from a system code such as EPIPE.
-  if (!isNumber && (isOfDriver || !/^(?=.*\d)[\dA-Z]{5}$/.test(code))) return error;
+  if (!isNumber && (isDriverError || !/^(?=.*\d)[\dA-Z]{5}$/.test(code))) return error;
   const fields = isNumber ? { errno: Number(code), sqlState: "" } : { code, severity: severity ?? "ERROR" };
   return Object.assign(new Error(originalMessage, { cause: error }), fields);
 }

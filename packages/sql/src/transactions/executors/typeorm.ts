@@ -20,9 +20,9 @@ export function typeormExecutor(manager: TypeormLike, dialect: SqlExecutor["dial
       return queryRunner?.isTransactionActive ? queryRunner : undefined;
     },
     async run(sql, values) {
-      const answer = await manager.query(sql, [...values]);
-      if (!Array.isArray(answer)) return mysqlTransactions.answerOf([answer]);
-      const rows = answer as readonly unknown[];
+      const reply = await manager.query(sql, [...values]);
+      if (!Array.isArray(reply)) return mysqlTransactions.answerOf([reply]);
+      const rows = reply as readonly unknown[];
       // On PostgreSQL, TypeORM returns `[rows, count]` for an UPDATE, and just the rows for a SELECT.
       return /^UPDATE\b/i.test(sql) ? { rows: [], affected: Number(rows[1]) } : { rows, affected: rows.length };
     },

@@ -29,13 +29,13 @@ export class ExecutorRows implements RowStore {
     return this.#executor.transaction !== undefined;
   }
 
-  raw(sql: string, given: readonly unknown[]): SqlFragment {
+  raw(sql: string, bindings: readonly unknown[]): SqlFragment {
     const values: unknown[] = [];
-    let next = 0;
-    const text = sql.replaceAll(/\?\??/g, (place) => {
-      const value = given[next];
-      next += 1;
-      if (place === "??") return this.#name(String(value));
+    let index = 0;
+    const text = sql.replaceAll(/\?\??/g, (target) => {
+      const value = bindings[index];
+      index += 1;
+      if (target === "??") return this.#quoteName(String(value));
       values.push(value);
       return "\0";
     });
@@ -43,23 +43,23 @@ export class ExecutorRows implements RowStore {
   }
 
   async find({ table, key }: StoredRow, columns: readonly unknown[], locked: boolean): Promise<unknown> {
-    const { rows } = await this.#run((written) => {
-      const wanted = columns.map((column) =>
-        column instanceof SqlFragment ? written(column) : this.#name(String(column)),
+    const { rows } = await this.#run((toSql) => {
+      const selected = columns.map((column) =>
+        column instanceof SqlFragment ? toSql(column) : this.#quoteName(String(column)),
       );
-      const where = this.#condition(key, written);
-      const end = locked ? " FOR UPDATE" : "";
-      return `SELECT ${wanted.join(", ") || "*"} FROM ${this.#name(table)} WHERE ${where} LIMIT 2${end}`;
+      const where = this.#condition(key, toSql);
+      const lockClause = locked ? " FOR UPDATE" : "";
+      return `SELECT ${selected.join(", ") || "*"} FROM ${this.#quoteName(table)} WHERE ${where} LIMIT 2${lockClause}`;
     });
     return rows;
   }
 
   async update({ table, key }: StoredRow, condition: unknown, changes: object): Promise<unknown> {
-    const { affected } = await this.#run((written) => {
+    const { affected } = await this.#run((toSql) => {
       const columns = Object.entries(changes).filter(([, value]) => value !== undefined);
-      const set = columns.map(([column, value]) => `${this.#name(column)} = ${written(value)}`);
-      const where = `${this.#condition(key, written)} AND ${this.#condition(condition, written)}`;
-      return `UPDATE ${this.#name(table)} SET ${set.join(", ")} WHERE ${where}`;
+      const set = columns.map(([column, value]) => `${this.#quoteName(column)} = ${toSql(value)}`);
+      const where = `${this.#condition(key, toSql)} AND ${this.#condition(condition, toSql)}`;
+      return `UPDATE ${this.#quoteName(table)} SET ${set.join(", ")} WHERE ${where}`;
     });
     return affected;
   }
@@ -67,21 +67,21 @@ export class ExecutorRows implements RowStore {
   named(table: string): NamedTable {
     const ask = async (sql: string, values: readonly unknown[]) =>
       (await this.#executor.run(this.#server.numbersPlaceholders ? numbered(sql) : sql, values)).rows;
-    return { table, written: this.#name(table), ask };
+    return { table, written: this.#quoteName(table), ask };
   }
 
   /** Builds the SQL for a condition, which is either a fragment or an object of column values. */
-  #condition(condition: unknown, written: (value: unknown) => string): string {
-    if (condition instanceof SqlFragment) return `(${written(condition)})`;
+  #condition(condition: unknown, toSql: (value: unknown) => string): string {
+    if (condition instanceof SqlFragment) return `(${toSql(condition)})`;
     const columns = Object.entries(condition as object).map(([column, value]) => {
       if (value === undefined) throw new LockConfigError(column, value, "a value, or null");
-      return value === null ? `${this.#name(column)} IS NULL` : `${this.#name(column)} = ${written(value)}`;
+      return value === null ? `${this.#quoteName(column)} IS NULL` : `${this.#quoteName(column)} = ${toSql(value)}`;
     });
     return columns.join(" AND ");
   }
 
   /** Quotes an identifier. The parts of `schema.table` are quoted separately. */
-  #name(name: string): string {
+  #quoteName(name: string): string {
     return name
       .split(".")
       .map((part) => this.#server.quote(part))
@@ -92,24 +92,26 @@ export class ExecutorRows implements RowStore {
    * Serializes plain objects as JSON. mysql2 would expand `{ id: 1 }` to the SQL `id = 1`, so untrusted JSON input
    * could select other rows. Arrays are serialized too, except on PostgreSQL, which has array values.
    */
-  #plain(value: unknown): unknown {
+  #toParameter(value: unknown): unknown {
     if (typeof value !== "object" || value === null) return value;
-    const isList = Array.isArray(value) && !this.#server.numbersPlaceholders;
-    return isList || [Object.prototype, null].includes(Object.getPrototypeOf(value)) ? JSON.stringify(value) : value;
+    const isUnsupportedArray = Array.isArray(value) && !this.#server.numbersPlaceholders;
+    return isUnsupportedArray || [Object.prototype, null].includes(Object.getPrototypeOf(value))
+      ? JSON.stringify(value)
+      : value;
   }
 
   /**
    * Runs the statement that `build` returns. `build` receives a function that converts a value or a fragment to SQL.
    */
-  #run(write: (written: (value: unknown) => string) => string): Promise<SqlAnswer> {
+  #run(build: (toSql: (value: unknown) => string) => string): Promise<SqlAnswer> {
     const values: unknown[] = [];
-    const place = (value: unknown) => {
+    const target = (value: unknown) => {
       const type = this.family.typeOfNumber?.(value);
-      values.push(type === undefined ? this.#plain(value) : String(value));
+      values.push(type === undefined ? this.#toParameter(value) : String(value));
       const placeholder = this.#server.numbersPlaceholders ? `$${values.length}` : "?";
       return type === undefined ? placeholder : `CAST(${placeholder} AS ${type})`;
     };
-    const sql = write((value) => (value instanceof SqlFragment ? value.write(place) : place(value)));
+    const sql = build((value) => (value instanceof SqlFragment ? value.write(target) : target(value)));
     return this.#executor.run(sql, values);
   }
 }

@@ -96,8 +96,8 @@ export class KnexRows implements RowStore {
   #raw(value: unknown): unknown {
     if (!(value instanceof SqlFragment)) return value;
     const values: unknown[] = [];
-    const text = value.write((one) => {
-      values.push(one);
+    const text = value.write((parameter) => {
+      values.push(parameter);
       return "\0";
     });
     // knex treats `?` as a placeholder. It can be escaped only on PostgreSQL, which is also the only database where it

@@ -44,14 +44,14 @@ type Awaitable<Value> = Value | PromiseLike<Value>;
  */
 export async function optimisticUpdate<Columns extends object = Record<string, unknown>>(
   knex: ApplicationKnex | SqlExecutor,
-  place: VersionedRow,
+  target: VersionedRow,
   change: Change<Columns>,
   options: OptimisticOptions = {},
 ): Promise<Columns> {
-  checkFields("place", place, ["table", "key", "version"]);
+  checkFields("place", target, ["table", "key", "version"]);
   checkFields("options", options, ["retries"]);
-  const column = checkText("version", place.version);
-  const row = new Row(knex, place);
+  const column = checkText("version", target.version);
+  const row = new Row(knex, target);
   return row.attempt(options.retries, async () => {
     // The column types are the caller's assertion and are not checked.
     const found = (await row.read()) as Columns;
@@ -59,10 +59,10 @@ export async function optimisticUpdate<Columns extends object = Record<string, u
     const changes = await change({ ...found });
     if (changes === undefined) return found;
     const next = { ...checkChanges(changes, column), [column]: row.raw("?? + 1", [column]) };
-    const written = await row.update(row.raw("?? = ?", [column, row.integer(version)]), next);
+    const isWritten = await row.update(row.raw("?? = ?", [column, row.integer(version)]), next);
     // The UPDATE skips columns that are `undefined`, so the returned row must skip them too.
     const changed = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
-    return written ? { ...found, ...changed, [column]: successor(version) } : undefined;
+    return isWritten ? { ...found, ...changed, [column]: nextVersion(version) } : undefined;
   });
 }
 
@@ -70,9 +70,9 @@ type Version = number | string | bigint;
 
 function versionOf(row: object, column: string): Version {
   const version: unknown = (row as Record<string, unknown>)[column];
-  const text = typeof version === "string" || typeof version === "bigint" || Number.isSafeInteger(version);
+  const isExact = typeof version === "string" || typeof version === "bigint" || Number.isSafeInteger(version);
   // A version that the driver has rounded, or NULL, would never match, so every update would look like a conflict.
-  if (text && /^-?\d+$/.test(String(version))) {
+  if (isExact && /^-?\d+$/.test(String(version))) {
     if (BigInt(version as Version) < largestToken) return version as Version;
     throw new LockConfigError(
       "version",
@@ -88,7 +88,7 @@ function versionOf(row: object, column: string): Version {
 }
 
 /** Returns the next version, in the same type that the driver returned. */
-function successor(version: Version): Version {
+function nextVersion(version: Version): Version {
   if (typeof version === "number") return version + 1;
   return typeof version === "bigint" ? version + 1n : String(BigInt(version) + 1n);
 }

@@ -19,7 +19,7 @@ export interface RowPlace {
 
 /** The error codes for write conflicts. The families' codes do not overlap, so one list serves all databases. */
 const conflicts = [...Object.values(families).flatMap(({ rows }) => rows.conflicts), ...sqliteRows.conflicts];
-const longestPause = 250;
+const maxDelayMs = 250;
 
 /** One row in an application table, accessed through the application's own knex or executor. */
 export class Row {
@@ -53,7 +53,7 @@ export class Row {
 
   /** Reads the row: its committed state, or the transaction's view of it. Rejects with `RowMissingError`. */
   async read(...columns: unknown[]): Promise<Readonly<Record<string, unknown>>> {
-    return this.#only(await this.#store.find(this, columns, false));
+    return this.#singleRow(await this.#store.find(this, columns, false));
   }
 
   /**
@@ -62,14 +62,14 @@ export class Row {
    */
   async readAgain(...columns: unknown[]): Promise<Readonly<Record<string, unknown>>> {
     const { isTransaction, family } = this.#store;
-    return this.#only(await this.#store.find(this, columns, isTransaction && family.readsSnapshot));
+    return this.#singleRow(await this.#store.find(this, columns, isTransaction && family.readsSnapshot));
   }
 
   /** Updates the row in one statement. Resolves with false if the row is missing or does not meet the condition. */
   async update(condition: unknown, changes: object): Promise<boolean> {
     const count = await this.#store.update(this, condition, changes);
     if (count === 0 || count === 1) return count === 1;
-    if (typeof count === "number") throw this.#ambiguous();
+    if (typeof count === "number") throw this.#ambiguousKeyError();
     const accepted = "a hook that returns the row count of an update unchanged";
     const message =
       "knex's postProcessResponse hook changed the row count of an update. Make it return numbers unchanged.";
@@ -80,22 +80,22 @@ export class Row {
    * Calls `tryOnce` until it succeeds, with exponential backoff. A result of `undefined` counts as a conflict, as does
    * a conflict error from the database. Rejects with `RowConflictError` after the last attempt.
    */
-  async attempt<Outcome>(retries: number | undefined, once: () => Promise<Outcome | undefined>): Promise<Outcome> {
+  async attempt<Outcome>(retries: number | undefined, tryOnce: () => Promise<Outcome | undefined>): Promise<Outcome> {
     await this.#executor?.checkTransaction?.();
-    const limit = this.#attempts(retries);
+    const limit = this.#maxAttempts(retries);
     const { isTransaction, family } = this.#store;
     if (isTransaction) await family.checkTable?.(this.#store.named(this.table));
     for (let attempts = 1; ; attempts += 1) {
       let cause: unknown;
       try {
-        const outcome = await once();
+        const outcome = await tryOnce();
         if (outcome !== undefined) return outcome;
       } catch (error) {
         if (!hasAnyCode(error, conflicts)) throw error;
         cause = error;
       }
       if (attempts >= limit) throw new RowConflictError(this.table, this.key, attempts, cause);
-      await delay(backoff(attempts - 1, longestPause), { background: false });
+      await delay(backoff(attempts - 1, maxDelayMs), { background: false });
     }
   }
 
@@ -103,7 +103,7 @@ export class Row {
    * A transaction gets only one attempt. A retry could read the same stale snapshot, and after an error the transaction
    * is aborted anyway.
    */
-  #attempts(retries: number | undefined): number {
+  #maxAttempts(retries: number | undefined): number {
     if (retries !== undefined && !(Number.isInteger(retries) && retries >= 0)) {
       throw new LockConfigError("retries", retries, "a whole number, 0 or more");
     }
@@ -112,14 +112,14 @@ export class Row {
     throw new LockConfigError("retries", retries, "0 in a transaction. Retry the whole transaction instead");
   }
 
-  #only(rows: unknown): Readonly<Record<string, unknown>> {
-    const [row, other] = rows as readonly Readonly<Record<string, unknown>>[];
+  #singleRow(rows: unknown): Readonly<Record<string, unknown>> {
+    const [row, secondRow] = rows as readonly Readonly<Record<string, unknown>>[];
     if (row === undefined) throw new RowMissingError(this.table, this.key);
-    if (other !== undefined) throw this.#ambiguous();
+    if (secondRow !== undefined) throw this.#ambiguousKeyError();
     return row;
   }
 
-  #ambiguous(): LockConfigError {
+  #ambiguousKeyError(): LockConfigError {
     return new LockConfigError("key", Object.keys(this.key).join(", "), "columns that name one row, not several");
   }
 }

@@ -9,8 +9,8 @@ export class SqlFragment {
   }
 
   /** Renders the SQL text. `toPlaceholder` is called for each value and returns its placeholder. */
-  write(place: (value: unknown) => string): string {
-    const written = (value: unknown) => (value instanceof SqlFragment ? value.write(place) : place(value));
+  write(target: (value: unknown) => string): string {
+    const written = (value: unknown) => (value instanceof SqlFragment ? value.write(target) : target(value));
     return this.#parts.reduce((text, part, index) => text + written(this.#values[index - 1]) + part);
   }
 }
