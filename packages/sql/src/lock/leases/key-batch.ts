@@ -58,7 +58,7 @@ export class KeyBatch<Item, Result> {
       }
       this.#waiting.set(groupKey, later);
       const replied = new PlainSignal();
-      void this.#send(batch).then(() => replied.abort("answered"));
+      void this.#send(batch).then(() => replied.abort("replied"));
       await delay(maxReplyWaitMs, { signal: replied.signal, background: true });
     }
     this.#waiting.delete(groupKey);

@@ -162,9 +162,8 @@ export class LeaseTable implements HoldTable {
       const { rows } = await keepProcessAlive(
         this.table.query(this.#statements.keys, { after, all: Number(includeFree) }, limits()),
       );
-      const lastAcquisition = rows.at(-1);
-      const next =
-        lastAcquisition === undefined ? after : textOf(lastAcquisition["position"] ?? lastAcquisition["key"]);
+      const lastRow = rows.at(-1);
+      const next = lastRow === undefined ? after : textOf(lastRow["position"] ?? lastRow["key"]);
       // This also stops at a key from another program that cannot be decoded losslessly, which would otherwise be
       // returned forever.
       if (next === after) return;
@@ -191,16 +190,17 @@ export class LeaseTable implements HoldTable {
    */
   async evict(key: string, limits: CallLimits): Promise<boolean> {
     const storedKey = this.storedKey(key);
-    for (let snapshot: string | undefined; ;) {
+    for (let previousClaim: string | undefined; ;) {
       const [lease] = (await this.table.query(this.#statements.holder, { key: storedKey }, limits)).rows;
       const claim = lease && textOf(lease["claim"]);
-      if (lease === undefined || claim === undefined || (snapshot !== undefined && claim !== snapshot)) return false;
+      if (lease === undefined || claim === undefined || (previousClaim !== undefined && claim !== previousClaim))
+        return false;
       // Without a version, this hold cannot be distinguished from a later one.
       if (lease["token"] === null) throw this.corruptRowError(key, "version");
       const bindings = { key: storedKey, claim, version: textOf(lease["token"]) };
       if (await this.#updateOne(this.#statements.evict, bindings, limits)) return true;
       // The version changed because it was raised or another reader joined. Retry as long as the holder is the same.
-      snapshot = claim;
+      previousClaim = claim;
     }
   }
 

@@ -127,9 +127,9 @@ export class PreparedTable {
     const [row] = (await this.#queryUnprepared(this.statements.look, limits)).rows;
     if (row === undefined) return false;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
-    const [existsRow, { layout }] = [Number(row["layout"]), this.statements];
-    if (existsRow === layout) return true;
-    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${existsRow}, which the table has in ${this.#database.place}`;
+    const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
+    if (storedLayout === layout) return true;
+    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${storedLayout}, which the table has in ${this.#database.place}`;
     throw new LockConfigError("table", this.name, accepted);
   }
 

@@ -108,7 +108,8 @@ export class QueueEntry implements EnteringPlace {
     const isNext = this.ahead === 0 || remainingMs <= 0;
     // Only a free lease counts: while it is still held, more claims may join the queue.
     const isAlone = free && snapshot.length === (snapshot.entries.has(this.claim) ? 1 : 0);
-    this.#turn = !isNext ? turns.newcomer : isAlone ? turns.alone : turns.beforeOthers;
+    if (isNext) this.#turn = isAlone ? turns.alone : turns.beforeOthers;
+    else this.#turn = turns.newcomer;
     if (remainingMs <= 0) return 0;
     if (!free) {
       // Make an attempt now: it either finds that this claim already holds the lease, or that it must request

@@ -31,18 +31,18 @@ export interface ConditionalRow extends RowPlace {
  */
 export async function conditionalUpdate(
   knex: ApplicationKnex | SqlExecutor,
-  target: ConditionalRow,
+  place: ConditionalRow,
   changes: object,
 ): Promise<boolean> {
-  checkFields("place", target, ["table", "key", "when"]);
-  if (!(target.when instanceof SqlFragment)) {
-    checkColumns("when", target.when, "columns and their values, or sqlFragment`stock > 0`");
-    checkValues("when", target.when);
+  checkFields("place", place, ["table", "key", "when"]);
+  if (!(place.when instanceof SqlFragment)) {
+    checkColumns("when", place.when, "columns and their values, or sqlFragment`stock > 0`");
+    checkValues("when", place.when);
   }
   checkColumns("changes", changes, "columns and their values");
-  const row = new Row(knex, target);
+  const row = new Row(knex, place);
   return row.attempt(undefined, async () => {
-    if (await row.update(target.when, changes)) return true;
+    if (await row.update(place.when, changes)) return true;
     // This throws if the row is missing. Otherwise a wrong key would look like a condition that is never met.
     await row.readAgain(...Object.keys(row.key));
     return false;

@@ -32,10 +32,10 @@ export class ExecutorRows implements RowStore {
   raw(sql: string, bindings: readonly unknown[]): SqlFragment {
     const values: unknown[] = [];
     let index = 0;
-    const text = sql.replaceAll(/\?\??/g, (target) => {
+    const text = sql.replaceAll(/\?\??/g, (marker) => {
       const value = bindings[index];
       index += 1;
-      if (target === "??") return this.#quoteName(String(value));
+      if (marker === "??") return this.#quoteName(String(value));
       values.push(value);
       return "\0";
     });
@@ -105,13 +105,13 @@ export class ExecutorRows implements RowStore {
    */
   #run(build: (toSql: (value: unknown) => string) => string): Promise<SqlAnswer> {
     const values: unknown[] = [];
-    const target = (value: unknown) => {
+    const toPlaceholder = (value: unknown) => {
       const type = this.family.typeOfNumber?.(value);
       values.push(type === undefined ? this.#toParameter(value) : String(value));
       const placeholder = this.#server.numbersPlaceholders ? `$${values.length}` : "?";
       return type === undefined ? placeholder : `CAST(${placeholder} AS ${type})`;
     };
-    const sql = build((value) => (value instanceof SqlFragment ? value.write(target) : target(value)));
+    const sql = build((value) => (value instanceof SqlFragment ? value.write(toPlaceholder) : toPlaceholder(value)));
     return this.#executor.run(sql, values);
   }
 }

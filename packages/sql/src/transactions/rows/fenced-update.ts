@@ -32,15 +32,15 @@ export interface FencedRow extends RowPlace {
  */
 export async function fencedUpdate(
   knex: ApplicationKnex | SqlExecutor,
-  target: FencedRow,
+  place: FencedRow,
   lock: Pick<Lock, "key" | "fencingToken">,
   changes: object,
 ): Promise<void> {
-  checkFields("place", target, ["table", "key", "fence"]);
-  const column = checkText("fence", target.fence);
+  checkFields("place", place, ["table", "key", "fence"]);
+  const column = checkText("fence", place.fence);
   const { key, fencingToken } = lock;
   if (typeof fencingToken !== "bigint") throw new LockConfigError("lock", fencingToken, "a lock and its fencing token");
-  const row = new Row(knex, target);
+  const row = new Row(knex, place);
   const token = row.integer(fencingToken);
   const notStale = row.raw("(?? IS NULL OR ?? <= ?)", [column, column, token]);
   await row.attempt(undefined, async () => {

@@ -44,14 +44,14 @@ type Awaitable<Value> = Value | PromiseLike<Value>;
  */
 export async function optimisticUpdate<Columns extends object = Record<string, unknown>>(
   knex: ApplicationKnex | SqlExecutor,
-  target: VersionedRow,
+  place: VersionedRow,
   change: Change<Columns>,
   options: OptimisticOptions = {},
 ): Promise<Columns> {
-  checkFields("place", target, ["table", "key", "version"]);
+  checkFields("place", place, ["table", "key", "version"]);
   checkFields("options", options, ["retries"]);
-  const column = checkText("version", target.version);
-  const row = new Row(knex, target);
+  const column = checkText("version", place.version);
+  const row = new Row(knex, place);
   return row.attempt(options.retries, async () => {
     // The column types are the caller's assertion and are not checked.
     const found = (await row.read()) as Columns;

@@ -9,8 +9,9 @@ export class SqlFragment {
   }
 
   /** Renders the SQL text. `toPlaceholder` is called for each value and returns its placeholder. */
-  write(target: (value: unknown) => string): string {
-    const written = (value: unknown) => (value instanceof SqlFragment ? value.write(target) : target(value));
+  write(toPlaceholder: (value: unknown) => string): string {
+    const written = (value: unknown) =>
+      value instanceof SqlFragment ? value.write(toPlaceholder) : toPlaceholder(value);
     return this.#parts.reduce((text, part, index) => text + written(this.#values[index - 1]) + part);
   }
 }
