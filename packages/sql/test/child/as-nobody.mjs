@@ -1,6 +1,6 @@
 import { sqlProvider } from "@dlock/sql";
 
-// Permission bits do not bind root: whoever runs the tests, these files are opened as nobody. The drivers are loaded before.
+// Root ignores permission bits, so open the files as the user `nobody`. Load the drivers before dropping privileges.
 const files = process.argv.slice(2);
 const providers = files.map((filename) => sqlProvider({ filename }, { strategy: "version" }));
 if (process.getuid() === 0) {

@@ -4,7 +4,8 @@ import { runInNewContext } from "node:vm";
 import { sqlProvider } from "@dlock/sql";
 import createKnex from "knex";
 
-// Permission bits do not bind root: with a number, the process goes on as that user, in further groups. Drivers are loaded before.
+// Root ignores permission bits. Given a user ID, the process continues as that user, with any extra groups. It loads
+// the drivers first.
 const [user = "", ...groups] = process.argv.slice(2);
 const require = createRequire(import.meta.url);
 const Base = require("knex/lib/dialects/better-sqlite3/index.js");
@@ -14,7 +15,7 @@ class Libsql extends Base {
   }
 }
 sqlProvider({ filename: "/loaded" });
-// Only now, because with a flag of V8 Node has to compile its own modules.
+// Set the V8 flag this late, because it forces Node to recompile its built-in modules.
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc");
 process.umask(0o022);
@@ -53,7 +54,7 @@ async function answer({ call, file, lent }) {
   if (call === "close") {
     await Promise.all(providers.map((provider) => provider.close()));
     providers = [];
-    // libsql lets go of a file with the garbage, in the next turn of the event loop.
+    // libsql closes a file only on garbage collection, in the next turn of the event loop.
     collect();
     await new Promise(setImmediate);
     return "closed";

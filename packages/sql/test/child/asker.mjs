@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 
-// Asks once, forgets to close, and has nothing else to do.
+// Makes one request, does not close the provider, and has no other work to do.
 const [, , url, strategy] = process.argv;
 const locks = await createLocks({ url, strategy }, { backendTimeout: 500 });
 await locks.tryAcquire("key").catch(({ code }) => console.log(code));

@@ -1,6 +1,7 @@
 import { createLocks } from "@dlock/core";
 
-// Waits for the others, then takes the key again and again; reports when it held it, on the clock all processes share.
+// Waits for the other processes, then acquires the key repeatedly. It reports its holds on the clock that all processes
+// share.
 const [file, rounds] = process.argv.slice(2);
 const locks = await createLocks(`sqlite:${file}`, { backendTimeout: 120_000 });
 process.send("ready");

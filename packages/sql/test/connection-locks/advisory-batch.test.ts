@@ -6,17 +6,17 @@ import { application, newKey, newTable, openServers } from "../helpers/server.js
 
 const [server] = await openServers("postgres");
 
-describe.runIf(server)("advisory locks that are taken together", () => {
+describe.runIf(server)("batched advisory locks", () => {
   const url = server?.database.url ?? "";
   const open = async (table: string): Promise<Locks> => {
     const locks = await createLocks(sqlProvider({ url }, { strategy: "advisory", table }));
     onTestFinished(() => locks.close());
-    // Makes the tables.
+    // This creates the tables.
     await locks.withLock(newKey(), async () => {});
     return locks;
   };
 
-  test("callers share round trips, and each has a token of its own that grows", async () => {
+  test("callers share round trips, and each gets its own increasing token", async () => {
     const locks = await open(newTable());
     const keys = Array.from({ length: 100 }, newKey);
     const tokens = () => Promise.all(keys.map((key) => locks.withLock(key, async ({ fencingToken }) => fencingToken)));
@@ -28,7 +28,7 @@ describe.runIf(server)("advisory locks that are taken together", () => {
     for (const [at, token] of after.entries()) expect(token).toBeGreaterThan(before[at] ?? token);
   });
 
-  test("one that is held is refused, and the others are not", async () => {
+  test("a held lock is refused without affecting the rest of the batch", async () => {
     const table = newTable();
     const [holder, locks] = [await open(table), await open(table)];
     const keys = Array.from({ length: 5 }, newKey);
@@ -38,7 +38,7 @@ describe.runIf(server)("advisory locks that are taken together", () => {
     for (const lock of [held, ...taken]) expect(await lock?.release()).not.toBe(false);
   });
 
-  test("what the server refuses for one, and a row that somebody has locked, do not cost the others", async () => {
+  test("a server error for one lock, or a locked row, does not fail the other locks", async () => {
     const table = newTable();
     const [locks, other] = [await open(table), await open(table)];
     const [refused, locked, ...free] = [newKey(), newKey(), newKey(), newKey()];
@@ -54,7 +54,7 @@ describe.runIf(server)("advisory locks that are taken together", () => {
       for (const key of free) await (await other.acquire(key, { waitTimeout: 1_000 })).release();
     };
 
-    // Last, so that the others are locked by the time at which the server refuses the statement.
+    // It goes last, so that the other locks are already taken when the server rejects the statement.
     const answers = await takeAll([...free, refused]);
     expect(answers.pop()).toMatchObject({ status: "rejected", reason: { code: "LOCK_BACKEND", retryable: false } });
     await releaseAll(answers);
@@ -67,7 +67,7 @@ describe.runIf(server)("advisory locks that are taken together", () => {
     await (await other.acquire(locked, { waitTimeout: 1_000 })).release();
   });
 
-  test("a free one does not wait behind those who need a connection of their own", async () => {
+  test("a free lock does not queue behind claims that need a dedicated connection", async () => {
     const locks = await createLocks(sqlProvider({ url }, { strategy: "advisory", table: newTable(), connections: 1 }));
     onTestFinished(() => locks.close());
     const takeMany = async () => {

@@ -14,41 +14,42 @@ const guarantees: Omit<Guarantees, "modes"> = {
 };
 
 const servers = {
-  // Laws run side by side, and every peer of theirs has connections of its own.
+  // The conformance tests run concurrently, and each of their peers has its own connections.
   postgres: () => startPostgres({ max_connections: "400" }),
   mariadb: () => startMariadb({ "max-connections": "400" }),
   mysql: () => startMysql({ "max-connections": "400" }),
 };
-// MySQL and MariaDB count in seconds how long they keep a connection.
+// MySQL and MariaDB measure the idle timeout in whole seconds.
 const timings = {
   postgres: { ttl: 1_000, slack: 900 },
   mariadb: { ttl: 1_000, slack: 900 },
   mysql: { ttl: 1_000, slack: 900 },
 };
-// `guarantees.order` is "none", because a wait at the server begins anew after five seconds. MySQL promises none.
+// `guarantees.order` is "none", because a wait on the server restarts after five seconds. MySQL guarantees no order.
 const waitingSessions = {
   postgres: "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'",
   mariadb:
     "SELECT 1 FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info IS NOT NULL AND time_ms > 50",
 };
 
-const places = (["postgres", "mariadb", "mysql"] as const)
+const variants = (["postgres", "mariadb", "mysql"] as const)
   .filter((name) => isSelected(name))
   .flatMap((name) => (["for-update", "advisory"] as const).map((strategy) => ({ name, strategy })));
 
-// Each law meets one of the strategies on one of the servers, however many of them are selected.
-const portions = places.map((place, index) => ({ ...place, isWanted: portion(index, places.length) }));
+// Each conformance test runs with one strategy on one server, however many servers are selected.
+const portions = variants.map((place, index) => ({ ...place, isWanted: portion(index, variants.length) }));
 
 describe.each(portions)("strategy $strategy on $name", ({ name, strategy, isWanted }) => {
   const hasReaders = strategy === "for-update" || name === "postgres";
   const modes: Guarantees["modes"] = hasReaders ? ["exclusive", "shared"] : ["exclusive"];
-  // The application's pool is never asked for a connection, so each strategy meets one size here, and both with DLOCK_TEST_ALL=1.
+  // dlock never takes a connection from the application's pool, so each strategy runs with one pool size.
+  // DLOCK_TEST_ALL=1 runs both.
   const all = process.env["DLOCK_TEST_ALL"];
   const one = (strategy === "for-update") === (name === "postgres") ? 2 : 10;
-  describe.each(all ? [2, 10] : [one])("lent a knex with a pool of %i", async (applicationPool) => {
+  describe.each(all ? [2, 10] : [one])("with the application's knex and a pool of %i", async (applicationPool) => {
     const database = await servers[name]();
     afterAll(() => database.stop());
-    // Laws hold more locks at once than an application is given connections for them by default.
+    // The conformance tests hold more locks concurrently than the default number of connections allows.
     const options = { strategy, connections: 100 } as const;
     const harness: Harness = {
       ...serverHarness({

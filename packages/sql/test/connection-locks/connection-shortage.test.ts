@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { now } from "@dlock/testbed/kit";
 import { ConnectionQueue } from "../../src/client/connection-queue.js";
 
-test("a wait in several steps is reported once", async () => {
+test("a call that waits several times in a row causes one warning", async () => {
   const notices: ProviderNotice[] = [];
   const queue = new ConnectionQueue((notice) => notices.push(notice), "none is free");
   for (let step = 0; step < 2; step++) {

@@ -11,11 +11,11 @@ import { application, newKey, newTable, openServers } from "../helpers/server.js
 import { ask, claim } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
-const places = servers.flatMap((server) =>
+const variants = servers.flatMap((server) =>
   (["for-update", "advisory"] as const).map((strategy) => ({ ...server, strategy })),
 );
 
-describe.each(places)("strategy $strategy on $name", ({ database, postgres, strategy }) => {
+describe.each(variants)("strategy $strategy on $name", ({ database, postgres, strategy }) => {
   const provide = (options: SqlOptions = {}, url = database.url): SqlProvider => {
     const provider = sqlProvider({ url }, { strategy, ...options });
     onTestFinished(() => provider.close());
@@ -34,7 +34,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
   };
   const query = (sql: string) => database.query(sql);
 
-  test("the lock of a process that was killed is somebody else's within a second, however long its ttl", async () => {
+  test("the lock of a killed process is available within a second, regardless of its ttl", async () => {
     const peer = new URL("../child/server-peer.mjs", import.meta.url);
     const doomed = await spawnHolder(peer, database.url, JSON.stringify({ strategy }));
     onTestFinished(() => doomed.kill());
@@ -55,7 +55,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     const locks = await locksOf(provide({ table }));
     await (await locks.acquire("busy")).release();
     const knex = application(database.url);
-    // No token was counted for them, as for those that only transactions have locked.
+    // These rows have no token, like rows that only transactions have locked.
     await knex(`${table}_rows`).insert([{ key: "idle" }, { key: "locked" }]);
     await knex.transaction(async (trx) => {
       await lockInTransaction(trx, "locked", { strategy, table });
@@ -67,7 +67,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     });
   });
 
-  test("a session that is ended at the server is a loss that is told at once", async () => {
+  test("a session that is terminated on the server is reported as a lost lock immediately", async () => {
     const ours = await newcomers();
     const locks = await locksOf(provide());
     const lock = await locks.acquire(newKey(), { ttl: 60_000 });
@@ -91,7 +91,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     const waits = Array.from({ length: 1_000 }, () =>
       locks.acquire(key, { signal: aborter.signal }).catch(() => "abandoned"),
     );
-    for (let looks = 0; looks < 10; looks++) {
+    for (let polls = 0; polls < 10; polls++) {
       await sleep(50);
       expect((await added()).length).toBeLessThanOrEqual(1);
     }
@@ -101,7 +101,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await holder.release();
   });
 
-  test("who waits longer than a wait at the server lasts is served all the same", async () => {
+  test("a waiter gets the lock even if it waits longer than one server-side wait", async () => {
     const key = newKey();
     const [holder, waiter] = [claim(provide(), key), claim(provide(), key)];
     await ask(holder);
@@ -114,13 +114,13 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await waiter.release();
   });
 
-  test("connections are capped, waiting for one counts into waitTimeout and is told, and who waits gets the next", async () => {
+  test("connections are capped: waiting for one counts towards waitTimeout, emits a warning, and ends with the next free one", async () => {
     const ours = await newcomers();
     const notices: string[] = [];
     const locks = await locksOf(provide({ connections: 2, emit: ({ code }) => void notices.push(code) }));
     const other = await locksOf(provide());
     const [one, two, three] = [newKey(), newKey(), newKey()];
-    // Somebody who waits needs a connection of his own, with either strategy.
+    // With either strategy, a waiter needs a dedicated connection.
     const held = [await other.acquire(one), await other.acquire(two), await other.acquire(three)];
     const waits = [locks.acquire(one), locks.acquire(two)];
     await sleep(300);
@@ -138,7 +138,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
   });
 
   test.runIf(strategy === "advisory")(
-    "more locks than connections pass on to a process that keeps all of them",
+    "a process can take over and hold more locks than it has connections",
     async () => {
       const locks = await locksOf(provide({ connections: 2 }));
       const other = await locksOf(provide());
@@ -168,12 +168,12 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
           (lock) => lock.release(),
           () => {},
         );
-        // It may have ended by itself.
+        // The session may already have ended.
         if (cycles % 20 === 0) for (const id of await mine()) await database.terminate(id).catch(() => {});
       }
     };
     await Promise.all(Array.from({ length: 8 }, cycle));
-    // The connections of the locks, two for short statements, and one that ends others.
+    // The lock connections, two for short statements, and one that terminates sessions.
     await until(async () => (await mine()).length <= 4 + 2 + 1);
     for (const key of keys) await (await locks.acquire(key, { waitTimeout: 30_000 })).release();
     await locks.close();
@@ -181,7 +181,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await until(async () => (await mine()).length === 0);
   });
 
-  test.runIf(postgres)("the application's limit for its own queries ends neither a wait nor a hold", async () => {
+  test.runIf(postgres)("the application's statement timeout ends neither a wait nor a hold", async () => {
     const pool = new Pool({ connectionString: database.url, query_timeout: 300 });
     onTestFinished(() => pool.end());
     const provider = sqlProvider(pool, { strategy });
@@ -199,11 +199,11 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
   });
 
   test.runIf(strategy === "for-update" && !postgres)(
-    "the first use of a key succeeds also where a transaction asks for it at the same time",
+    "the first use of a key succeeds while a transaction requests it concurrently",
     async () => {
       const link = await database.link();
       onTestFinished(() => link.close());
-      // So that the transaction comes between two steps of the other one.
+      // This makes the transaction arrive between two steps of the claim.
       link.delay(3);
       const locks = await locksOf(provide({}, link.url));
       const knex = application(database.url);
@@ -217,7 +217,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     },
   );
 
-  test("an application that has filled its pool for twice the ttl keeps its lock, and its pool of two serves while 10 locks are held and 100 waited for", async () => {
+  test("a lock survives an application pool that is full for twice the ttl, and a pool of two stays usable with 10 locks held and 100 awaited", async () => {
     const knex = application(database.url, { pool: { min: 0, max: 2 }, acquireConnectionTimeout: 300 });
     const provider = sqlProvider(knex, { strategy });
     onTestFinished(() => provider.close());
@@ -242,7 +242,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     for (const wait of waits) await (await wait).release();
   });
 
-  test("of 8 first acquisitions of a name one holds and none fails, whatever isolation level the server has by default", async () => {
+  test("of 8 concurrent first acquisitions of a key, one succeeds and none errors, at any default isolation level", async () => {
     const levels = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];
     const set = (level: string) =>
       postgres
@@ -265,7 +265,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     }
   });
 
-  test("who gives up a lock over a link that is dead gives it up from the side, however long its ttl", async () => {
+  test("a release over a dead connection frees the lock from another connection, regardless of its ttl", async () => {
     const link = await database.link();
     const parts = (url: string) => {
       const { hostname: host, port, username: user, password, pathname } = new URL(url);
@@ -286,7 +286,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await link.close();
   });
 
-  test("a raised hold raises the tokens after it, also when somebody who died has counted on, or the row was tidied away", async () => {
+  test("a raise applies to later tokens, even if a dead claim was issued a token or the row was swept", async () => {
     const [provider, key] = [provide(), newKey()];
     for (const meanwhile of ["UPDATE dlock_leases SET claim = 'dead'", "DELETE FROM dlock_leases"]) {
       const [holder, next] = [claim(provider, key), claim(provider, key)];
@@ -299,20 +299,20 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     }
   });
 
-  test.runIf(postgres)("an index is built concurrently while a lock is held, by a writer and by a reader", async () => {
+  test.runIf(postgres)("CREATE INDEX CONCURRENTLY completes while a writer or a reader holds a lock", async () => {
     const table = newTable();
     await query(`CREATE TABLE ${table} (name text)`);
     const locks = await locksOf(provide());
     for (const mode of ["exclusive", "shared"] as const) {
       const held = await locks.acquire(newKey(), { mode, ttl: 60_000 });
-      // In a statement of its own: no transaction may be around it.
+      // This must be a separate statement, because it cannot run inside a transaction.
       await query(`CREATE INDEX CONCURRENTLY ON ${table} (name)`);
       await held.release();
     }
     await query(`DROP TABLE ${table}`);
   });
 
-  test("inspect tells who holds, and disturbs nobody", async () => {
+  test("inspect reports the holder without side effects", async () => {
     const provider = provide();
     const key = newKey();
     expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
@@ -324,7 +324,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     expect((await provider.inspect(key)).holders).toEqual([]);
   });
 
-  test("what is locked can be told from outside, and does not change from release to release", async () => {
+  test("the server-side identity of a lock is visible from outside and stable across releases", async () => {
     const claimed = claim(provide({ table: "golden" }), "stock:42");
     await ask(claimed);
     if (strategy === "for-update") {
@@ -344,7 +344,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     }
   });
 
-  test("tables that vanish while locks are in use are made again", async () => {
+  test("tables that are dropped while locks are in use are recreated", async () => {
     const table = newTable();
     const locks = await locksOf(provide({ table }));
     const key = newKey();
@@ -354,7 +354,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     expect((await locks.acquire(key, { waitTimeout: 3_000 })).fencingToken).toBeGreaterThan(fencingToken);
   });
 
-  test.runIf(postgres)("a free lock costs two round trips", async () => {
+  test.runIf(postgres)("an uncontended lock costs two round trips", async () => {
     const locks = await locksOf(provide());
     const key = newKey();
     for (let times = 0; times < 3; times++) await locks.withLock(key, async () => {});
@@ -364,9 +364,9 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     expect(write).toHaveBeenCalledTimes(2);
   });
 
-  // Who creates an index lets nobody write to the table meanwhile; who has locked a row, nobody to that one.
+  // Creating an index blocks all writes to the table. A row lock blocks writes to that row.
   test.runIf(postgres)(
-    "while somebody keeps the table of tokens, a lock is told to be held, and none is left behind",
+    "while the token table is locked, a held lock is reported as held and no lock is leaked",
     async () => {
       const table = newTable();
       const [holder, others] = [await locksOf(provide({ table })), await locksOf(provide({ table }))];
@@ -395,7 +395,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
   );
 
   // PostgreSQL counts the time of idle connections in milliseconds.
-  test.skipIf(postgres)("a ttl is a whole number of seconds, which is told once", async () => {
+  test.skipIf(postgres)("a ttl is rounded up to whole seconds, with one warning", async () => {
     const notices: ProviderNotice[] = [];
     const locks = await locksOf(provide({ emit: (notice) => notices.push(notice) }));
     for (let times = 0; times < 2; times++) {
@@ -407,10 +407,10 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
   });
 
   test.runIf(strategy === "advisory")(
-    "three hundred locks that are held need one connection, and exclude all the same",
+    "three hundred held locks share one connection and still exclude other claims",
     async () => {
       const ours = await newcomers();
-      // So many at once on one connection: the last one waits for the others.
+      // With this many concurrent requests on one connection, the last has to wait for the rest.
       const locks = await locksOf(provide(), { backendTimeout: 60_000 });
       const keys = Array.from({ length: 300 }, newKey);
       const held = await Promise.all(keys.map((key) => locks.acquire(key)));
@@ -433,7 +433,7 @@ describe.runIf(isSelected("pgbouncer") && isSelected("postgres"))("behind pgboun
   const pgbouncer = await startPgbouncer(database);
   afterAll(() => pgbouncer.stop());
 
-  test.each(["for-update", "advisory"] as const)("%s refuses with a sentence that says why", async (strategy) => {
+  test.each(["for-update", "advisory"] as const)("%s is rejected with an explanation", async (strategy) => {
     const provider = sqlProvider({ url: pgbouncer.url }, { strategy });
     onTestFinished(() => provider.close());
     const locks = await createLocks(provider);
@@ -441,7 +441,7 @@ describe.runIf(isSelected("pgbouncer") && isSelected("postgres"))("behind pgboun
     await expect(locks.tryAcquire(newKey())).rejects.toMatchObject(refusal);
     await expect(locks.acquire(newKey())).rejects.toMatchObject(refusal);
     await expect(provider.connect()).rejects.toMatchObject(refusal);
-    // Not one setting of a session was changed that somebody else uses now.
+    // dlock changed no setting in a session that other clients now use.
     const knex = application(pgbouncer.url);
     const { rows } = await knex.raw("SELECT current_setting('lock_timeout') AS value");
     expect(rows).toEqual([{ value: "0" }]);

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))(
-  "sections that take a further lock on $name",
+  "critical sections that acquire a second lock on $name",
   ({ database }) => {
     const notices: ProviderNotice[] = [];
     const locksOf = async (connections: number, strategy: "for-update" | "advisory" = "for-update"): Promise<Locks> => {
@@ -18,7 +18,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
     };
     const keys = (count: number) => Array.from({ length: count }, newKey);
 
-    test("are refused it when no connection can ever become free, one of them, and the others go on", async () => {
+    test("continue after one of them is rejected, when no connection can ever become free", async () => {
       const locks = await locksOf(2);
       const nested = keys(2).map((key) =>
         locks.withLock(key, async () => {
@@ -37,12 +37,12 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
       });
     });
 
-    test("wait for those that only take long", async () => {
+    test("wait for sections that are merely slow", async () => {
       const locks = await locksOf(2);
-      const sections = keys(6).map((key, place) =>
+      const sections = keys(6).map((key, index) =>
         locks.withLock(key, async () => {
           await sleep(1_500);
-          return place;
+          return index;
         }),
       );
       expect(await Promise.all(sections)).toEqual([0, 1, 2, 3, 4, 5]);
@@ -60,7 +60,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
         locks.withLock(key, async () => {
           inside++;
           await until(() => waiting === outer.length);
-          // Each of those who wait for the outer keys has a connection by then.
+          // By then, each waiter for the outer keys has a connection.
           await sleep(200);
           return locks.withLock(newKey(), () => "done");
         }),
@@ -73,13 +73,13 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
       expect(results).toEqual([...outer.map(() => "done"), ...outer.map(() => "served")]);
     });
 
-    test("are told at once that they want more locks than they can have", async () => {
+    test("fail immediately if they need more locks than there are connections", async () => {
       const locks = await locksOf(3);
       await expect(locks.acquireAll(keys(4))).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
       await (await locks.acquireAll(keys(3))).release();
     });
 
-    test("are told so too when two of them keep the connections that both need", async () => {
+    test("also fail if two of them occupy the connections that both need", async () => {
       const locks = await locksOf(2);
       const taking = [keys(2), keys(2)].map(async (some) => (await locks.acquireAll(some)).release());
       const outcomes = await Promise.allSettled(taking);

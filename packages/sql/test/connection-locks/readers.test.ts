@@ -7,7 +7,7 @@ import { application, newKey, newTable, openServers } from "../helpers/server.js
 import { ask, claim } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
-const places = servers.flatMap((server) =>
+const variants = servers.flatMap((server) =>
   (server.postgres ? (["for-update", "advisory"] as const) : (["for-update"] as const)).map((strategy) => ({
     ...server,
     strategy,
@@ -21,14 +21,14 @@ const locksOf = async (provider: LockProvider): Promise<Locks> => {
   return locks;
 };
 
-describe.each(places)("strategy $strategy on $name", ({ database, postgres, strategy }) => {
+describe.each(variants)("strategy $strategy on $name", ({ database, postgres, strategy }) => {
   const provide = (options: SqlOptions = {}): SqlProvider => {
     const provider = sqlProvider({ url: database.url }, { strategy, ...options });
     onTestFinished(() => provider.close());
     return provider;
   };
 
-  test("each reader of a key has a connection of its own, and gives it back", async () => {
+  test("each reader of a key uses its own connection and returns it", async () => {
     const before = (await database.sessions()).map(({ id }) => id);
     const ours = async () => (await database.sessions()).filter(({ id }) => !before.includes(id)).length;
     const provider = provide({ connections: 3 });
@@ -51,7 +51,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await until(async () => (await ours()) === 0);
   });
 
-  test("a writer that waits gets in although readers never end, and they go on after it", async () => {
+  test("a waiting writer gets the lock despite a constant stream of readers, which resume afterwards", async () => {
     const key = newKey();
     let [inside, entered, stopped] = [0, 0, false];
     const stream = async (delay: number) => {
@@ -79,7 +79,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await Promise.all(streams);
   });
 
-  test("a reader that waits is served by the server at once, and leaves no connection behind when it gives up", async () => {
+  test("a waiting reader gets the lock immediately on release, and leaks no connection when it stops waiting", async () => {
     const key = newKey();
     const [holder, waiter] = [await locksOf(provide()), await locksOf(provide())];
     const lock = await holder.acquire(key);
@@ -122,7 +122,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await (await locks.acquire(key, { ...shared, waitTimeout: 30_000 })).release();
   });
 
-  test("the place of a reader that was killed is free at once, and nobody sees it any more", async () => {
+  test("a killed reader's hold is freed immediately and disappears from inspect", async () => {
     const peer = new URL("../child/server-peer.mjs", import.meta.url);
     const doomed = await spawnHolder(peer, database.url, JSON.stringify({ strategy }));
     onTestFinished(() => doomed.kill());
@@ -139,7 +139,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await (await locks.acquire(key, { waitTimeout: 30_000 })).release();
   });
 
-  test("readers leave nothing behind, and what they need is made again when it vanishes", async () => {
+  test("readers leave no rows behind, and their table is recreated if it is dropped", async () => {
     const table = newTable();
     const locks = await locksOf(provide({ table }));
     const key = newKey();
@@ -168,7 +168,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await until(async () => (await rows()) === 0);
   });
 
-  test("what a reader needs raised is raised, although another one drew the last token", async () => {
+  test("a reader can raise the token even if another reader was issued the last one", async () => {
     const provider = provide();
     const key = newKey();
     const [first, second] = [claim(provider, key, 60_000, shared), claim(provider, key, 60_000, shared)];
@@ -182,27 +182,30 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     await next.release();
   });
 
-  test.runIf(strategy === "advisory")("a hold is downgraded although a writer waits, who goes on waiting", async () => {
-    const key = newKey();
-    const [here, there] = [provide(), provide()];
-    const holder = claim(here, key);
-    const token = await ask(holder);
-    const writer = await locksOf(there);
-    let written = false;
-    const write = writer.acquire(key).then((lock) => ((written = true), lock));
-    await until(async () => (await database.sessions()).some(({ waits }) => waits));
-    const watch = new Stopwatch();
-    expect(await holder.downgrade?.()).toBe(true);
-    expect(await watch.elapsed()).toBeLessThan(1_000);
-    expect(await ask(holder)).toBe(token);
-    expect(await there.inspect(key)).toMatchObject({ holders: [{ mode: "shared", fencingToken: token }] });
-    await sleep(200);
-    expect(written).toBe(false);
-    await holder.release();
-    await (await write).release();
-  });
+  test.runIf(strategy === "advisory")(
+    "a hold can be downgraded while a writer waits, and the writer keeps waiting",
+    async () => {
+      const key = newKey();
+      const [here, there] = [provide(), provide()];
+      const holder = claim(here, key);
+      const token = await ask(holder);
+      const writer = await locksOf(there);
+      let written = false;
+      const write = writer.acquire(key).then((lock) => ((written = true), lock));
+      await until(async () => (await database.sessions()).some(({ waits }) => waits));
+      const watch = new Stopwatch();
+      expect(await holder.downgrade?.()).toBe(true);
+      expect(await watch.elapsed()).toBeLessThan(1_000);
+      expect(await ask(holder)).toBe(token);
+      expect(await there.inspect(key)).toMatchObject({ holders: [{ mode: "shared", fencingToken: token }] });
+      await sleep(200);
+      expect(written).toBe(false);
+      await holder.release();
+      await (await write).release();
+    },
+  );
 
-  test.runIf(strategy === "for-update")("a hold cannot be downgraded, and is what it was", async () => {
+  test.runIf(strategy === "for-update")("a downgrade is rejected and leaves the hold unchanged", async () => {
     const locks = await locksOf(provide());
     const lock = await locks.acquire(newKey());
     await expect(lock.downgrade()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "downgrade" });
@@ -210,7 +213,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
     expect(await lock.release()).toBe(true);
   });
 
-  test.runIf(postgres)("where the tables are, no right to create one is needed", async () => {
+  test.runIf(postgres)("no CREATE permission is needed once the tables exist", async () => {
     const table = newTable();
     await provide({ table }).createSchema();
     const role = `plain_${table}`;
@@ -238,7 +241,7 @@ describe.each(places)("strategy $strategy on $name", ({ database, postgres, stra
 });
 
 describe.each(servers.filter(({ postgres }) => !postgres))("strategy advisory on $name", ({ database }) => {
-  test("readers are refused: there is no such lock by name", async () => {
+  test("readers are rejected, because named locks have no shared mode", async () => {
     const provider = sqlProvider({ url: database.url }, { strategy: "advisory" });
     onTestFinished(() => provider.close());
     expect(provider.guarantees.modes).toEqual(["exclusive"]);

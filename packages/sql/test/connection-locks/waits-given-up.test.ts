@@ -5,13 +5,13 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { StartedDatabase } from "@dlock/testbed";
 import { newKey } from "../helpers/server.js";
 
-describe.runIf(isSelected("postgres"))("waits that end in vain", () => {
+describe.runIf(isSelected("postgres"))("waits that end without the lock", () => {
   let database: StartedDatabase;
   beforeAll(async () => void (database = await startPostgres()));
   afterAll(() => database.stop());
 
   const leaveNoFatal = (strategy: string) => async (pace: number) => {
-    // Whoever asks while the server starts causes a FATAL too.
+    // Connecting while the server is starting also logs a FATAL.
     const { length: before } = await database.server.log();
     const [holder, waiter] = [1, 2].map(() => createLocks(`${database.url}?strategy=${strategy}`));
     const [one, other] = [await holder!, await waiter!];
@@ -28,7 +28,7 @@ describe.runIf(isSelected("postgres"))("waits that end in vain", () => {
     const signal = AbortSignal.timeout(waitTimeout);
     await expect(other.acquire(key, { signal })).rejects.toThrow();
     await held.release();
-    // Waits until the sessions that were given up have ended.
+    // Wait until the abandoned sessions have ended.
     await (await other.acquire(key)).release();
     const log = (await database.server.log()).slice(before);
     expect(log.split("\n").filter((line) => line.includes("FATAL"))).toEqual([]);

@@ -26,7 +26,7 @@ const undone = new Error("undone");
 let names = 0;
 const newName = (kind: string) => `${kind}_${process.pid}_${(names += 1)}`;
 
-/** Returns a function that shows transactions as some libraries do: by the same object for all of a connection. */
+/** Returns a function that imitates libraries which use the same object for all transactions on a connection. */
 function onOneConnection(): (trx: SqlExecutor) => SqlExecutor {
   const connection = {};
   return (trx) => ({
@@ -79,7 +79,7 @@ describe.each(all)("$title", (library) => {
     await fencedUpdate(db, fenced, { key: "k", fencingToken: large + 1n }, { stock: 5 });
     const stale = fencedUpdate(db, fenced, { key: "k", fencingToken: large }, { stock: 6 });
     await expect(stale).rejects.toMatchObject({ name: StaleTokenError.prototype.name, newerToken: large + 1n });
-    // As from a request that has { "name": { "name": 1 } } in place of a text.
+    // This simulates a request that sends { "name": { "name": 1 } } instead of a string.
     for (const name of [{ name: 1 }, ["x"]]) {
       const forged = conditionalUpdate(db, { table: place.table, key: { name }, when: { id: 1 } }, { stock: 0 });
       await expect(forged).rejects.toBeInstanceOf(RowMissingError);
@@ -89,7 +89,7 @@ describe.each(all)("$title", (library) => {
     expect(await stock()).toBe(5);
   });
 
-  test("computes with every digit of a number", async () => {
+  test("computes with numbers at full precision", async () => {
     const { db } = library;
     const { place } = await shop(library);
     const large = 2n ** 60n + 1n;
@@ -104,7 +104,7 @@ describe.each(all)("$title", (library) => {
     expect(rows).toEqual([{ version: String(large + 1n) }]);
   });
 
-  test("updates rows in a transaction, once, and they are undone with it", async () => {
+  test("updates rows in a transaction with one attempt, and rolls them back with it", async () => {
     const { db, transaction } = library;
     const { place, stock } = await shop(library);
     const versioned = { ...place, version: "version" };
@@ -126,7 +126,7 @@ describe.each(all)("$title", (library) => {
     expect(await stock()).toBe(3);
   });
 
-  test.runIf(library.dialect === "postgres")("knows the conflicts of stricter transactions", async () => {
+  test.runIf(library.dialect === "postgres")("recognizes conflicts at stricter isolation levels", async () => {
     const { db, transaction } = library;
     const { place } = await shop(library);
     const behind = transaction(async (trx) => {
@@ -138,7 +138,7 @@ describe.each(all)("$title", (library) => {
     await expect(behind).rejects.toBeInstanceOf(RowConflictError);
   });
 
-  test("a transaction does not wait for a lock that an earlier one of the same connection had", async () => {
+  test("a transaction does not wait for a lock that an earlier transaction on its connection held", async () => {
     const { provider } = await locksOf(library, "version");
     const key = newName("key");
     const shown = onOneConnection();
@@ -153,7 +153,7 @@ describe.each(all)("$title", (library) => {
     });
   });
 
-  test("a transaction leaves a holder alone who has a lock that an earlier one of the same connection had", async () => {
+  test("a transaction does not disturb the new holder of a lock that an earlier transaction on its connection held", async () => {
     const { provider, locks } = await locksOf(library, "version");
     const key = newName("key");
     const shown = onOneConnection();
@@ -192,7 +192,7 @@ describe.each(all)("$title", (library) => {
     expect(now() - since).toBeLessThan(1_000);
   });
 
-  test("a transaction whose connection ends while it waits gets no lock, also when its library goes on with another one", async () => {
+  test("a transaction that loses its connection while waiting gets no lock, even if the library reconnects", async () => {
     const { provider, locks } = await locksOf(library, "version");
     const key = newName("key");
     const held = await locks.acquire(key);
@@ -240,7 +240,7 @@ describe.each(all)("$title", (library) => {
     expect(await stock()).toBe(0);
   });
 
-  test("refuses to lock without a transaction, or without the provider where it takes one", async () => {
+  test("refuses to lock without a transaction, or without a provider when one is required", async () => {
     const { provider } = await locksOf(library, "version");
     await expect(lockInTransaction(library.db, "key", { locks: provider })).rejects.toThrow(
       /There is no open transaction/,
@@ -257,8 +257,8 @@ describe.each(all)("$title", (library) => {
     });
   });
 
-  // Only a driver lends a connection whose transaction may have ended.
-  test.skipIf(!library.isDriver)("notices that a connection is in no transaction any more", async () => {
+  // Only a plain driver exposes a connection whose transaction may have ended.
+  test.skipIf(!library.isDriver)("detects that a connection has left its transaction", async () => {
     const { place, stock } = await shop(library);
     const [version, rows] = [await locksOf(library, "version"), await locksOf(library, "for-update")];
     await library.native.transaction(async (connection) => {
@@ -266,7 +266,7 @@ describe.each(all)("$title", (library) => {
       const run = (sql: string) => (connection as { query(sql: string): Promise<unknown> }).query(sql);
       for (const { provider } of [version, rows]) {
         await lockInTransaction(trx, newName("key"), { locks: provider });
-        // As after a deadlock, or a statement that commits by itself.
+        // This simulates a deadlock or a statement with an implicit commit.
         await run("COMMIT");
         await expect(lockInTransaction(trx, newName("key"), { locks: provider })).rejects.toThrow(
           /There is no open transaction/,
@@ -284,7 +284,7 @@ describe.each(all)("$title", (library) => {
     });
   });
 
-  test.runIf(library.dialect === "postgres")("notifies those who wait when the transaction commits", async () => {
+  test.runIf(library.dialect === "postgres")("notifies waiters when the transaction commits", async () => {
     const { provider, locks } = await locksOf(library, "version", true);
     const key = newName("key");
     const inTransaction = () =>
@@ -297,7 +297,7 @@ describe.each(all)("$title", (library) => {
       const { taken, end } = await library.transaction(async (trx) => {
         await lockInTransaction(trx, key, { locks: provider });
         const waiting = next();
-        // Until it listens, it asks often.
+        // The waiter polls frequently until it has subscribed.
         await sleep(300);
         return { taken: () => waiting, end: now() };
       });
@@ -305,7 +305,7 @@ describe.each(all)("$title", (library) => {
     }
   });
 
-  test("commits under a lock of another backend, and only then", async () => {
+  test("commits only while a lock on another backend is held", async () => {
     const locks = await createLocks("memory:");
     onTestFinished(() => locks.close());
     const { place, stock } = await shop(library);
@@ -340,35 +340,38 @@ describe.each(all)("$title", (library) => {
     await expect(orphan).rejects.toMatchObject({ code: "23503" });
   });
 
-  test("locks that a transaction takes at the same time do not disturb each other", async () => {
+  test("concurrent lock calls in one transaction do not interfere", async () => {
     const { provider } = await locksOf(library, "version");
     const keys = [1, 2, 3].map(() => newName("key"));
     const take = (trx: SqlExecutor) => Promise.all(keys.map((key) => lockInTransaction(trx, key, { locks: provider })));
     expect(await library.transaction(take)).toHaveLength(3);
   });
 
-  test.runIf(library.dialect === "mysql")("a transaction that the server has ended is no success", async () => {
-    const locks = await createLocks("memory:");
-    onTestFinished(() => locks.close());
-    const { place } = await shop(library);
-    const ending = lockedTransaction(locks, library.native, "key", async (trx) => {
-      const own = library.executorOf(trx);
-      await conditionalUpdate(own, { ...place, when: { stock: 10 } }, { stock: 1 });
-      await own.run(`ALTER TABLE ${place.table} ADD COLUMN more int`, []);
-      await conditionalUpdate(own, { ...place, when: { stock: 1 } }, { stock: 2 });
-    });
-    const error = await ending.catch((reason: unknown) => reason);
-    expect(error).toMatchObject({ code: "LOCK_BACKEND", noEffect: false });
-    expect(String(error)).toMatch(/was ended by the server/);
-    const { provider } = await locksOf(library, "version");
-    const late = library.transaction(async (trx) => {
-      await trx.run(`ALTER TABLE ${place.table} ADD COLUMN even_more int`, []);
-      await lockInTransaction(trx, newName("key"), { locks: provider });
-    });
-    await expect(late).rejects.toThrow("There is no open transaction");
-  });
+  test.runIf(library.dialect === "mysql")(
+    "a transaction that the server has ended is reported as a failure",
+    async () => {
+      const locks = await createLocks("memory:");
+      onTestFinished(() => locks.close());
+      const { place } = await shop(library);
+      const ending = lockedTransaction(locks, library.native, "key", async (trx) => {
+        const own = library.executorOf(trx);
+        await conditionalUpdate(own, { ...place, when: { stock: 10 } }, { stock: 1 });
+        await own.run(`ALTER TABLE ${place.table} ADD COLUMN more int`, []);
+        await conditionalUpdate(own, { ...place, when: { stock: 1 } }, { stock: 2 });
+      });
+      const error = await ending.catch((reason: unknown) => reason);
+      expect(error).toMatchObject({ code: "LOCK_BACKEND", noEffect: false });
+      expect(String(error)).toMatch(/was ended by the server/);
+      const { provider } = await locksOf(library, "version");
+      const late = library.transaction(async (trx) => {
+        await trx.run(`ALTER TABLE ${place.table} ADD COLUMN even_more int`, []);
+        await lockInTransaction(trx, newName("key"), { locks: provider });
+      });
+      await expect(late).rejects.toThrow("There is no open transaction");
+    },
+  );
 
-  test("an update that leaves out a column says what is in the row", async () => {
+  test("an update that omits a column returns that column's stored value", async () => {
     const { place } = await shop(library);
     const change = () => ({ name: undefined, stock: 7 });
     const row = await optimisticUpdate<Record<string, unknown>>(library.db, { ...place, version: "version" }, change);
@@ -376,7 +379,7 @@ describe.each(all)("$title", (library) => {
   });
 
   test.runIf(library.title.startsWith("Drizzle"))(
-    "times are those of Drizzle's own columns, in any time zone",
+    "dates are written as Drizzle's own columns write them, in any time zone",
     async () => {
       const { place } = await shop(library);
       const { table } = place;
@@ -397,15 +400,18 @@ describe.each(all)("$title", (library) => {
     },
   );
 
-  test.runIf(library.title.startsWith("Prisma"))("a transaction that Prisma gave up was rolled back", async () => {
-    const locks = await createLocks("memory:");
-    onTestFinished(() => locks.close());
-    const { place, stock } = await shop(library);
-    const slow = lockedTransaction(locks, library.native, "key", { transaction: { timeout: 100 } }, async (trx) => {
-      await conditionalUpdate(library.executorOf(trx), { ...place, when: { stock: 10 } }, { stock: 1 });
-      await sleep(300);
-    });
-    await expect(slow).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: true });
-    expect(await stock()).toBe(10);
-  });
+  test.runIf(library.title.startsWith("Prisma"))(
+    "a transaction that Prisma timed out is reported as rolled back",
+    async () => {
+      const locks = await createLocks("memory:");
+      onTestFinished(() => locks.close());
+      const { place, stock } = await shop(library);
+      const slow = lockedTransaction(locks, library.native, "key", { transaction: { timeout: 100 } }, async (trx) => {
+        await conditionalUpdate(library.executorOf(trx), { ...place, when: { stock: 10 } }, { stock: 1 });
+        await sleep(300);
+      });
+      await expect(slow).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: true });
+      expect(await stock()).toBe(10);
+    },
+  );
 });

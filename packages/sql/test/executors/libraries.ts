@@ -28,7 +28,7 @@ import { prismaClient } from "./prisma-client.js";
 /** A library on a server, as an application uses it. */
 export interface Library {
   readonly title: string;
-  /** False for a library that has a driver below it. */
+  /** False for a library that is built on a driver. */
   readonly isDriver: boolean;
   readonly dialect: SqlExecutor["dialect"];
   readonly pool: SqlSource;
@@ -67,7 +67,7 @@ function library<Transaction>(
 
 async function postgresLibraries(database: Database): Promise<readonly Library[]> {
   const pool = new pg.Pool({ connectionString: database.url });
-  // As docs/transactions.md says: Kysely and Drizzle do not listen.
+  // Kysely and Drizzle add no error listener, so the application must (see docs/transactions.md).
   pool.on("connect", (client) => client.on("error", () => {}));
   closeAfterAll(database, () => pool.end());
   const postgresJs = postgres(database.url, { onnotice: () => {} });
@@ -173,7 +173,7 @@ async function typeormLibrary(
   return library(parts, scoped, (manager) => typeormExecutor(manager, dialect));
 }
 
-/** By the executor that docs/transactions.md has for it. */
+/** Uses the executor that docs/transactions.md shows for this library. */
 function sequelizeLibrary({ url }: Database, pool: SqlSource): Library {
   const sequelize = new Sequelize(url, { logging: false });
   afterAll(() => sequelize.close());

@@ -7,7 +7,7 @@ export interface RawClient {
   $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
 }
 
-// The types of Node 20 have it only together with those of browsers.
+// With Node 20's types, `WebAssembly` is declared only if the DOM types are loaded too.
 const wasmOf = globalThis as unknown as { readonly WebAssembly: { readonly Module: new (code: Uint8Array) => object } };
 
 export interface PrismaClient extends RawClient {
@@ -19,7 +19,7 @@ export interface PrismaClient extends RawClient {
   ): Promise<Result>;
 }
 
-/** Returns a client of Prisma without models, made as its generator makes one. */
+/** Builds a Prisma client without models, the way Prisma's generator does. */
 export function prismaClient(url: string): PrismaClient {
   const provider = url.startsWith("postgres") ? "postgresql" : "mysql";
   const compiler = `@prisma/client/runtime/query_compiler_fast_bg.${provider}`;

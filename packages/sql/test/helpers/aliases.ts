@@ -12,7 +12,7 @@ interface Place {
   readonly role: string;
 }
 
-/** SQL that prepares a database, and the two ways. */
+/** The SQL that prepares a database, and the two ways of connecting to it. */
 interface Pair {
   readonly title: string;
   readonly setUp?: readonly string[] | undefined;
@@ -111,7 +111,10 @@ interface Raw {
 
 let databases = 0;
 
-/** Pairs of configurations that lead to the same locks, each in a database of its own, which is gone when both are closed. */
+/**
+ * Pairs of configurations that lead to the same locks. Each pair has its own database, which is dropped when both are
+ * closed.
+ */
 export function aliasesOf(
   database: Database,
   options: SqlOptions,

@@ -11,7 +11,7 @@ import { directory } from "./store.js";
 
 const require = createRequire(import.meta.url);
 const dialect = join(dirname(require.resolve("knex/package.json")), "lib/dialects/better-sqlite3/index.js");
-/** false: knex 0.95.0, which has no dialect for better-sqlite3. */
+/** False on knex 0.95.0, which has no dialect for better-sqlite3. */
 export const knexHasSqlite: boolean = existsSync(dialect);
 const Base = knexHasSqlite ? (require(dialect) as typeof Knex.Client) : createKnex.Client;
 
@@ -26,7 +26,7 @@ export interface Application {
   readonly name: "sqlite" | ServerName;
   /** The server, unless it is a file. */
   readonly database: Database | undefined;
-  /** A knex of the application's; gone after the test. */
+  /** Creates an application knex that is destroyed after the test. */
   knex(settings?: Partial<Knex.Config>): Promise<Knex>;
 }
 
@@ -42,7 +42,9 @@ async function onServer(name: ServerName): Promise<Application> {
   return { name, database, knex: async (settings) => knexFor(name, database.url, settings) };
 }
 
-/** A knex on a URL of that database, which may be a link's or a pooler's; gone after the test. */
+/**
+ * Creates a knex for a URL of that database, which may point to a proxy or a pooler. It is destroyed after the test.
+ */
 export function knexFor(name: ServerName, url: string, settings: Partial<Knex.Config> = {}): Knex {
   const connection = name === "postgres" ? url : url.replace("mariadb:", "mysql:");
   const knex = createKnex({ client: name === "postgres" ? "pg" : "mysql2", connection, log: silent, ...settings });

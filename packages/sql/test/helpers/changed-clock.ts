@@ -12,31 +12,34 @@ export const changes = {
 } as const;
 export type Change = keyof typeof changes;
 
-/** The ways to keep a statement on its way until `leave`. */
+/** The ways to hold up a statement until `leave` is called. */
 export const obstacles = {
   "a table that is locked": { enter: (table: string) => `LOCK TABLES ${table} READ`, leave: "UNLOCK TABLES" },
   "a server that is locked for a backup": { enter: () => "FLUSH TABLES WITH READ LOCK", leave: "UNLOCK TABLES" },
 } as const;
 
-/** A server in Berlin, whose clock can be moved where that can be had. */
+/** A server in the Berlin time zone, whose clock can be changed if the machine supports that. */
 export function startInBerlin(name: ServerName, config: MysqlConfig = {}): Promise<StartedDatabase> {
   if (name === "postgres") return startPostgres({ timezone: "Europe/Berlin" }, { clock: true });
   return (name === "mariadb" ? startMariadb : startMysql)(config, { clock: true, zone: "Europe/Berlin" });
 }
 
-/** The server's time in Unix ms, by no zone. */
+/** The server's time in Unix milliseconds, independent of any time zone. */
 export async function timeOf(database: StartedDatabase): Promise<number> {
   const postgres = database.url.startsWith("postgres");
   const [row] = await database.query(`SELECT ${micros({ postgres })} AS micros`);
   return Number(row?.["micros"]) / 1_000;
 }
 
-/** Sets the server's clock to so many ms before a change. */
+/** Sets the server's clock to the given number of milliseconds before a time change. */
 export async function setBefore(database: StartedDatabase, change: Change, ms: number): Promise<void> {
   database.server.clock?.move(changes[change] - ms - (await timeOf(database)));
 }
 
-/** Keeps what `send` sends on its way for half a second: from just before the change until after it, if there is one. Returns the server's time when it went on. */
+/**
+ * Holds up the statement from `send` for half a second, spanning the time change if there is one. Returns the server's
+ * time when the statement resumed.
+ */
 export async function acrossChange(
   database: StartedDatabase,
   change: Change | undefined,
@@ -47,7 +50,7 @@ export async function acrossChange(
   if (change) await setBefore(database, change, 250);
   await admin.query(enter);
   send();
-  // Less than statements wait for a lock.
+  // This is shorter than the lock wait timeout.
   await sleep(500);
   const time = await timeOf(database);
   await admin.query(leave);

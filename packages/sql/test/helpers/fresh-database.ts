@@ -5,19 +5,22 @@ import { expect, onTestFinished } from "vitest";
 import { application, type Server } from "./server.js";
 
 let names = 0;
-/** A name for a database, role or schema of the test's own. */
+/** Returns a unique name for a test's database, role or schema. */
 export const newName = (kind: string): string => `${kind}_${process.pid}_${++names}`;
 
 export interface FreshDatabase {
   readonly name: string;
   readonly url: string;
-  /** One after another, on one connection. */
+  /** Runs the statements in order, on one connection. */
   readonly query: (...sql: readonly string[]) => Promise<void>;
   /** Every table of the name, with its schema. */
   readonly tables: (name?: string) => Promise<readonly string[]>;
 }
 
-/** A database of the test's own, on the server or behind what stands in front of it; dropped with all that it holds. */
+/**
+ * Creates a database for one test, reached directly or through a pooler. It is dropped with all its contents
+ * afterwards.
+ */
 export async function freshDatabase({ postgres, database }: Server, url = database.url): Promise<FreshDatabase> {
   const name = newName("d");
   await database.query(`CREATE DATABASE ${name}`);
@@ -53,7 +56,7 @@ export function as(role: string, url: string): string {
 
 const roles: string[] = [];
 
-/** A role that may log in; gone with the database of the test, where it has rights. */
+/** Creates a login role, which is dropped with the test database in which it has permissions. */
 export async function newRole({ database }: Server): Promise<string> {
   const role = newName("r");
   await database.query(`CREATE ROLE ${role} LOGIN PASSWORD 'x'`);
@@ -61,7 +64,7 @@ export async function newRole({ database }: Server): Promise<string> {
   return role;
 }
 
-/** Gone after the test. */
+/** The result is cleaned up after the test. */
 export function opened(where: string | Knex, options: SqlOptions = {}): SqlProvider {
   const provider = sqlProvider(typeof where === "string" ? { url: where } : where, options);
   onTestFinished(() => provider.close());
@@ -74,13 +77,16 @@ export async function locksOf(provider: SqlProvider): Promise<Locks> {
   return locks;
 }
 
-/** Whatever two configurations make of each other: one hold, or a refusal. Never two holds, whoever comes first. */
+/**
+ * Checks that two configurations either exclude each other or are rejected. They must never both hold the lock, in
+ * either order.
+ */
 export async function expectNeverBoth(one: Locks, other: Locks, key: string): Promise<void> {
   const refused = (error: unknown) => {
     expect(error).toBeInstanceOf(LockConfigError);
     return undefined;
   };
-  // At once, when there is no table yet; then in turn.
+  // First concurrently, while there is no table yet, and then one after the other.
   const both = await Promise.all([one, other].map((locks) => locks.tryAcquire(key).catch(refused)));
   expect(both.filter((lock) => lock !== undefined).length).toBeLessThan(2);
   for (const lock of both) await lock?.release();

@@ -11,30 +11,33 @@ interface Hold {
 
 const limit = 3;
 
-/** Claims of all kinds on a few keys, at random, for a while: when each of them certainly held, and which of that excluded another. */
+/**
+ * Runs random claims of all kinds on a few keys. It records when each claim certainly held its lock, and which holds
+ * conflicted.
+ */
 export async function holdings(
   providers: readonly VersionProvider[],
   { ttl, ms }: { readonly ttl: number; readonly ms: number },
 ): Promise<{ readonly overlaps: readonly string[]; readonly shared: boolean }> {
   const [begin, holds]: [number, Hold[]] = [now(), []];
   const hold = async (provider: VersionProvider): Promise<void> => {
-    // A machine that needs a whole ttl for an answer lets nobody hold for certain: from round to round there is more of it.
+    // If a reply takes a whole ttl on a slow machine, no hold is ever certain. So the ttl grows with each round.
     const lease = ttl * Math.max(1, Math.ceil((now() - begin) / ms));
     const certain = (askedAt: number) => askedAt + lease * 0.99 - 2;
     const [readers, writes] = [Math.random() < 0.7, Math.random() < 0.5];
-    // Few enough for each key that writers get in at all.
+    // Keep the number for each key low enough that writers get a turn.
     const number = Math.floor(Math.random() * 4);
     const terms = readers
       ? ({ key: `read ${number}`, mode: writes ? "exclusive" : "shared", limit: 1 } as const)
       : ({ key: "permit", mode: "exclusive", limit } as const);
     const claim = provider.claim({ ...terms, id: randomUUID(), owner: "test", ttl: lease, join: Math.random() < 0.5 });
-    for (const patience = now() + 4 * lease; now() < patience; await sleep(Math.random() * 10)) {
+    for (const deadline = now() + 4 * lease; now() < deadline; await sleep(Math.random() * 10)) {
       const askedAt = now();
       if ((await claim.tryAcquire(askedAt + 5_000)) === undefined) continue;
       let mine: Hold = { key: terms.key, alone: readers && writes, from: now(), to: certain(askedAt) };
       holds.push(mine);
       while (Math.random() < 0.6) {
-        // Now and then around the very end of it.
+        // Sometimes this falls right around the expiry.
         await sleep(Math.random() < 0.2 ? Math.max(mine.to - now() + Math.random() * 4, 0) : Math.random() * lease);
         const renewedAt = now();
         if (mine.alone && Math.random() < 0.3) {
@@ -45,7 +48,7 @@ export async function holdings(
         } else if (await claim.renew(lease)) mine.to = certain(renewedAt);
         else return;
       }
-      // Some die.
+      // Some claims simulate a crash.
       if (Math.random() < 0.2) return;
       mine.to = Math.min(mine.to, now());
       break;
@@ -56,9 +59,9 @@ export async function holdings(
   const shared = (all: readonly Hold[]) =>
     ["read 0", "permit"].every((key) => all.some((one) => one.key === key && beside(one, all).length > 0));
   const work = async (provider: VersionProvider): Promise<void> => {
-    // On a busy machine, whoever holds beside somebody else may come later.
+    // On a busy machine, concurrent holds may take longer to appear.
     const [end, last] = [begin + ms, begin + 120_000];
-    // A claim that gets no answer in time knows nothing more of its hold, and counts as dead.
+    // A claim that gets no reply in time is no longer certain of its hold, and counts as dead.
     while (now() < end || (now() < last && !shared(real()))) {
       await hold(provider).catch((error: unknown) => {
         if (!/in time|the deadline|its deadline/.test(String(error))) throw error;
@@ -70,7 +73,7 @@ export async function holdings(
   return { overlaps: all.flatMap((one) => excluded(one, all)), shared: shared(all) };
 }
 
-/** Returns the holds that lasted when this one began. */
+/** Returns the holds that were active when this one began. */
 function beside(one: Hold, holds: readonly Hold[]): readonly Hold[] {
   return holds.filter(
     (other) => other !== one && other.key === one.key && other.from <= one.from && other.to > one.from,

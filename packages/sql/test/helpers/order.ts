@@ -2,8 +2,9 @@ import type { Locks } from "@dlock/core";
 import { until } from "@dlock/testbed/kit";
 
 /**
- * Lets each process wait for a key that the first one holds, one after the other. The first one releases it, and asks again at once.
- * Resolves with the processes in the order in which they got it. `waiting` resolves with the number of waiters that the server knows.
+ * Makes each process in turn wait for a key that the first one holds. The first then releases the key and immediately
+ * requests it again. Resolves with the processes in the order in which they got the lock. `waiting` must resolve with
+ * the number of waiters that the server knows about.
  */
 export async function servedOrder(
   all: readonly Locks[],
@@ -12,7 +13,7 @@ export async function servedOrder(
 ): Promise<number[]> {
   const served: number[] = [];
   const ask = (index: number) => all[index]!.withLock(key, () => void served.push(index));
-  // Connections and tables are there before anybody waits.
+  // Open the connections and create the tables before any process waits.
   for (const locks of all) await locks.withLock(key, () => {});
   const lock = await all[0]!.acquire(key);
   const calls = [];

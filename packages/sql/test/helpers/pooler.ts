@@ -9,7 +9,7 @@ const [prepares, executes] = [0x16, 0x17];
 /** How ProxySQL refuses a client whose statements it would send to two servers. */
 const lockedToGroup = refusal(9006, "connection is locked to hostgroup 10 but trying to reach hostgroup 20");
 
-/** Returns the packet by which MySQL refuses the first request on a connection, or the connection itself. */
+/** Builds the packet with which MySQL rejects a connection or its first request. */
 export function refusal(code: number, why: string, number = 1): Buffer {
   const body = Buffer.concat([Buffer.from([0xff, code & 0xff, code >> 8]), Buffer.from(`#HY000${why}`)]);
   return Buffer.concat([Buffer.from([body.length & 0xff, body.length >> 8, 0, number]), body]);
@@ -36,11 +36,11 @@ export async function startPooler(
     // By the numbers that the server gives them.
     const prepared = [""];
     client.on("data", (request: Buffer) => {
-      const said = request.toString("latin1", 5);
-      const sql = request[4] === executes ? (prepared[request.readUInt32LE(5)] ?? "") : said;
+      const text = request.toString("latin1", 5);
+      const sql = request[4] === executes ? (prepared[request.readUInt32LE(5)] ?? "") : text;
       hasSet ||= splits && sql.startsWith("SET STATEMENT");
       if (hasSet && sql.startsWith("SELECT")) return void client.write(lockedToGroup);
-      if (request[4] === prepares) prepared.push(said);
+      if (request[4] === prepares) prepared.push(text);
       behind.write(request);
     });
     for (const [socket, other] of [

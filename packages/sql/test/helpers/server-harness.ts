@@ -21,7 +21,7 @@ export interface Terms {
   readonly applicationPool?: number | undefined;
 }
 
-/** Everything a server lends the laws. */
+/** The conformance harness for a server. */
 export function serverHarness(
   terms: Terms,
 ): Pick<Harness, "name" | "guarantees" | "open" | "openLinked" | "spawn" | "server" | "aliases"> {
@@ -48,7 +48,8 @@ export function serverHarness(
     spawn: () => spawnHolder(new URL("../child/server-peer.mjs", import.meta.url), behind.url, JSON.stringify(options)),
     server: server && {
       restart: async ({ keepData }) => {
-        // A crash forgets the releases of the last moment, whose locks then end by their ttl: elsewhere there is a test of that.
+        // A crash loses the most recent releases, and those locks then expire after their ttl. Another test covers
+        // that.
         if (keepData && database.url.startsWith("postgres")) await database.query("CHECKPOINT");
         await server.restart({ keepData });
       },

@@ -19,14 +19,14 @@ export async function openServers(...names: readonly ServerName[]): Promise<read
   );
 }
 
-/** Gone after the test. */
+/** The result is cleaned up after the test. */
 export function provide(url: string, options: SqlOptions & { readonly strategy?: "version" } = {}): VersionProvider {
   const provider = sqlProvider({ url }, options);
   onTestFinished(() => provider.close());
   return provider;
 }
 
-/** The application's knex; gone after the test. */
+/** Creates an application knex that is destroyed after the test. */
 export function application(url: string, settings: Partial<Knex.Config> = {}): Knex {
   const client = url.startsWith("postgres") ? "pg" : "mysql2";
   const knex = createKnex({
@@ -41,7 +41,7 @@ export function application(url: string, settings: Partial<Knex.Config> = {}): K
 
 export const keyColumn = ({ postgres }: Server): string => (postgres ? "key" : "`key`");
 
-/** The server's microseconds, as its tables have them. */
+/** The server's time in microseconds, as the tables store it. */
 export const micros = ({ postgres }: Pick<Server, "postgres">): string =>
   postgres
     ? "CAST(extract(epoch FROM clock_timestamp()) * 1000000 AS bigint)"
@@ -49,5 +49,5 @@ export const micros = ({ postgres }: Pick<Server, "postgres">): string =>
 
 let names = 0;
 export const newKey = (): string => `key ${process.pid} ${++names}`;
-/** A table of the test's own, which the provider has yet to make. */
+/** Returns a unique table name. The provider creates the table on first use. */
 export const newTable = (): string => `t_${process.pid}_${++names}`;

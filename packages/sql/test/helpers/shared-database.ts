@@ -4,12 +4,12 @@ import { afterAll } from "vitest";
 export type ServerName = "postgres" | "mariadb" | "mysql";
 
 const openers = { postgres: openPostgres, mariadb: openMariadb, mysql: openMysql };
-/** Those that this process has started. Their end is that of the process. */
+/** The servers that this process has started. They stop when the process exits. */
 const running = new Map<ServerName, Promise<Database>>();
 
 /**
- * Returns a server that the test files of this process share, one after the other: a start costs a second of a processor. Whoever changes more of it
- * than its own tables needs a server of its own.
+ * Returns a server that this process's test files share one after the other, because a start costs a second of CPU
+ * time. A test that changes more than its own tables needs its own server.
  */
 export async function sharedDatabase(name: ServerName): Promise<Database> {
   const last = running.get(name);

@@ -6,9 +6,10 @@ import { sqlProvider } from "@dlock/sql";
 import { afterAll, test } from "vitest";
 import { connect, type Driver } from "./store.js";
 
-/** Runs the laws on files that this driver opens. */
+/** Runs the conformance tests on files that this driver opens. */
 export function sqliteLaws(driver: Driver): void {
-  // In memory, where that is possible. A checkpoint waits for the disk in this thread, and all laws with it; no stall monitor sees that.
+  // Use a RAM disk if possible. A checkpoint blocks this thread, and all tests with it, and the stall monitor cannot
+  // see that.
   const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));
   const filename = join(directory, "locks.db");
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -35,7 +36,7 @@ export function sqliteLaws(driver: Driver): void {
     open,
     spawn: () => spawnHolder(new URL("../child/holder.mjs", import.meta.url), filename),
     server: {
-      // The server is a file: it goes, or a copy of it with all it had stored takes its place, as from a backup.
+      // The server is a file. It is either deleted or replaced with a complete copy, as in a restore from a backup.
       async restart({ keepData }) {
         const copy = `${filename}.copy`;
         const side = connect(filename, driver);
@@ -48,6 +49,6 @@ export function sqliteLaws(driver: Driver): void {
         side.close();
       },
     },
-    // No residue: rows of free and of dead keys stay for a day, so that their tokens go on from there.
+    // There is no residue check: rows of free and expired keys stay for a day, so that their tokens keep increasing.
   });
 }

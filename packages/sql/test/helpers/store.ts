@@ -8,7 +8,7 @@ import { type SqliteFile, sqlProvider, type VersionProvider } from "@dlock/sql";
 import { requestFor, soon } from "@dlock/testbed/kit";
 import { onTestFinished } from "vitest";
 
-/** A directory that is gone after the test. */
+/** Creates a directory that is deleted after the test. */
 export function directory(): string {
   const path = mkdtempSync(join(tmpdir(), "dlock-sql-"));
   onTestFinished(() => rmSync(path, { recursive: true, force: true }));
@@ -30,7 +30,7 @@ export function claim<Provider extends Pick<LockProvider, "claim">>(
   return provider.claim(requestFor(key, { ttl, ...request })) as ReturnType<Provider["claim"]>;
 }
 
-/** One answer within five seconds. */
+/** Makes one attempt with a deadline of five seconds. */
 export function ask(from: Claim, ms = 5_000): Promise<bigint | undefined> {
   return from.tryAcquire(soon(ms));
 }
@@ -47,7 +47,7 @@ const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 /** True from Node 22.13 on. */
 export const hasNodeSqlite: boolean = major > 22 || (major === 22 && minor >= 13);
 
-/** A connection that is none of ours, as another program's. */
+/** Opens a connection outside dlock, as another program would. */
 export function connect(filename: string, driver: Driver = "libsql"): Connection {
   if (driver === "node:sqlite") {
     // Two SQLite libraries in one process would drop each other's locks.

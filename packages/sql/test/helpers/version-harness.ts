@@ -11,9 +11,12 @@ export const guarantees: Guarantees = {
   modes: ["exclusive", "shared", "semaphore"],
 };
 
-/** The guarantees of the strategy `version` on any server, and what all its harnesses share. No residue: rows of free and of dead keys stay for a day, so that their tokens go on from there. */
+/**
+ * The guarantees of the `version` strategy on any server, and the settings that its harnesses share. There is no
+ * residue check: rows of free and expired keys stay for a day, so that their tokens keep increasing.
+ */
 export const shared: Pick<Harness, "offers" | "timing"> = {
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade"],
-  // Drivers and more than a hundred laws share one process, on whatever machine it is.
+  // The drivers and more than a hundred conformance tests share one process, on a machine of unknown speed.
   timing: { ttl: 800, slack: 800 },
 };

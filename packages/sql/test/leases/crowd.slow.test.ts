@@ -10,7 +10,7 @@ const terms = [
 ] as const;
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ database }) => {
-  test.each(terms)("a crowd of %s with labels of their own holds one key at once", async (_, request) => {
+  test.each(terms)("many %s with different owner labels hold one key concurrently", async (_, request) => {
     const providers = [provide(database.url), provide(database.url)] as const;
     const key = newKey();
     const all = Array.from({ length: 600 }, (_, index) =>
@@ -32,7 +32,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     );
   });
 
-  test("permits that come at once, from two processes, are as many as the limit says", async () => {
+  test("concurrent permit requests from two processes are granted up to the limit", async () => {
     const providers = [provide(database.url), provide(database.url)] as const;
     const key = newKey();
     for (let round = 0; round < 10; round++) {
@@ -45,7 +45,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     }
   });
 
-  test("of readers that are renewed together, one that is gone is told, and costs the others nothing", async () => {
+  test("in a batched renewal, a reader that lost its hold is told so without affecting the others", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const all = Array.from({ length: 20 }, () => claim(provider, key, 60_000, { mode: "shared" }));
@@ -58,9 +58,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   });
 });
 
-// The one server that counts them.
+// Only this server counts the statements.
 test.runIf(isSelected("mariadb"))(
-  "processes that read one key at once do not drive each other into retries, and releases share statements",
+  "processes that read one key concurrently cause no retry storm, and their releases are batched",
   async () => {
     const database = await startMariadb();
     onTestFinished(() => database.stop());
@@ -77,7 +77,7 @@ test.runIf(isSelected("mariadb"))(
         Array.from({ length: readers }, () => locks.withLock("key", { mode: "shared" }, () => {})),
       ),
     );
-    // Each would take six statements alone.
+    // Without batching, each would take six statements.
     expect((await asked()) - before).toBeLessThan(all.length * readers);
 
     const keys = Array.from({ length: 100 }, (_, index) => `key ${index}`);

@@ -25,9 +25,9 @@ async function two(place: Application, settings?: Partial<Knex.Config>) {
 describe.each(await applications())("on $name", (place) => {
   const { name } = place;
 
-  // No stall of the machine excuses two holders: the next two are judged once.
+  // A stalled machine never excuses two holders, so the next two tests are not retried.
   test(
-    "readers, writers and permits that come, renew, downgrade, die and leave at all times never hold what excludes another",
+    "readers, writers and permits never hold conflicting locks while they randomly acquire, renew, downgrade, crash and release",
     { retry: 0 },
     async () => {
       const { here, there } = await two(place);
@@ -36,7 +36,7 @@ describe.each(await applications())("on $name", (place) => {
   );
 
   test.runIf(name !== "sqlite")(
-    "nor do they in a database that is SERIALIZABLE, where no error is seen",
+    "holds never conflict in a SERIALIZABLE database either, and no error surfaces",
     { retry: 0 },
     async () => {
       const sql =
@@ -51,7 +51,7 @@ describe.each(await applications())("on $name", (place) => {
     },
   );
 
-  test("readers that come at the same time all get in at their first try", async () => {
+  test("concurrent readers all succeed on their first attempt", async () => {
     const { here, there } = await two(place);
     const readers = Array.from({ length: 24 }, (_, index) => claim(index % 2 ? here : there, "key", 60_000, shared));
     const tokens = await Promise.all(readers.map((reader) => ask(reader)));
@@ -61,7 +61,7 @@ describe.each(await applications())("on $name", (place) => {
     expect(await ask(claim(here, "key"))).toBeTypeOf("bigint");
   });
 
-  test("the last permits go to as many as there are, however many come at the same time", async () => {
+  test("the last permits are not oversubscribed, however many claims compete for them", async () => {
     const { here, there } = await two(place);
     const comers = Array.from({ length: 24 }, (_, index) =>
       claim(index % 2 ? here : there, "key", 60_000, { limit: 5 }),
@@ -84,7 +84,7 @@ describe.each(await applications())("on $name", (place) => {
     expect(await ask(claim(there, "key", 60_000, shared))).toBeTypeOf("bigint");
   });
 
-  test("a writer gets in behind a stream of readers, and readers behind a stream of writers", async () => {
+  test("a stream of readers does not starve a writer, nor a stream of writers the readers", async () => {
     const { application, table, here, there } = await two(place);
     const [one, other] = await Promise.all([here, there].map((provider) => createLocks(provider)));
     if (!one || !other) throw new Error();
@@ -112,7 +112,7 @@ describe.each(await applications())("on $name", (place) => {
         while (waiting && !(await writerWaits())) await sleep(5);
         const before = entered;
         await turn;
-        // Each of the stream may have been let in before the writer said that it waits.
+        // Each member of the stream may have been admitted before the writer announced its wait.
         expect(entered - before).toBeLessThanOrEqual(2 * stream.length);
       }
       await (await turn).release();
@@ -121,7 +121,7 @@ describe.each(await applications())("on $name", (place) => {
     }
   });
 
-  test("a reader that comes when the last one has left lets the writer that waits go first", async () => {
+  test("a reader that arrives after the last one has left yields to the waiting writer", async () => {
     const { here, there } = await two(place);
     const reader = claim(here, "key", 60_000, shared);
     await ask(reader);
@@ -138,7 +138,7 @@ describe.each(await applications())("on $name", (place) => {
     await writer.release();
   });
 
-  test("whoever shares a lease and asks again gets the same token and all of its time", async () => {
+  test("a repeated attempt on a shared lease returns the same token and a full ttl", async () => {
     const { here } = await two(place);
     for (const [key, terms] of Object.entries({ readers: shared, permits: { limit: 2 } })) {
       const claims = [1, 2].map(() => claim(here, key, 2_000, terms));
@@ -151,7 +151,7 @@ describe.each(await applications())("on $name", (place) => {
     }
   });
 
-  test("a writer that waited behind readers and went leaves nothing behind that keeps readers out", async () => {
+  test("a writer that stops waiting behind readers no longer blocks new readers", async () => {
     const { application, table, here, there } = await two(place);
     const reader = claim(here, "key", 60_000, shared);
     await ask(reader);
@@ -171,7 +171,7 @@ describe.each(await applications())("on $name", (place) => {
     expect(await application(`${table}_holders`)).toEqual([]);
   });
 
-  test("who waits to write for longer than anybody says is not believed, by a claim or a wait, and leaves with the first look", async () => {
+  test("a waiting-writer row with an implausible expiry is ignored by attempts and waits, and deleted on the first read", async () => {
     const { application, table, here, there } = await two(place);
     const perMs = name === "sqlite" ? 1 : 1_000;
     const holders = `${table}_holders`;
@@ -204,7 +204,7 @@ describe.each(await applications())("on $name", (place) => {
     }
   });
 
-  test("a table of leases from before there was sharing serves exclusive locks as it is, and gets its second one when needed", async () => {
+  test("a lease table from before shared locks still serves exclusive locks, and gets its holders table when needed", async () => {
     const { application, table, here } = await two(place);
     const [before = ""] = schema(name, table).split(/\n\nCREATE TABLE IF NOT EXISTS \S+_holders/);
     for (const statement of before.split(";\n")) if (statement.trim() !== "") await application.raw(statement);

@@ -16,7 +16,7 @@ import { directory, foreign } from "../helpers/store.js";
 const table = "dlock_leases";
 const sql = sqliteHolders(table);
 
-/** Does something once, right before a statement that has these words. */
+/** Runs an action once, right before a statement that contains these words. */
 function tables(meanwhile: { before: string; does(): Promise<unknown> } | undefined, filename: string) {
   const database = new SqliteDatabase(fileSource("filename", filename, loadDriver(undefined)), () => {});
   onTestFinished(() => database.close());
@@ -56,7 +56,7 @@ test("a reader that comes between the exit of the last one and the end of the le
   expect(await other.renew(request("second"), 60_000, soon())).toBe(true);
 });
 
-test("a permit whose holder was counted as dead, and renewed in that moment, is not given away", async () => {
+test("a permit that is renewed just as it is counted as expired is not given away", async () => {
   const filename = join(directory(), "locks.db");
   const { holders: other, leases: side } = tables(undefined, filename);
   const permit = (id: string, ttl = 60_000) => request(id, { mode: "exclusive", limit: 2, ttl });
@@ -66,7 +66,7 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
     side.table.query(`UPDATE ${table}_holders SET expires = ${expires} WHERE claim = 'slow'`, {}, soon());
   await end(1);
   const renews = async () => {
-    // The statement of the renewal had read the clock in time. The lease lasts longer anyway.
+    // The renewal statement read the clock in time. The lease lasts longer anyway.
     await end(Date.now() + 1_000);
     expect(await other.renew(permit("slow"), 10_000, soon())).toBe(true);
   };
@@ -74,7 +74,7 @@ test("a permit whose holder was counted as dead, and renewed in that moment, is 
   expect((await holders.acquire(permit("new"), soon())).token).toBeUndefined();
 });
 
-test("the last permit is not given twice when another claim takes it between the look and the join", async () => {
+test("the last permit is not granted twice when another claim takes it between the read and the join", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
   const permit = (id: string) => request(id, { mode: "exclusive", limit: 2 });
@@ -84,7 +84,7 @@ test("the last permit is not given twice when another claim takes it between the
   expect((await holders.acquire(permit("slow"), soon())).token).toBeUndefined();
 });
 
-test("no step of a permit reads the rows of all holders, and one that knows its claims goes to their rows", async () => {
+test("no permit operation scans all holders, and operations on known claims read only their rows", async () => {
   const filename = join(directory(), "locks.db");
   await tables(undefined, filename).holders.acquire(request("first", { mode: "exclusive", limit: 2 }), soon());
   const side = foreign(filename);

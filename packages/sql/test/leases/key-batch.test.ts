@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { CallLimits } from "../../src/families/contract/database.js";
 import { KeyBatch } from "../../src/lock/leases/key-batch.js";
 
-/** Questions that are answered when the test says so. */
+/** A batch whose requests get their replies when the test sends them. */
 function questions() {
   const open: { readonly items: readonly string[]; answer(): void; fail(error: Error): void }[] = [];
   const asked: (readonly string[])[] = [];
@@ -17,7 +17,7 @@ function questions() {
 }
 const soon = (ms = 10_000): CallLimits => ({ deadline: monotonicNow() + ms });
 
-test("the first item is asked for at once, and all that come meanwhile go together, by key", async () => {
+test("the first item is sent immediately, and items that arrive meanwhile are batched by key", async () => {
   const { batch, open, asked } = questions();
   const answers = ["a", "b", "c"].map((item) => batch.add("key", item, soon()));
   const other = batch.add("other", "d", soon());
@@ -30,7 +30,7 @@ test("the first item is asked for at once, and all that come meanwhile go togeth
   expect(await Promise.all(answers)).toEqual(["a!", "b!", "c!"]);
 });
 
-test("an answer that does not come keeps nobody waiting", async () => {
+test("a missing reply does not block later batches", async () => {
   const { batch, open, asked } = questions();
   void batch.add("key", "a", soon());
   const next = batch.add("key", "b", soon());
@@ -39,7 +39,7 @@ test("an answer that does not come keeps nobody waiting", async () => {
   expect(await next).toBe("b!");
 });
 
-test("an error is for those who asked, and who has little time shares no deadline with who has much", async () => {
+test("an error fails only its own batch, and calls with very different deadlines are not batched", async () => {
   const { batch, open, asked } = questions();
   const first = batch.add("key", "a", soon());
   const [short, long] = [batch.add("key", "short", soon(2_000)), batch.add("key", "long", soon())];

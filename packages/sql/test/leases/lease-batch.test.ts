@@ -6,7 +6,7 @@ import { ask, claim } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
-describe.each(servers)("leases on $name that are taken together", (server) => {
+describe.each(servers)("batched lease acquisitions on $name", (server) => {
   const { database } = server;
   const takeAll = (provider: LockProvider, keys: readonly string[]) =>
     keys.map(async (key) => {
@@ -16,7 +16,7 @@ describe.each(servers)("leases on $name that are taken together", (server) => {
       return token;
     });
 
-  test("have a larger token each time, and a lease that is held is refused alone", async () => {
+  test("get a higher token each time, and only a held lease is refused", async () => {
     const keys = Array.from({ length: 20 }, newKey);
     const provider = provide(database.url);
     const first = await Promise.all(takeAll(provider, keys));
@@ -31,7 +31,7 @@ describe.each(servers)("leases on $name that are taken together", (server) => {
     expect(await Promise.all(takeAll(provider, keys))).not.toContain(undefined);
   });
 
-  test("do not wait for one whose row somebody else has locked", async () => {
+  test("do not wait for a lease whose row another session has locked", async () => {
     const keys = Array.from({ length: 10 }, newKey);
     const provider = provide(database.url);
     await Promise.all(takeAll(provider, keys));
@@ -40,12 +40,12 @@ describe.each(servers)("leases on $name that are taken together", (server) => {
     const [late, ...others] = takeAll(provider, keys);
     expect(await Promise.all(others)).not.toContain(undefined);
     await trx.rollback();
-    // Its row was locked for as long as this test wanted: how it ended depends on that, and is no part of the test.
+    // The result depends on how long the test kept the row locked, so it is not checked.
     await late?.catch(() => {});
   });
 });
 
-describe.each(servers)("leases on $name that are renewed together", (server) => {
+describe.each(servers)("batched lease renewals on $name", (server) => {
   const { database } = server;
   const hold = async (count: number) => {
     const provider = provide(database.url);
@@ -59,7 +59,7 @@ describe.each(servers)("leases on $name that are renewed together", (server) => 
     return status?.holders[0]?.expiresIn ?? 0;
   };
 
-  test("are restarted, and each claim learns of its own hold", async () => {
+  test("extend the leases, and report each claim's own result", async () => {
     const { provider, keys, claims } = await hold(20);
     const [gone = "", kept = ""] = keys;
     await provider.forceRelease?.(gone);
@@ -68,7 +68,7 @@ describe.each(servers)("leases on $name that are renewed together", (server) => 
     expect(await left(kept)).toBeGreaterThan(50_000);
   });
 
-  test("do not wait for one whose row somebody else has locked", async () => {
+  test("do not wait for a lease whose row another session has locked", async () => {
     const { keys, claims } = await hold(10);
     const [locked = "", ...others] = keys;
     const trx = await application(database.url).transaction();
@@ -76,7 +76,7 @@ describe.each(servers)("leases on $name that are renewed together", (server) => 
     const [late, ...rest] = claims.map((one) => one.renew(60_000));
     expect(await Promise.all(rest)).toEqual(others.map(() => true));
     await trx.rollback();
-    // Its row was locked for as long as this test wanted: how it ended depends on that, and is no part of the test.
+    // The result depends on how long the test kept the row locked, so it is not checked.
     await late?.catch(() => {});
   });
 });

@@ -18,7 +18,9 @@ const statements = postgresLeases("t");
 
 afterEach(() => void vi.useRealTimers());
 
-/** A holder releases in the turn of the event loop in which the next waiter asks. The test answers the release. */
+/**
+ * A holder releases in the same event loop turn as the next waiter's attempt. The test controls the release's reply.
+ */
 async function handOver() {
   const sent: string[] = [];
   let answer = () => {};
@@ -44,8 +46,8 @@ async function handOver() {
   return { sent, answer, taken };
 }
 
-test("a waiter asks when the release of its own process is answered", async () => {
-  // The time that it gives the release never ends.
+test("a waiter sends its attempt once the local release has got its reply", async () => {
+  // The waiter's timeout for the release never fires.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const { sent, answer, taken } = await handOver();
   await new Promise(setImmediate);
@@ -54,7 +56,7 @@ test("a waiter asks when the release of its own process is answered", async () =
   expect(await taken).toEqual({ token: 7n });
 });
 
-test("a waiter asks all the same when that answer does not come", async () => {
+test("a waiter still sends its attempt if that reply never arrives", async () => {
   const { sent } = await handOver();
   await until(() => sent.includes("take waiter"), 5_000);
 });

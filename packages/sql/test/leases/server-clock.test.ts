@@ -7,7 +7,7 @@ import { postgresLeases } from "../../src/families/postgres/statements/leases.js
 
 const request = { key: "key", id: "id", owner: "test", ttl: 1_000, mode: "exclusive", limit: 1, join: true } as const;
 
-/** A server whose clock is so many ms ahead, which takes a lease unless it is told to too late. */
+/** A fake server whose clock is ahead by the given milliseconds. It grants a lease unless the deadline has passed. */
 function server(): { ahead: number; readonly attempts: number[]; readonly table: LeaseTable } {
   const attempts: number[] = [];
   const one = (row: Reply["rows"][number]): Reply => ({ rows: [row], affected: 1 });
@@ -29,7 +29,7 @@ function server(): { ahead: number; readonly attempts: number[]; readonly table:
   return made;
 }
 
-test("a statement carries its deadline in the server's time, never later than it is", async () => {
+test("a statement carries its deadline in server time, and never overestimates it", async () => {
   const { table, attempts } = server();
   expect((await table.acquire(request, { deadline: now() + 500 })).token).toBe(7n);
   expect(attempts[0]).toBeLessThanOrEqual(500_000);

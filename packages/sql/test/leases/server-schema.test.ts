@@ -4,7 +4,8 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { application, keyColumn, micros, newKey, newTable, openServers, provide } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
 
-// Releases share this layout. A change here is a new layout: old releases have to refuse it, and new ones the old layout.
+// Releases share this layout. Changing it makes a new layout, which old releases must reject, as new ones must reject
+// the old.
 const postgresLayout1 = `CREATE TABLE IF NOT EXISTS "dlock_leases" (
   key text COLLATE "C" PRIMARY KEY, -- the lock (the row without a key tells the layout)
   claim text NOT NULL,              -- who has the lease (empty once it was given up)
@@ -53,13 +54,13 @@ CREATE TABLE IF NOT EXISTS \`dlock_leases_holders\` (
 ) ENGINE=InnoDB;
 `;
 
-test("the layout of the table is the one that other releases know", () => {
+test("the table layout matches that of other releases", () => {
   expect(schema("postgres")).toBe(postgresLayout1);
   for (const dialect of ["mysql", "mariadb"] as const) expect(schema(dialect)).toBe(mysqlLayout1);
 });
 
-// The one server that counts them.
-test.runIf(isSelected("mariadb"))("tables that many miss at once are created by one of them", async () => {
+// Only this server counts the statements.
+test.runIf(isSelected("mariadb"))("concurrent calls that find the tables missing create them only once", async () => {
   const database = await startMariadb();
   onTestFinished(() => database.stop());
   const created = async () =>
@@ -76,7 +77,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   const { name, database } = server;
   const columns = `${keyColumn(server)}, claim, owner, version, expires, day`;
 
-  test("the printed schema may be run again and again, and by hand, and is what the provider makes", async () => {
+  test("the printed schema is idempotent, can be run manually, and matches what the provider creates", async () => {
     const table = newTable();
     // Drivers take one statement at a time, and no comment has a semicolon.
     const printed = schema(name, table)
@@ -89,7 +90,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await database.query(`SELECT version FROM ${table} WHERE ${keyColumn(server)} = ''`)).toHaveLength(1);
   });
 
-  test("the first lock makes all tables, so that rights to them can be granted before anybody shares a lock", async () => {
+  test("the first lock creates all tables, so permissions can be granted before any shared lock is used", async () => {
     const table = newTable();
     await ask(claim(provide(database.url, { table }), "key"));
     expect(await database.query(`SELECT * FROM ${table}_holders`)).toEqual([]);
@@ -138,7 +139,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     onTestFinished(() => knex.destroy());
   });
 
-  test("the row that tells the layout stays as it was made, whatever is done with locks", async () => {
+  test("lock operations never change the layout row", async () => {
     const table = newTable();
     const provider = provide(database.url, { table });
     const read = () =>

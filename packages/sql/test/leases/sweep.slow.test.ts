@@ -12,25 +12,28 @@ const kinds = [
 ] as const;
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (server) => {
-  test.each(kinds)("old rows are deleted while a process takes and gives up $title", async ({ strategy, options }) => {
-    const { database } = server;
-    const table = newTable();
-    const provider = sqlProvider({ url: database.url }, { table, strategy });
-    const locks = await createLocks(provider);
-    onTestFinished(async () => {
-      await locks.close();
-      await provider.close();
-    });
-    await locks.withLock("mine", options, async () => {});
-    const [column, day] = [keyColumn(server), 86_400_000_000];
-    const today = Math.floor(Date.now() / 86_400_000);
-    await database.query(
-      `INSERT INTO ${table} (${column}, claim, owner, version, expires, day) VALUES ('old', '', '', ${micros(server)} - 3 * ${day}, 0, ${today - 3})`,
-    );
-    const isThere = async () => (await database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).length > 0;
-    for (let releases = 0; releases < 100; releases++) await locks.withLock("mine", options, async () => {});
-    await expect.poll(isThere).toBe(false);
-  });
+  test.each(kinds)(
+    "old rows are deleted while a process acquires and releases $title",
+    async ({ strategy, options }) => {
+      const { database } = server;
+      const table = newTable();
+      const provider = sqlProvider({ url: database.url }, { table, strategy });
+      const locks = await createLocks(provider);
+      onTestFinished(async () => {
+        await locks.close();
+        await provider.close();
+      });
+      await locks.withLock("mine", options, async () => {});
+      const [column, day] = [keyColumn(server), 86_400_000_000];
+      const today = Math.floor(Date.now() / 86_400_000);
+      await database.query(
+        `INSERT INTO ${table} (${column}, claim, owner, version, expires, day) VALUES ('old', '', '', ${micros(server)} - 3 * ${day}, 0, ${today - 3})`,
+      );
+      const isThere = async () => (await database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).length > 0;
+      for (let releases = 0; releases < 100; releases++) await locks.withLock("mine", options, async () => {});
+      await expect.poll(isThere).toBe(false);
+    },
+  );
 
   test.each([{}, { limit: 2 }])("old rows are deleted although no hold of %j is released", async (options) => {
     const { database } = server;
@@ -54,7 +57,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const day = 86_400_000_000;
     await database.query(`UPDATE ${table} SET day = day - 5, version = version - 5 * ${day} WHERE version > ${day}`);
     expect(await holder.raise?.(token)).toBe(true);
-    // Each tidies up when it connects.
+    // Each provider sweeps when it connects.
     await provideAdvisory(database.url, table).connect();
     expect((await provider.inspect("long")).holders).toMatchObject([{ owner: "test" }]);
     await holder.release();

@@ -10,7 +10,7 @@ const lent = (url: string, more: object) =>
     application(url, { connection: { host: "127.0.0.1", user: "u", password: "p", database: "d", ...more } }),
   );
 
-// An error that nobody catches fails the run.
+// An uncaught error would fail the test run.
 test.each<readonly [string, () => Parameters<typeof createLocks>[0], string]>([
   ["PGPORT=abc", () => (vi.stubEnv("PGPORT", "abc"), postgres), "port"],
   ["PGPORT=70000", () => (vi.stubEnv("PGPORT", "70000"), postgres), "port"],
@@ -19,7 +19,7 @@ test.each<readonly [string, () => Parameters<typeof createLocks>[0], string]>([
   ["the port of a lent pg", () => lent(postgres, { port: "abc" }), "port"],
   ["the port of a lent mysql2", () => lent(mysql, { port: 70_000 }), "port"],
   ["the host of a lent mysql2", () => lent(mysql, { port: 1, host: 5 }), "host"],
-])("an address that Node refuses is a mistake with a name: %s", async (_, where, field) => {
+])("an address that Node rejects is a configuration error that names the field: %s", async (_, where, field) => {
   onTestFinished(() => void vi.unstubAllEnvs());
   const locks = await createLocks(where(), { backendTimeout: 2_000 });
   onTestFinished(() => locks.close());

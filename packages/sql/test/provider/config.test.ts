@@ -76,14 +76,14 @@ test.each([
   expect(error).toMatchObject({ field, accepted: expect.stringContaining(accepted) as string });
 });
 
-test("a refusal shows no credentials", () => {
+test("a configuration error shows no credentials", () => {
   for (const url of ["postgres://me:secret@db", "mysql://me:secret@a b/app", "sqlite://me:secret@host/locks.db"]) {
     const { message, value } = refusal({ url }) as LockConfigError;
     expect(`${message} ${String(value)}`).not.toContain("secret");
   }
 });
 
-test("options beside the URL are checked like those in it", () => {
+test("options next to the URL are validated like those inside it", () => {
   expect(refusal({ url: "sqlite:./locks.db", tabel: "t" })).toMatchObject({ code: "LOCK_CONFIG", value: "tabel" });
   expect(refusal({ url: "sqlite:./locks.db", table: 7 })).toMatchObject({
     code: "LOCK_CONFIG",
@@ -93,7 +93,7 @@ test("options beside the URL are checked like those in it", () => {
   expect(refusal({ url: "sqlite:./locks.db", strategy: "advisory" })).toMatchObject({ field: "strategy" });
 });
 
-test("a prefix is refused everywhere, with what to write instead", () => {
+test("a prefix is rejected everywhere, and the error shows the alternative", () => {
   const sentence = /createLocks\(…, \{ prefix \}\).*"schema" and "table" in SQL/;
   for (const url of ["sqlite:./locks.db", "postgres://db/app", "mysql://db/app", "mariadb://db/app"]) {
     expect(refusal({ url, prefix: "app:" })).toMatchObject({
@@ -116,7 +116,7 @@ test("a prefix is refused everywhere, with what to write instead", () => {
   expect(() => sqlProvider({ filename: "locks.db", prefix: "app:" } as { filename: string })).toThrow(sentence);
 });
 
-test("an option beside the URL counts before the one in it, which may be there once", () => {
+test("an option next to the URL overrides the URL's, which may appear only once", () => {
   const url = "postgres://db/app?strategy=version&table=t&connections=2";
   const guaranteesOf = (entry: ProviderEntry) => createProvider(entry, context).guarantees;
   const advisory = guaranteesOf({ url: "postgres://db/app", strategy: "advisory" });
@@ -161,7 +161,7 @@ test("a relative path starts at the working directory, and createLocks opens the
   await (await createLocks("sqlite:/nowhere/locks.db")).close();
 });
 
-test("a URL that is refused does not show its password, whatever is in it", () => {
+test("a rejected URL never shows its password, whatever characters it contains", () => {
   for (const url of [
     "postgres://app:se/cret@db/app",
     "mysql://app:12/secret@db/app",
@@ -171,7 +171,7 @@ test("a URL that is refused does not show its password, whatever is in it", () =
   }
 });
 
-test("of the application's connection settings the driver gets what is meant for it, on each connection anew", async () => {
+test("the driver gets only its own connection settings, which are read again for each connection", async () => {
   let password = 0;
   const connection = () => ({ host: "db", password: `secret ${(password += 1)}`, expirationChecker: () => true });
   const source = knexSource({ client: { driverName: "mysql2", config: { connection } } });
@@ -179,7 +179,7 @@ test("of the application's connection settings the driver gets what is meant for
   expect(await source.settings()).toEqual({ host: "db", password: "secret 2" });
 });
 
-test("sqlProvider refuses what it does not know", () => {
+test("sqlProvider rejects unknown arguments", () => {
   const options: SqlOptions = { strategy: "version" };
   const refused =
     (where: unknown, given: unknown = options) =>
@@ -204,6 +204,6 @@ test("sqlProvider refuses what it does not know", () => {
   expect(() => schema("sqlite", 'a"b')).toThrow(LockConfigError);
 });
 
-test("a knex in an object is shown its place", () => {
+test("a knex wrapped in an object is rejected with the correct call", () => {
   expect(() => sqlProvider({ knex: {} } as unknown as { url: string })).toThrow("sqlProvider(knex, options)");
 });

@@ -18,7 +18,7 @@ async function connectionTo(url: string) {
 }
 
 test.runIf(postgres).each(["for-update", "advisory"] as const)(
-  "%s: the lock of a silent holder ends",
+  "%s: the lock of an unresponsive holder is freed",
   async (strategy) => {
     const link = await postgres!.database.link();
     const [silent, other] = [link.url, postgres!.database.url].map((connectionString) =>
@@ -38,13 +38,13 @@ test.runIf(postgres).each(["for-update", "advisory"] as const)(
   },
 );
 
-test("a log-in that has to be bound is refused, with the version that can bind it", async () => {
+test("required channel binding is rejected, naming the version that supports it", async () => {
   const opening = connectionTo("postgres://127.0.0.1/db?sslmode=require&channel_binding=require");
   await expect(opening).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "channel_binding" });
   await expect(opening).rejects.toThrow("pg 8.14 or later");
 });
 
-test("a connection begins with TLS if the URL says so", async () => {
+test("a connection starts with TLS if the URL requests it", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close());

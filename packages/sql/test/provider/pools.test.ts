@@ -23,7 +23,7 @@ async function fullPools(url: string): Promise<readonly SqlSource[]> {
     onTestFinished(async () => {
       client.release();
       expect(onConnect.mock.calls.length).toBeGreaterThan(1);
-      // Would reject if dlock had ended it.
+      // This would reject if dlock had closed the pool.
       await pool.query("SELECT 1");
       await pool.end();
     });
@@ -70,9 +70,9 @@ test("the oldest libraries that are tested are the oldest that the package accep
   }
 });
 
-test.each(servers)("on $name, the oldest knex and the oldest driver have locks", async ({ name, database }) => {
+test.each(servers)("on $name, locks work with the oldest knex and the oldest driver", async ({ name, database }) => {
   const connection = database.url.replace("mariadb:", "mysql:");
-  // With the types of today.
+  // The old versions are used with the current types.
   const { knex: createOldKnex } = require("knex-oldest") as { readonly knex: typeof createKnex };
   const { createPool: createOldPool } = require("mysql2-oldest/promise") as {
     readonly createPool: typeof createPromisePool;
@@ -102,7 +102,7 @@ test.each(servers)("on $name, the oldest knex and the oldest driver have locks",
   }
 });
 
-test("what is no database is refused in one line that says what to write", async () => {
+test("a value that is not a database is rejected with a one-line fix", async () => {
   const knex = createKnex({ client: "pg" });
   const client = new pg.Client();
   const cases: readonly (readonly [unknown, RegExp])[] = [

@@ -25,7 +25,7 @@ const authority = await CertificateAuthority.create();
 const certificate = await authority.issue();
 writeFileSync(join(folder, "ca.pem"), authority.ca);
 const ca = `sslrootcert=${encodeURIComponent(join(folder, "ca.pem"))}`;
-/** false: the driver is older than 8.14, and cannot bind a log-in. `oldest-pg.test.ts` has the refusal. */
+/** False if the driver is older than 8.14 and lacks channel binding. `oldest-pg.test.ts` tests that error. */
 const canBind = "enableChannelBinding" in new pg.Client();
 const binding = `channel_binding=${canBind ? "require" : "prefer"}`;
 
@@ -43,7 +43,7 @@ async function refusalOf(where: string): Promise<LockConfigError> {
   return error as LockConfigError;
 }
 
-describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () => {
+describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting providers,", () => {
   let database: Database;
   let url: string;
   beforeAll(async () => {
@@ -72,26 +72,26 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
     ["who would bind and need not", `sslmode=verify-full&channel_binding=prefer&${ca}`],
   ])("takes the URL of %s", async (_, query) => works(`${url}?${query}`));
 
-  test("takes an authority beside a URL that asks for no more than TLS", async () => {
+  test("accepts a CA next to a URL that only requires TLS", async () => {
     for (const query of ["sslmode=require", "ssl=true", `sslmode=require&${binding}`]) {
       await works({ url: `${url}?${query}`, tls: { ca: authority.ca } });
     }
     await expect(createLocks({ url: `${url}?sslmode=verify-full`, tls: { ca: authority.ca } })).rejects.toThrow("tls");
   });
 
-  test("takes the authorities that are known anyway, by libpq's word for them", async () => {
-    // For a private authority there is no such word.
+  test("accepts libpq's keyword for the system's certificate authorities", async () => {
+    // There is no such keyword for a private CA.
     const error = await refusalOf(`${url}?sslmode=verify-full&sslrootcert=system`);
     expect(error.message).toContain("an authority that is known here");
   });
 
-  test("takes a socket without a host, as Google Cloud has it", async () => {
+  test("accepts a socket without a host, as Google Cloud uses it", async () => {
     const { username, password, pathname, port } = new URL(url);
     symlinkSync(join(folder, `.s.PGSQL.${port}`), join(folder, ".s.PGSQL.5432"));
     await works(`postgres://${username}:${password}@${pathname}?host=${encodeURIComponent(folder)}`);
   });
 
-  test("says what to write in place of what means something else", async () => {
+  test("suggests a replacement for parameters that mean something else", async () => {
     for (const [query, remedy] of [
       ["uselibpqcompat=true&sslmode=require", "sslmode=no-verify"],
       ["target_session_attrs=read-write", "the host of the primary"],
@@ -102,9 +102,9 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
     }
   });
 
-  test("is refused where the log-in has to be bound, and cannot be", async () => {
+  test("is rejected if channel binding is required but not possible", async () => {
     const clear = await addPostgresUser(database, "clear");
-    // The other table is not his.
+    // The other table does not belong to this role.
     const own = `table=${newTable()}&sslmode=require&${ca}`;
     await works(`${clear}?${own}&channel_binding=prefer`);
     const error = await refusalOf(`${clear}?${own}&channel_binding=require`);
@@ -112,7 +112,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
   });
 });
 
-test.runIf(canBind)("who wants the log-in bound gives the password to nobody who asks for it in clear", async () => {
+test.runIf(canBind)("never sends a cleartext password when channel binding is required", async () => {
   let heard = "";
   const server = createServer({ ...certificate, ALPNProtocols: ["postgresql"] }, (socket) => {
     socket.on("error", () => {});
@@ -131,8 +131,8 @@ test.runIf(canBind)("who wants the log-in bound gives the password to nobody who
   expect(heard).not.toContain("hunter2");
 });
 
-describe.runIf(isSelected("mariadb"))("MariaDB, as providers have it,", () => {
-  test("takes their URLs: they ask for TLS, and the server is verified", async () => {
+describe.runIf(isSelected("mariadb"))("MariaDB, with URLs from hosting providers,", () => {
+  test("accepts URLs that request TLS, and verifies the server", async () => {
     const { config, files } = mysqlTls(authority, certificate);
     const database = await startMariadb(config, { files });
     onTestFinished(() => database.stop());

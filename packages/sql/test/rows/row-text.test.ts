@@ -8,7 +8,7 @@ import { directory } from "../helpers/store.js";
 const all = await applications();
 let tables = 0;
 
-/** Two rows whose names a driver would make one. */
+/** Two rows whose names a driver would convert to the same string. */
 async function shop(knex: Knex): Promise<string> {
   const table = `text_${process.pid}_${(tables += 1)}`;
   await knex.schema.createTable(table, (columns) => {
@@ -40,7 +40,7 @@ async function refusal(call: () => unknown): Promise<LockConfigError> {
 
 describe.each(all)("on $name", (application) => {
   test.each(refused)(
-    "text %j that finds no row, or another one, is refused by name, and nothing is written",
+    "the string %j, which would match no row or the wrong one, is rejected by name and nothing is written",
     async (bad) => {
       const knex = await application.knex();
       const table = await shop(knex);
@@ -63,7 +63,7 @@ describe.each(all)("on $name", (application) => {
     },
   );
 
-  test("text that is empty, long or odd, and well-formed, still finds its row", async () => {
+  test("an empty, long or unusual string still finds its row if it is well-formed", async () => {
     const knex = await application.knex();
     const table = await shop(knex);
     for (const name of ["", "'\"`;--", "%_\\", "🔑".repeat(60), "{}:name?"]) {
@@ -77,19 +77,19 @@ describe.each(all)("on $name", (application) => {
     expect(await knex(table).where({ stock: 10 })).toHaveLength(2);
   });
 
-  test("a version at its maximum is a mistake of the row's, and stays as it is", async () => {
+  test("a version at its maximum is an error and stays unchanged", async () => {
     const knex = await application.knex();
     const table = await shop(knex);
     const largest = String(2n ** 63n - 1n);
     await knex.raw(`UPDATE ${table} SET version = ${largest} WHERE name = 'a'`);
-    // As drivers of whole numbers have it: a double would be another one.
+    // Read it as an exact integer, because a double would round it.
     const place = { table, key: { name: "a" }, version: "version" };
     const error = await refusal(() => optimisticUpdate(knex, place, () => ({ stock: 0 })));
     expect(error.field).toBe("version");
     expect(await knex(table).where({ name: "a", stock: 10 })).toHaveLength(1);
   });
 
-  test.each(refused)("the key %j is refused in a transaction, which goes on", async (bad) => {
+  test.each(refused)("the key %j is rejected in a transaction, which stays usable", async (bad) => {
     const knex = await application.knex();
     const table = await shop(knex);
     await knex.transaction(async (trx) => {
@@ -100,7 +100,7 @@ describe.each(all)("on $name", (application) => {
   });
 });
 
-test("a file whose name is no text is refused by name", async () => {
+test("a filename that is not valid text is rejected by name", async () => {
   for (const filename of ["", `${directory()}/a\0.db`, `${directory()}/a\ud83d.db`]) {
     expect((await refusal(() => sqlProvider({ filename }))).field).toBe("filename");
   }

@@ -53,7 +53,7 @@ async function shop(application: Application, settings: Partial<Knex.Config> = {
 const lock = (fencingToken: bigint) => ({ key: "product:1", fencingToken });
 
 describe.each(all)("on $name", (application) => {
-  test("concurrent optimistic updates all count, each on the row as the one before left it", async () => {
+  test("concurrent optimistic updates all apply, each on the result of the previous one", async () => {
     const { knex, versioned, row } = await shop(application);
     const sell = () =>
       optimisticUpdate<Product>(knex, versioned, ({ stock }) => ({ stock: stock - 1 }), { retries: 100 });
@@ -64,7 +64,7 @@ describe.each(all)("on $name", (application) => {
     expect(sold.map(({ version }) => Number(version)).toSorted((a, b) => a - b)).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
-  test("an update that always meets a newer row gives up after its retries, and says so", async () => {
+  test("an update that always conflicts fails after its retries and reports their number", async () => {
     const { knex, table, versioned, row } = await shop(application);
     let calls = 0;
     const disturbed = optimisticUpdate(
@@ -86,18 +86,18 @@ describe.each(all)("on $name", (application) => {
     expect([calls, await row()]).toMatchObject([3, { stock: 10 }]);
   });
 
-  test("a question mark in a fragment is no value", async () => {
+  test("a question mark in a fragment is not a placeholder", async () => {
     const { knex, place, row } = await shop(application);
     const sell = (when: SqlFragment) => conditionalUpdate(knex, { ...place, when }, { stock: 1 });
     const asked = sell(sqlFragment`name <> 'why?' AND stock = ${10}`);
-    // Elsewhere it can only stand in a text, which may be a value.
+    // On other databases it can only appear inside a string, which can be passed as a value.
     if (application.name === "postgres") expect(await asked).toBe(true);
     else await expect(asked).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "sqlFragment" });
     expect(await sell(sqlFragment`name <> ${"why?"}`)).toBe(true);
     expect(await row()).toMatchObject({ stock: 1 });
   });
 
-  test("a change that returns nothing leaves the row as it is, and its own error passes", async () => {
+  test("a change that returns nothing leaves the row unchanged, and its errors propagate", async () => {
     const { knex, versioned, row } = await shop(application);
     const before = await row();
     expect(await optimisticUpdate(knex, versioned, () => undefined)).toEqual(before);
@@ -106,7 +106,7 @@ describe.each(all)("on $name", (application) => {
     expect(await row()).toEqual(before);
   });
 
-  test("in a transaction an update is tried once, and is undone with it", async () => {
+  test("in a transaction, an update gets one attempt and is rolled back with it", async () => {
     const { knex, versioned, row } = await shop(application);
     const undo = new Error("undo");
     const undone = knex.transaction(async (trx) => {
@@ -159,7 +159,7 @@ describe.each(all)("on $name", (application) => {
     expect([await row(), await knex(table).where({ id: 2 }).first()]).toMatchObject([{ stock: 9 }, { stock: 10 }]);
   });
 
-  test("a conditional update in a transaction is undone with it, and a refusal leaves the transaction whole", async () => {
+  test("a conditional update is rolled back with its transaction, and an unmet condition leaves the transaction usable", async () => {
     const { knex, place, row } = await shop(application);
     await knex.transaction(async (trx) => {
       expect(await conditionalUpdate(trx, { ...place, when: trx.raw("stock > 10") }, { stock: 0 })).toBe(false);
@@ -168,7 +168,7 @@ describe.each(all)("on $name", (application) => {
     expect(await row()).toMatchObject({ stock: 5 });
   });
 
-  test("a later holder's write shuts out the earlier one, who is told", async () => {
+  test("after a later holder's write, the earlier holder's write is rejected", async () => {
     const { knex, fenced, row } = await shop(application);
     await fencedUpdate(knex, fenced, lock(7n), { stock: 9 });
     await fencedUpdate(knex, fenced, lock(7n), { stock: 8 });
@@ -202,7 +202,7 @@ describe.each(all)("on $name", (application) => {
     expect(await row()).toMatchObject({ stock: 4 });
   });
 
-  test("a row that is not there is an error of its own", async () => {
+  test("a missing row has its own error", async () => {
     const { knex, table } = await shop(application);
     const place = { table, key: { id: 2 } };
     const missing = { name: "RowMissingError", code: "ROW_MISSING", table, key: { id: 2 } };
@@ -236,7 +236,7 @@ describe.each(all)("on $name", (application) => {
     );
   });
 
-  test("changes to the column that counts, a misspelt field and what is no knex are refused", async () => {
+  test("changes to the version or fence column, a misspelled field and a non-knex value are rejected", async () => {
     const { knex, versioned, fenced, place } = await shop(application);
     await expect(optimisticUpdate(knex, versioned, () => ({ version: 9 }))).rejects.toThrow(/changes: "version"/);
     await expect(fencedUpdate(knex, fenced, lock(1n), { fence_token: 9 })).rejects.toThrow(/changes: "fence_token"/);
@@ -259,7 +259,7 @@ describe.each(all)("on $name", (application) => {
       return Object.fromEntries(Object.entries(found).map(([column, value]) => [camel(column), value as unknown]));
     };
     const { knex, place, row } = await shop(application, {
-      // When it makes a table for SQLite, knex asks for the name of a constraint that has none.
+      // When it creates an SQLite table, knex calls this for the name of an unnamed constraint.
       wrapIdentifier: (column, wrap) => wrap(column && snake(column)),
       postProcessResponse: named,
     });
@@ -286,7 +286,7 @@ describe.each(servers)("in stricter transactions on $name", (application) => {
     await expect(behind).rejects.toBeInstanceOf(RowConflictError);
   });
 
-  test("a stale holder is told from the row as it is, not from the transaction's snapshot", async () => {
+  test("a stale holder is detected from the committed row, not from the transaction's snapshot", async () => {
     const { knex, table, fenced } = await shop(application);
     const behind = knex.transaction(
       async (trx) => {

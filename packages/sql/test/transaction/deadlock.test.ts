@@ -7,9 +7,9 @@ import { application, newKey, newTable, openServers, type Server } from "../help
 const strategies = (server: Server): readonly Strategy[] =>
   server.postgres ? ["version", "for-update", "advisory"] : ["version", "for-update"];
 const servers = await openServers("postgres", "mariadb", "mysql");
-const places = servers.flatMap((server) => strategies(server).map((strategy) => ({ ...server, strategy })));
+const variants = servers.flatMap((server) => strategies(server).map((strategy) => ({ ...server, strategy })));
 
-/** Calls the steps of two transactions, each of an application of its own, in turns; the last ones wait for each other. */
+/** Interleaves the steps of two transactions from separate applications. Their last steps wait for each other. */
 async function cross(url: string, steps: readonly ((trx: Knex.Transaction) => Promise<unknown>)[][]) {
   const begun = await Promise.all(steps.map(() => application(url).transaction()));
   onTestFinished(async () => {
@@ -28,8 +28,8 @@ async function cross(url: string, steps: readonly ((trx: Knex.Transaction) => Pr
   );
 }
 
-describe.each(places)("on $name, $strategy", ({ database, strategy }) => {
-  test("of transactions that take two locks in opposite order, one is told both keys, and the other goes on", async () => {
+describe.each(variants)("on $name, $strategy", ({ database, strategy }) => {
+  test("when transactions take two locks in opposite order, one fails with both keys and the other continues", async () => {
     const [one, other] = [newKey(), newKey()];
     const lock = (key: string) => (trx: Knex.Transaction) => lockInTransaction(trx, key, { strategy });
     const ends = await cross(database.url, [
@@ -42,7 +42,7 @@ describe.each(places)("on $name, $strategy", ({ database, strategy }) => {
     for (const key of [one, other]) expect(String(error)).toContain(`"${key}"`);
   });
 
-  test("a lock and a row of the application's in opposite order are a deadlock too", async () => {
+  test("a lock and an application row taken in opposite order deadlock too", async () => {
     const [key, table] = [newKey(), newTable()];
     await database.query(`CREATE TABLE ${table} (id int PRIMARY KEY)`);
     onTestFinished(async () => void (await database.query(`DROP TABLE ${table}`)));

@@ -10,7 +10,7 @@ const config = isSelected("mariadb") ? await galeraConfig() : undefined;
 const node = config && (await startMariadb(config));
 afterAll(() => node?.stop());
 
-// Where there is no Galera: its library comes from Debian's packages, and only root gets it installed.
+// Skipped without Galera. Its library comes from a Debian package, which only root can install.
 test.skipIf(node === undefined)(
   "on Galera, a lock outlasts its transaction's first seconds for other nodes, and a rollback frees it",
   async () => {
@@ -29,7 +29,7 @@ test.skipIf(node === undefined)(
     await connection.beginTransaction();
     await lockInTransaction(mysql2Executor(connection), key, { locks: provider });
     await sleep(2_500);
-    // What another node sees, which does not know that the row is locked.
+    // This is the view of another node, which does not know that the row is locked.
     expect((await locks.inspect(key)).holders).toHaveLength(1);
     expect(await locks.tryAcquire(key)).toBeUndefined();
     await connection.rollback();

@@ -6,7 +6,7 @@ import { application, newTable, openServers } from "../helpers/server.js";
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ postgres, database }) => {
   const strategies = postgres ? (["advisory", "for-update"] as const) : (["for-update"] as const);
 
-  test.each(strategies)("inspect does not take a transaction for the last holder of %s", async (strategy) => {
+  test.each(strategies)("inspect does not mistake a transaction for the last holder of %s", async (strategy) => {
     const provider = opened(database.url, { strategy, table: newTable() });
     const locks = await locksOf(provider);
     const owners = async () => (await locks.inspect("k")).holders.map(({ owner }) => owner);

@@ -37,7 +37,7 @@ describe.each(servers)("on $name", (server) => {
   describe.each(server.cases)("$title", (library) => {
     const wrapped = wrapper((scope) => library.transaction(scope));
 
-    test("commits while the lock is held, by itself and through a wrapper", async () => {
+    test("commits while the lock is held, directly and through a wrapper", async () => {
       const [locks, { balance, withdraw }] = [await memory(), await account(server)];
       const result = await library.locked(locks, {}, async (run) => {
         await run(withdraw);
@@ -209,7 +209,7 @@ describe.each(servers)("on $name", (server) => {
       { event: "beforeTransactionCommit", error: { message: "mine" }, left: 100 },
       { event: "afterTransactionCommit", error: committed, left: 90 },
     ])("in $event", ({ event, error, left }) => {
-      test("of TypeORM tells whether it was committed", async () => {
+      test("of TypeORM reports whether the transaction was committed", async () => {
         const { balance, withdraw } = await account(server);
         const source = await new DataSource({ type: server.name, url: server.database.url }).initialize();
         onTestFinished(() => source.destroy());
@@ -219,7 +219,7 @@ describe.each(servers)("on $name", (server) => {
         expect(await balance()).toBe(left);
       });
 
-      test("of MikroORM tells whether it was committed", async () => {
+      test("of MikroORM reports whether the transaction was committed", async () => {
         const { balance, withdraw } = await account(server);
         const { em, close } = await mikroOrm(server);
         onTestFinished(close);
@@ -258,7 +258,7 @@ describe.each(servers)("on $name", (server) => {
     const runner = source.createQueryRunner();
     const database = wrapper(async (scope) => {
       await runner.manager.transaction(scope);
-      // As the next caller does where transactions take turns on one connection.
+      // The next caller does this when transactions share one connection.
       await runner.startTransaction();
     });
     await lockedTransaction(await memory(), database, key, () => runner.query(withdraw));
@@ -297,7 +297,7 @@ describe.each(servers)("on $name", (server) => {
       },
     };
     const [locks, options] = [await memory(), { transaction: { isolationLevel: "serializable", retries: 3 } }];
-    // Often, because the check for an open transaction compares times.
+    // Repeat many times, because the check for an open transaction compares timestamps.
     for (let calls = 0; calls < 200; calls++) {
       const { rows } = await lockedTransaction(locks, database, key, options, (client) =>
         client.query("SHOW transaction_isolation"),

@@ -25,7 +25,7 @@ type Scope = (trx: unknown) => Promise<unknown>;
 /** A library on a server, as an application uses it. */
 export interface LibraryCase {
   readonly title: string;
-  /** The option `transaction` for SERIALIZABLE, in the words of the library. */
+  /** The `transaction` option for SERIALIZABLE, in the library's own format. */
   readonly serializable: object;
   /** Calls `lockedTransaction` with the library itself. Each case has its own call, so that the inferred type of the transaction is checked. */
   locked(locks: Locks, options: LockedTransactionOptions, task: (run: Run) => Promise<unknown>): Promise<unknown>;
@@ -40,7 +40,7 @@ export const key = "account";
 const lowerCase = { isolationLevel: "serializable" };
 const upperCase = { isolationLevel: "SERIALIZABLE" };
 
-/** Returns an object of the application's own, with the one parameter that most such wrappers have. */
+/** Returns an application-style wrapper with a single parameter, like most such wrappers. */
 export function wrapper(transaction: (scope: Scope) => Promise<unknown>): TransactionalDatabase<never> {
   return { transaction: (scope: Scope) => transaction(scope) } as TransactionalDatabase<never>;
 }

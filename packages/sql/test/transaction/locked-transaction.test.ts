@@ -17,7 +17,7 @@ async function memory(): Promise<Locks> {
   return locks;
 }
 
-/** A table of notes, one of them, and what is in it. */
+/** Creates a table with one note, and helpers for reading it. */
 async function notes(knex: Knex) {
   const table = `note_${process.pid}_${(tables += 1)}`;
   await knex.schema.createTable(table, (columns) => columns.integer("id").primary());
@@ -33,7 +33,7 @@ const rejection = (promise: Promise<unknown>): Promise<unknown> =>
   );
 
 describe.each(all)("on $name", (application) => {
-  test("what the task wrote is committed under the lock, and its result returned", async () => {
+  test("the task's writes are committed under the lock, and its result is returned", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     const result = await lockedTransaction(locks, knex, "key", async (trx, lock) => {
@@ -45,7 +45,7 @@ describe.each(all)("on $name", (application) => {
     expect((await locks.inspect("key")).holders).toEqual([]);
   });
 
-  test("the task's own error wins, and undoes what it wrote", async () => {
+  test("the task's own error takes precedence and rolls back its writes", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     const mine = new Error("mine");
@@ -90,7 +90,7 @@ describe.each(all)("on $name", (application) => {
     expect(began).toBe(false);
   });
 
-  test("a function that repeats the transaction is waited for, also when the lock is lost", async () => {
+  test("a function that retries the transaction is awaited, even when the lock is lost", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const repeating = {
       transaction: <Result>(scope: (trx: Knex.Transaction) => Promise<Result>) =>
@@ -108,7 +108,7 @@ describe.each(all)("on $name", (application) => {
     expect(attempts).toBe(3);
   });
 
-  test("a task that ends the transaction itself is refused, as is a transaction instead of a knex, and a bad option", async () => {
+  test("a task that ends the transaction, a transaction passed as the knex, and an invalid option are rejected", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table } = await notes(knex);
     const ending = lockedTransaction(locks, knex, "key", async (trx) => {
@@ -134,7 +134,7 @@ describe.each(servers)("on $name", (application) => {
     await sleep(50);
   };
 
-  test("a COMMIT on a dead connection rejects: nothing was committed, or nobody knows", async () => {
+  test("a COMMIT on a dead connection rejects as rolled back or with an unknown outcome", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     const dying = lockedTransaction(locks, knex, "key", async (trx) => {
@@ -143,7 +143,7 @@ describe.each(servers)("on $name", (application) => {
     });
     const error = await rejection(dying);
     expect(error).toBeInstanceOf(LockBackendError);
-    // The others are asked before the COMMIT if the transaction is still there.
+    // On the other servers, dlock checks before the COMMIT that the transaction is still open.
     const isAsked = application.name !== "postgres";
     expect(String(error)).toMatch(isAsked ? /was rolled back/ : /the COMMIT .* got no reply: .* not known/);
     expect(error).toMatchObject({ key: "key", noEffect: isAsked, cause: expect.any(Error) as Error });
@@ -151,7 +151,7 @@ describe.each(servers)("on $name", (application) => {
     expect((await locks.inspect("key")).holders).toEqual([]);
   });
 
-  test("the hold lost while COMMIT is on its way is a LockLostError that has the result", async () => {
+  test("losing the lock while COMMIT is in flight is a LockLostError that carries the result", async () => {
     const [locks, direct] = [await memory(), await application.knex()];
     const { table, read } = await notes(direct);
     const link = await application.database?.link();
@@ -161,7 +161,7 @@ describe.each(servers)("on $name", (application) => {
     const options = { ttl: 1_000, autoRenew: false, margin: 20 };
     const slow = lockedTransaction(locks, knex, "key", options, async (trx) => {
       await trx(table).insert({ id: 1 });
-      // Only PostgreSQL is not asked before the COMMIT if the transaction is still there.
+      // PostgreSQL is the only server where dlock does not check before the COMMIT that the transaction is still open.
       link.delay(application.name === "postgres" ? 600 : 300);
       return "done";
     });
@@ -171,7 +171,7 @@ describe.each(servers)("on $name", (application) => {
     expect(await read()).toEqual([1]);
   });
 
-  test("a COMMIT that is never answered does not hang once the hold is lost", async () => {
+  test("a COMMIT that gets no reply does not hang once the lock is lost", async () => {
     const [locks, direct] = [await memory(), await application.knex()];
     const { table } = await notes(direct);
     const link = await application.database?.link();
@@ -205,7 +205,7 @@ describe.each(servers)("on $name", (application) => {
 });
 
 describe.each(all.filter(({ name }) => name === "mariadb" || name === "mysql"))("on $name", (application) => {
-  test("a knex on a driver that dlock does not know can be used as well", async () => {
+  test("a knex with an unknown driver works too", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     // As for Oracle or SQL Server.
@@ -220,7 +220,7 @@ describe.each(all.filter(({ name }) => name === "mariadb" || name === "mysql"))(
     expect(await read()).toEqual([1]);
   });
 
-  test("a transaction that the server has ended is no success, nor can a lock be taken in it", async () => {
+  test("a transaction that the server has ended is reported as a failure and cannot take a lock", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table } = await notes(knex);
     const ending = lockedTransaction(locks, knex, "key", async (trx) => {
@@ -241,7 +241,7 @@ describe.each(all.filter(({ name }) => name === "mariadb" || name === "mysql"))(
 });
 
 describe.each(all.filter(({ name }) => name === "postgres"))("on $name", (application) => {
-  test("a COMMIT that PostgreSQL turned into a rollback is no success", async () => {
+  test("a COMMIT that PostgreSQL turned into a rollback is reported as a failure", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     const swallowing = lockedTransaction(locks, knex, "key", async (trx) => {
@@ -254,9 +254,9 @@ describe.each(all.filter(({ name }) => name === "postgres"))("on $name", (applic
     expect(await read()).toEqual([]);
   });
 
-  test("so it is where Prisma tells of the failure in its own way", async () => {
+  test("a rollback is also detected from Prisma's own error format", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
-    // Its engine without a driver adapter, as versions before 7 have it.
+    // This imitates Prisma's engine without a driver adapter, as in versions before 7.
     const prismaLike = (trx: Knex.Transaction) => ({
       $queryRawUnsafe: (sql: string) =>
         trx.raw(sql).catch(({ code, message }: { code: string; message: string }) => {
@@ -284,7 +284,7 @@ describe.each(all.filter(({ name }) => name === "postgres"))("on $name", (applic
     expect(await read()).toEqual([]);
   });
 
-  test("a function that repeats the work when its COMMIT was refused gives what the last attempt gave", async () => {
+  test("a function that retries after a rejected COMMIT returns the result of the last attempt", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table, read } = await notes(knex);
     await knex.schema.alterTable(table, (columns) => {
@@ -316,12 +316,12 @@ describe.each(all.filter(({ name }) => name === "postgres"))("on $name", (applic
 });
 
 test.each(["refuses a promise", "refuses it behind an async function", "takes it for a result"])(
-  "a database whose driver ends a transaction at once is refused, and nothing is done, where it %s",
+  "a synchronous driver is rejected before any work is done if it %s",
   async (how) => {
     const raw = new Libsql(":memory:");
     onTestFinished(() => void raw.close());
     raw.exec("CREATE TABLE stock (pieces INT); INSERT INTO stock VALUES (10)");
-    // As Drizzle does it with such a driver.
+    // Drizzle does this with such a driver.
     const transaction = <Result>(scope: (trx: object) => Promise<Result>): Promise<Result> =>
       raw.transaction(() => {
         const result = scope({});
@@ -347,7 +347,7 @@ test("options that a synchronous driver ignores leave no unhandled rejection", a
   const record = (reason: unknown) => void unhandled.push(reason);
   process.on("unhandledRejection", record);
   onTestFinished(() => void process.off("unhandledRejection", record));
-  // As better-sqlite3 does it.
+  // better-sqlite3 does this.
   const database = {
     transaction(scope: (trx: object) => Promise<unknown>): never {
       void scope({});
@@ -360,9 +360,9 @@ test("options that a synchronous driver ignores leave no unhandled rejection", a
   expect(unhandled).toEqual([]);
 });
 
-test("a library that gives a broken connection up at once frees the lock only when the task has ended", async () => {
+test("if the library rejects as soon as the connection breaks, the lock is held until the task ends", async () => {
   const [locks, broken] = [await memory(), new Error("the connection has ended")];
-  // As postgres.js does it.
+  // postgres.js does this.
   const database = {
     transaction: <Result>(scope: (trx: object) => Promise<Result>): Promise<Result> =>
       Promise.race([scope({}), sleep(10).then(() => Promise.reject(broken))]),
@@ -377,8 +377,8 @@ test("a library that gives a broken connection up at once frees the lock only wh
   expect(isWorking).toBe(false);
 });
 
-test("a database that does not know our question after the work commits all the same", async () => {
-  // There is no such server here: Oracle before 23ai wants a table in every query.
+test("a database that cannot run the pre-commit probe still commits", async () => {
+  // This simulates Oracle before 23ai, which requires a table in every query.
   const trx = { query: () => Promise.reject(new Error("ORA-00923: FROM keyword not found where expected")) };
   const oracle = {
     transaction: <Result>(scope: (one: typeof trx) => Promise<Result>) => Promise.resolve(trx).then(scope),

@@ -17,7 +17,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     return { locks, key: newKey() };
   };
 
-  /** Lets a holder ask for a connection while transactions have them all, and wait for its lock. */
+  /** Makes a holder request a connection while all connections are in transactions that wait for its lock. */
   const starve = async (request: () => Promise<unknown>, query: () => Promise<unknown>, ask: () => void) => {
     const ends = Array.from({ length: size + 2 }, () =>
       request().then(
@@ -37,7 +37,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     }
   };
 
-  test("a holder gets a connection although transactions that wait for its lock had them all: one of them gives up", async () => {
+  test("when waiting transactions exhaust the pool, one is rejected so that the holder gets a connection", async () => {
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider(knex));
     const held = await locks.acquire(key);
@@ -49,7 +49,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     );
   });
 
-  test.runIf(postgres)("so it does with a pool of pg", async () => {
+  test.runIf(postgres)("the holder also gets a connection from an exhausted pg pool", async () => {
     const pool = new pg.Pool({ connectionString: database.url, max: size });
     onTestFinished(() => pool.end());
     const provider = sqlProvider(pool);
@@ -72,11 +72,12 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     );
   });
 
-  test("transactions that have a pool to themselves wait on while others have the lock in turn", async () => {
+  test("transactions that fill a pool keep waiting as long as the lock changes hands", async () => {
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider({ url: database.url }));
     await locks.withLock(key, () => {});
-    // Transactions have no place in the queue, so they get the lock only by chance while these go on. That has to end, after three looks at the pool.
+    // Transactions do not join the queue, so they get the lock only by chance while these holders continue. Stop the
+    // holders after three checks of the pool.
     const end = now() + 3_500;
     const hold = async () => {
       while (now() < end) await locks.withLock(key, () => sleep(20));

@@ -21,10 +21,10 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     { way: "directly", url: () => server.database.url },
     ...(pgbouncer === undefined ? [] : [{ way: "behind pgbouncer", url: () => pgbouncer.url }]),
   ];
-  const places = ways.flatMap((way) => strategies.map((strategy) => ({ ...way, strategy })));
+  const variants = ways.flatMap((way) => strategies.map((strategy) => ({ ...way, strategy })));
 
-  describe.each(places)("$way, strategy $strategy", ({ strategy, url }) => {
-    /** Holders, who are elsewhere; the application; and a schema in which a table of the same name is. */
+  describe.each(variants)("$way, strategy $strategy", ({ strategy, url }) => {
+    /** Sets up holders on other connections, the application, and a schema that contains a table with the same name. */
     const setUp = async () => {
       const role = await newRole(server);
       const database = await freshDatabase(server, url());
@@ -60,7 +60,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
           `SET LOCAL ROLE ${role}`,
         ],
       ],
-    ])("with %s, it is the lock of the provider", async (_, before) => {
+    ])("with %s, it takes the provider's lock", async (_, before) => {
       const { role, locks, knex, key } = await setUp();
       await knex.transaction(async (trx) => {
         for (const sql of before(role)) await trx.raw(sql);
@@ -80,22 +80,25 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       expect(await knex("public.work").select()).toHaveLength(1);
     });
 
-    // A lock by number writes nothing.
-    test.runIf(strategy !== "advisory")("that may only read, it is refused, and the transaction goes on", async () => {
-      const { locks, knex, key } = await setUp();
-      await knex.transaction(async (trx) => {
-        await trx.raw("SET TRANSACTION READ ONLY");
-        const refused = lockInTransaction(trx, key, { strategy, waitTimeout: 2_000 });
-        await expect(refused).rejects.toThrow(LockConfigError);
-        await expect(refused).rejects.toThrow(/read only/);
-        expect(await trx("public.work").select()).toEqual([]);
-      });
-      await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    });
-
-    // A lock by number needs no table in the transaction, and no rights.
+    // An advisory lock writes nothing.
     test.runIf(strategy !== "advisory")(
-      "with a role that may not, it is refused, and the transaction goes on",
+      "that is read-only, the lock is rejected and the transaction stays usable",
+      async () => {
+        const { locks, knex, key } = await setUp();
+        await knex.transaction(async (trx) => {
+          await trx.raw("SET TRANSACTION READ ONLY");
+          const refused = lockInTransaction(trx, key, { strategy, waitTimeout: 2_000 });
+          await expect(refused).rejects.toThrow(LockConfigError);
+          await expect(refused).rejects.toThrow(/read only/);
+          expect(await trx("public.work").select()).toEqual([]);
+        });
+        await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
+      },
+    );
+
+    // An advisory lock needs no table and no permissions.
+    test.runIf(strategy !== "advisory")(
+      "with a role that lacks permissions, the lock is rejected and the transaction stays usable",
       async () => {
         const { role, locks, knex, key } = await setUp();
         const attempts: readonly string[] = ["", `GRANT SELECT ON ALL TABLES IN SCHEMA public TO ${role}`];
@@ -111,7 +114,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
           await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
         }
         expect(await knex("public.work").select()).toHaveLength(2);
-        // A lock that the transaction has already needs no more rights.
+        // A lock that the transaction already holds needs no further permissions.
         await knex.transaction(async (trx) => {
           await lockInTransaction(trx, key, { strategy });
           await trx.raw(`SET LOCAL ROLE ${role}`);
@@ -125,7 +128,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     );
   });
 
-  test("a knex whose path leads elsewhere is refused before anything is done in the transaction", async () => {
+  test("a knex whose search path leads elsewhere is rejected before any work in the transaction", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA tenant");
     const locks = await locksOf(opened(database.url));
@@ -133,7 +136,8 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     const lock = await locks.acquire(key);
     const knex = application(database.url, { searchPath: ["tenant"] });
     await knex.transaction(async (trx) => {
-      // After 200 ms without an answer beside it, and no sooner, the transaction goes by the only table there is, where the lock is held.
+      // Only after 200 ms without a reply on the companion connection does the transaction use the single existing
+      // table, in which the lock is held.
       let refusal: unknown;
       await until(async () => {
         const since = performance.now();
@@ -152,7 +156,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     await lock.release();
   });
 
-  test("another role's own schema is not where the lock is", async () => {
+  test("the lock is not looked up in another role's personal schema", async () => {
     const role = await newRole(server);
     const database = await freshDatabase(server);
     const locks = await locksOf(opened(database.url));
@@ -173,7 +177,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
   });
 });
 
-describe.runIf(postgres)("a row of the application's, in a transaction on postgres", () => {
+describe.runIf(postgres)("an application row, in a transaction on postgres", () => {
   const server = postgres as Server;
   const helpers = {
     optimisticUpdate: (trx: Knex.Transaction, table: string) =>
@@ -185,7 +189,7 @@ describe.runIf(postgres)("a row of the application's, in a transaction on postgr
   };
 
   test.each(Object.entries(helpers))(
-    "%s writes where the session leads, or refuses and lets it go on",
+    "%s writes to the table that the session resolves, or is rejected and leaves the transaction usable",
     async (_, help) => {
       const role = await newRole(server);
       const database = await freshDatabase(server);
@@ -228,31 +232,34 @@ describe.runIf(postgres)("a row of the application's, in a transaction on postgr
 });
 
 describe.each(servers.filter((server) => !server.postgres))("in a transaction on $name", (server) => {
-  test.each(["version", "for-update"] as const)("after USE, strategy %s is that of the provider", async (strategy) => {
-    const [app, tenant] = [await freshDatabase(server), await freshDatabase(server)];
-    await opened(tenant.url, { strategy }).createSchema();
-    const locks = await locksOf(opened(app.url, { strategy }));
-    const knex = application(app.url, { pool: { min: 0, max: 1 } });
-    const key = newKey();
-    const lock = await locks.acquire(key);
-    const inTenant = (waitTimeout: number, options: { readonly schema?: string } = {}) =>
-      knex.transaction(async (trx) => {
-        await trx.raw(`USE ${tenant.name}`);
-        await lockInTransaction(trx, key, { strategy, waitTimeout, ...options });
-        expect(await locks.tryAcquire(key)).toBeUndefined();
-      });
-    await expect(inTenant(0)).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-    await expect(inTenant(0, { schema: app.name })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-    await lock.release();
-    await inTenant(2_000);
-    // USE outlasts the transaction: the connection of the pool is still there.
-    await inTenant(2_000);
-    await inTenant(2_000, { schema: app.name });
-    await (await locks.acquire(key, { waitTimeout: 20_000 })).release();
-  });
+  test.each(["version", "for-update"] as const)(
+    "after USE, strategy %s still takes the provider's lock",
+    async (strategy) => {
+      const [app, tenant] = [await freshDatabase(server), await freshDatabase(server)];
+      await opened(tenant.url, { strategy }).createSchema();
+      const locks = await locksOf(opened(app.url, { strategy }));
+      const knex = application(app.url, { pool: { min: 0, max: 1 } });
+      const key = newKey();
+      const lock = await locks.acquire(key);
+      const inTenant = (waitTimeout: number, options: { readonly schema?: string } = {}) =>
+        knex.transaction(async (trx) => {
+          await trx.raw(`USE ${tenant.name}`);
+          await lockInTransaction(trx, key, { strategy, waitTimeout, ...options });
+          expect(await locks.tryAcquire(key)).toBeUndefined();
+        });
+      await expect(inTenant(0)).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+      await expect(inTenant(0, { schema: app.name })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+      await lock.release();
+      await inTenant(2_000);
+      // USE outlasts the transaction, so the pooled connection is still in that database.
+      await inTenant(2_000);
+      await inTenant(2_000, { schema: app.name });
+      await (await locks.acquire(key, { waitTimeout: 20_000 })).release();
+    },
+  );
 });
 
-test("in a transaction on SQLite, a temporary table of the name is not the one that is meant", async () => {
+test("in a transaction on SQLite, a temporary table with the same name is ignored", async () => {
   const filename = `${directory()}/locks.db`;
   const knex = knexOnFile(filename);
   const provider = sqlProvider({ filename });

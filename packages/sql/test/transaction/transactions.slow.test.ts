@@ -15,10 +15,10 @@ const postgres = all.find(({ name }) => name === "postgres")?.database;
 const pgbouncer = postgres && isSelected("pgbouncer") ? await startPgbouncer(postgres) : undefined;
 afterAll(() => pgbouncer?.stop());
 
-interface Place extends Pick<Application, "name" | "database" | "knex"> {
+interface Variant extends Pick<Application, "name" | "database" | "knex"> {
   readonly title: string;
   readonly strategy: Strategy;
-  /** Returns the knex for the provider's own connections, if they do not go where those of the application do. */
+  /** Returns the knex for the provider's connections, if their destination differs from the application's. */
   readonly provider?: ((knex: Knex) => Knex) | undefined;
 }
 
@@ -28,7 +28,7 @@ const strategies: Readonly<Record<Application["name"], readonly Strategy[]>> = {
   mariadb: ["version", "for-update"],
   mysql: ["version", "for-update"],
 };
-const places: readonly Place[] = [
+const variants: readonly Variant[] = [
   ...all.flatMap((application) =>
     strategies[application.name].map((strategy) => ({
       ...application,
@@ -38,7 +38,7 @@ const places: readonly Place[] = [
   ),
   ...(pgbouncer === undefined
     ? []
-    : strategies.postgres.map((strategy): Place => ({
+    : strategies.postgres.map((strategy): Variant => ({
         name: "postgres",
         database: postgres,
         strategy,
@@ -47,18 +47,18 @@ const places: readonly Place[] = [
         provider: strategy === "version" ? undefined : () => knexFor("postgres", postgres?.url ?? ""),
       }))),
 ];
-const servers = places.filter(({ name }) => name !== "sqlite");
+const servers = variants.filter(({ name }) => name !== "sqlite");
 
 /**
- * Holders of the same store, under the provider's own strategy. On SQLite a transaction keeps everybody from writing, and a call inside it ends only
- * after `backendTimeout`.
+ * Opens locks on the same store, with the provider's strategy. On SQLite a transaction blocks all other writers, so a
+ * call during the transaction ends only after `backendTimeout`.
  */
 async function holders(
-  place: Place,
+  variant: Variant,
   knex: Knex,
-  backendTimeout = place.name === "sqlite" ? 1_000 : 10_000,
+  backendTimeout = variant.name === "sqlite" ? 1_000 : 10_000,
 ): Promise<Locks> {
-  const provider = sqlProvider(place.provider?.(knex) ?? knex, { strategy: place.strategy });
+  const provider = sqlProvider(variant.provider?.(knex) ?? knex, { strategy: variant.strategy });
   const locks = await createLocks(provider, { ttl: 600, backendTimeout });
   onTestFinished(async () => {
     await locks.close();
@@ -67,9 +67,9 @@ async function holders(
   return locks;
 }
 
-/** A knex of the application's with a table of its own, which has one row: 1, 0. */
-async function setUp(place: Place, settings: Partial<Knex.Config> = {}) {
-  const knex = await place.knex(settings);
+/** An application knex with its own table, which has one row: 1, 0. */
+async function setUp(variant: Variant, settings: Partial<Knex.Config> = {}) {
+  const knex = await variant.knex(settings);
   const table = newTable();
   await knex.schema.createTable(table, (columns) => {
     columns.integer("id").primary();
@@ -78,50 +78,50 @@ async function setUp(place: Place, settings: Partial<Knex.Config> = {}) {
   onTestFinished(() => knex.schema.dropTable(table));
   await knex(table).insert({ id: 1, value: 0 });
   const value = async (on: Knex = knex) => ((await on(table).where({ id: 1 }).first()) as { value: number }).value;
-  const { strategy } = place;
+  const { strategy } = variant;
   const lock = (trx: Knex.Transaction, key: string, options = {}) =>
     lockInTransaction(trx, key, { strategy, ...options });
-  return { knex, table, value, lock, locks: await holders(place, knex), key: newKey() };
+  return { knex, table, value, lock, locks: await holders(variant, knex), key: newKey() };
 }
 
-/** On SQLite the transaction is the only one that may write, which is no answer to whether the lock is free. */
-const tried = (place: Place, locks: Locks, key: string) =>
+/** On SQLite the transaction is the only writer, so a failed attempt does not prove that the lock is held. */
+const tried = (variant: Variant, locks: Locks, key: string) =>
   locks.tryAcquire(key).catch((error: unknown) => {
-    if (place.name !== "sqlite" || !(error instanceof LockBackendError)) throw error;
+    if (variant.name !== "sqlite" || !(error instanceof LockBackendError)) throw error;
     return undefined;
   });
 
 const undone = new Error("undone");
 
-describe.each(places)("$title", (place) => {
-  test("a transaction keeps every holder out until its commit", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+describe.each(variants)("$title", (variant) => {
+  test("a transaction excludes every other holder until it commits", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     await knex.transaction(async (trx) => {
       await lock(trx, key);
-      expect(await tried(place, locks, key)).toBeUndefined();
-      // Beyond the lease that the transaction has begun with.
-      await sleep(place.strategy === "version" ? 2_200 : 0);
-      expect(await tried(place, locks, key)).toBeUndefined();
+      expect(await tried(variant, locks, key)).toBeUndefined();
+      // Wait for longer than the transaction's initial lease.
+      await sleep(variant.strategy === "version" ? 2_200 : 0);
+      expect(await tried(variant, locks, key)).toBeUndefined();
     });
     const watch = new Stopwatch();
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
     expect(await watch.elapsed()).toBeLessThan(400);
   });
 
-  test("takes the same key again, also where the server counts only what an update changes", async () => {
-    const { protocol, username, password, hostname, port, pathname } = new URL(place.database?.url ?? "sqlite:/");
+  test("takes the same key again, even if the server counts only changed rows", async () => {
+    const { protocol, username, password, hostname, port, pathname } = new URL(variant.database?.url ?? "sqlite:/");
     const connection = { host: hostname, port: Number(port), user: username, password, database: pathname.slice(1) };
     const flags = ["-FOUND_ROWS"];
     const counting = protocol === "mysql:" || protocol === "mariadb:" ? { connection: { ...connection, flags } } : {};
-    const { knex, lock, key } = await setUp(place, counting);
+    const { knex, lock, key } = await setUp(variant, counting);
     await knex.transaction(async (trx) => {
       await lock(trx, key);
       await lock(trx, key, { waitTimeout: 1_000 });
     });
   });
 
-  test("its rollback frees the lock as well, and at once", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+  test("a rollback frees the lock immediately", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     const failing = knex.transaction(async (trx) => {
       await lock(trx, key);
       throw undone;
@@ -132,8 +132,8 @@ describe.each(places)("$title", (place) => {
     expect(await watch.elapsed()).toBeLessThan(600);
   });
 
-  test("a holder keeps transactions out, who give up in time and go on, and the holder keeps its hold", async () => {
-    const { knex, table, value, lock, locks, key } = await setUp(place);
+  test("a holder excludes transactions, which time out and stay usable, and the holder keeps its lock", async () => {
+    const { knex, table, value, lock, locks, key } = await setUp(variant);
     const held = await locks.acquire(key);
     await knex.transaction(async (trx) => {
       for (const waitTimeout of [0, 900]) {
@@ -150,8 +150,8 @@ describe.each(places)("$title", (place) => {
     expect(await held.release()).toBe(true);
   });
 
-  test("a transaction that waits is served when the holder gives up", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+  test("a waiting transaction gets the lock when the holder releases it", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     const held = await locks.acquire(key);
     const [freed] = await Promise.all([
       sleep(300).then(async () => {
@@ -164,7 +164,7 @@ describe.each(places)("$title", (place) => {
   });
 
   test("holders and transactions never have the lock at the same time", async () => {
-    const { knex, table, value, lock, locks, key } = await setUp(place, { pool: { min: 0, max: 4 } });
+    const { knex, table, value, lock, locks, key } = await setUp(variant, { pool: { min: 0, max: 4 } });
     let [inside, together] = [0, 0];
     const section = async (on: Knex) => {
       together = Math.max(together, ++inside);
@@ -177,7 +177,7 @@ describe.each(places)("$title", (place) => {
     const rounds = 12;
     const many = <Result>(work: () => Promise<Result>) =>
       Promise.all(
-        Array.from({ length: place.name === "sqlite" ? 1 : 3 }, async () => {
+        Array.from({ length: variant.name === "sqlite" ? 1 : 3 }, async () => {
           for (let round = 0; round < rounds; round += 1) await work();
         }),
       );
@@ -187,11 +187,11 @@ describe.each(places)("$title", (place) => {
         await section(trx);
       }),
     );
-    const others = place.name === "sqlite" ? await holders(place, knex, 10_000) : locks;
-    // On SQLite the pool has one connection, and the transaction the only right to write.
+    const others = variant.name === "sqlite" ? await holders(variant, knex, 10_000) : locks;
+    // On SQLite the pool has one connection, and only the transaction may write.
     const sections = many(() =>
       others.withLock(key, { ttl: 10_000 }, async (held) => {
-        if (place.name !== "sqlite") return section(knex);
+        if (variant.name !== "sqlite") return section(knex);
         together = Math.max(together, ++inside);
         await sleep(Math.random() * 4);
         inside -= 1;
@@ -200,11 +200,11 @@ describe.each(places)("$title", (place) => {
     );
     await Promise.all([writers, sections]);
     assertNoOverlap(together);
-    expect(await value()).toBe(place.name === "sqlite" ? rounds : 6 * rounds);
+    expect(await value()).toBe(variant.name === "sqlite" ? rounds : 6 * rounds);
   });
 
-  test("the same transaction has the lock already, also under a savepoint", async () => {
-    const { knex, lock, key } = await setUp(place);
+  test("the lock is reentrant within a transaction, including its savepoints", async () => {
+    const { knex, lock, key } = await setUp(variant);
     await knex.transaction(async (trx) => {
       await lock(trx, key);
       await lock(trx, key, { waitTimeout: 0 });
@@ -213,16 +213,16 @@ describe.each(places)("$title", (place) => {
   });
 
   test("two calls at a time for the same key do not wait for each other", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+    const { knex, lock, locks, key } = await setUp(variant);
     await knex.transaction(async (trx) => {
       await Promise.all([1, 2, 3].map(() => lock(trx, key, { waitTimeout: 1_000 })));
-      expect(await tried(place, locks, key)).toBeUndefined();
+      expect(await tried(variant, locks, key)).toBeUndefined();
     });
     await (await locks.acquire(key, { waitTimeout: 1_000 })).release();
   });
 
-  test("the lock of a savepoint is the transaction's, and lost or kept with it", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+  test("a lock taken in a savepoint belongs to the transaction, and is kept or rolled back with the savepoint", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     await knex.transaction(async (trx) => {
       await trx.transaction(async (inner) => lock(inner, key));
       await lock(trx, key, { waitTimeout: 0 });
@@ -233,14 +233,14 @@ describe.each(places)("$title", (place) => {
       });
       await expect(undo).rejects.toBe(undone);
       await lock(trx, other, { waitTimeout: 3_000 });
-      expect(await tried(place, locks, other)).toBeUndefined();
-      expect(await tried(place, locks, key)).toBeUndefined();
+      expect(await tried(variant, locks, other)).toBeUndefined();
+      expect(await tried(variant, locks, key)).toBeUndefined();
     });
     await (await locks.acquire(key, { waitTimeout: 500 })).release();
   });
 
-  test("a wait ends at once with the reason of its signal", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+  test("an aborted wait rejects immediately with the signal's reason", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     await using _ = await locks.acquire(key);
     const reason = new Error("enough");
     const aborter = new AbortController();
@@ -253,10 +253,10 @@ describe.each(places)("$title", (place) => {
     });
   });
 
-  test("a try that was given up at any moment does not stand in the way of the next one of its transaction", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+  test("an attempt that is aborted at any point does not block the transaction's next attempt", async () => {
+    const { knex, lock, locks, key } = await setUp(variant);
     await knex.transaction((trx) => lock(trx, newKey()));
-    // The short wait below is for the lock, and has no time for a first connection.
+    // The short timeout below is for the lock, and leaves no time to open a first connection.
     await locks.withLock(newKey(), () => {});
     for (let ms = 0; ms < 12; ms++) {
       await knex.transaction(async (trx) => {
@@ -268,8 +268,8 @@ describe.each(places)("$title", (place) => {
     }
   });
 
-  test("what is no open transaction, and what is no option, is refused", async () => {
-    const { knex, lock, key } = await setUp(place);
+  test("anything but an open transaction, and any invalid option, is rejected", async () => {
+    const { knex, lock, key } = await setUp(variant);
     await expect(lock(knex as never, key)).rejects.toThrow(
       /trx: "a knex" is not accepted; expected an open transaction/,
     );
@@ -284,9 +284,9 @@ describe.each(places)("$title", (place) => {
   });
 });
 
-describe.each(servers)("$title", (place) => {
+describe.each(servers)("$title", (variant) => {
   test("the first transactions to use a name do not disturb each other", async () => {
-    const { knex, lock } = await setUp(place, { pool: { min: 0, max: 16 } });
+    const { knex, lock } = await setUp(variant, { pool: { min: 0, max: 16 } });
     const fresh = Array.from({ length: 5 }, newKey);
     await Promise.all(
       Array.from({ length: 16 }, () =>
@@ -298,21 +298,21 @@ describe.each(servers)("$title", (place) => {
     );
   });
 
-  test("an application that has its whole pool in transactions takes locks in them", async () => {
-    const { knex, lock } = await setUp(place, { pool: { min: 0, max: 2 }, acquireConnectionTimeout: 1_000 });
+  test("transactions can take locks even when they occupy the whole pool", async () => {
+    const { knex, lock } = await setUp(variant, { pool: { min: 0, max: 2 }, acquireConnectionTimeout: 1_000 });
     const both = await Promise.all([knex.transaction(), knex.transaction()]);
     for (const trx of both) await lock(trx, newKey(), { waitTimeout: 20_000 });
     for (const trx of both) await trx.commit();
   });
 
   test("the lock of a transaction whose connection is killed is free within its two seconds", async () => {
-    const { knex, lock, locks, key } = await setUp(place);
+    const { knex, lock, locks, key } = await setUp(variant);
     const trx = await knex.transaction();
     await lock(trx, key);
-    const [id] = place.name === "postgres" ? ["pg_backend_pid()"] : ["connection_id()"];
+    const [id] = variant.name === "postgres" ? ["pg_backend_pid()"] : ["connection_id()"];
     const found: unknown = await trx.select(trx.raw(`${id} as id`)).first();
     const watch = new Stopwatch();
-    await place.database?.terminate((found as { id: number }).id);
+    await variant.database?.terminate((found as { id: number }).id);
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
     expect(await watch.elapsed()).toBeLessThan(2_700);
     await trx.rollback().catch(() => {});
@@ -320,15 +320,15 @@ describe.each(servers)("$title", (place) => {
   });
 });
 
-describe.each(servers.filter(({ strategy }) => strategy === "version"))("$title", (place) => {
-  test.skipIf(place.name === "mysql")(
+describe.each(servers.filter(({ strategy }) => strategy === "version"))("$title", (variant) => {
+  test.skipIf(variant.name === "mysql")(
     "a transaction that waits for its lock is not ended for being idle (MySQL ends none)",
     async () => {
-      const { knex, lock, locks, key } = await setUp(place);
+      const { knex, lock, locks, key } = await setUp(variant);
       const held = await locks.acquire(key, { ttl: 60_000 });
       await knex.transaction(async (trx) => {
         const limit =
-          place.name === "postgres"
+          variant.name === "postgres"
             ? "SET LOCAL idle_in_transaction_session_timeout = 2000"
             : "SET idle_transaction_timeout = 2";
         await trx.raw(limit);
@@ -343,7 +343,7 @@ describe.each(servers.filter(({ strategy }) => strategy === "version"))("$title"
   test.each(["repeatable read", "serializable"] as const)(
     "at %s, a transaction that starts with its lock works",
     async (level) => {
-      const { knex, table, value, lock, key } = await setUp(place, { pool: { min: 0, max: 8 } });
+      const { knex, table, value, lock, key } = await setUp(variant, { pool: { min: 0, max: 8 } });
       await Promise.all(
         Array.from({ length: 8 }, () =>
           knex.transaction(
@@ -366,11 +366,11 @@ describe.each(
   servers.filter(
     ({ strategy, provider, title }) => strategy !== "advisory" && !provider && !title.includes("pgbouncer"),
   ),
-)("$title", (place) => {
-  test.runIf(place.strategy === "version")(
-    "a transaction has the lock that it asks for again, also if the server was out of reach at first",
+)("$title", (variant) => {
+  test.runIf(variant.strategy === "version")(
+    "a retry succeeds if the server was unreachable during the transaction's first attempt",
     async () => {
-      const { knex, locks, key } = await setUp(place);
+      const { knex, locks, key } = await setUp(variant);
       const [link, provider] = await behindLink();
       await knex.transaction(async (trx) => {
         await lockInTransaction(trx, key, { locks: provider });
@@ -384,15 +384,15 @@ describe.each(
     },
   );
 
-  test.runIf(place.strategy === "version")(
-    "the lock of a transaction whose connection went silent is free soon after the wait for it has ended",
+  test.runIf(variant.strategy === "version")(
+    "the lock of a transaction with an unresponsive connection is freed soon after its wait ends",
     async () => {
-      const { locks, key } = await setUp(place);
-      const link = await place.database!.link();
+      const { locks, key } = await setUp(variant);
+      const link = await variant.database!.link();
       onTestFinished(() => link.close());
-      const provider = sqlProvider({ url: place.database!.url });
+      const provider = sqlProvider({ url: variant.database!.url });
       onTestFinished(() => provider.close());
-      const silent = knexFor(place.name as ServerName, link.url);
+      const silent = knexFor(variant.name as ServerName, link.url);
       const trx = await silent.transaction();
       link.freeze();
       const late = lockInTransaction(trx, key, { locks: provider, waitTimeout: 1_500 });
@@ -405,7 +405,7 @@ describe.each(
 
   /** A provider on the same server behind a link. */
   async function behindLink() {
-    const link = await place.database!.link();
+    const link = await variant.database!.link();
     const provider = sqlProvider({ url: link.url });
     onTestFinished(async () => {
       await provider.close();
@@ -414,9 +414,9 @@ describe.each(
     return [link, provider] as const;
   }
 
-  test("our own connections end soon after their last use", async () => {
-    const { knex, lock, key } = await setUp(place, { pool: { min: 0, max: 1 } });
-    const sessions = async () => (await place.database?.sessions())?.map(({ id }) => id) ?? [];
+  test("dlock's own connections close soon after their last use", async () => {
+    const { knex, lock, key } = await setUp(variant, { pool: { min: 0, max: 1 } });
+    const sessions = async () => (await variant.database?.sessions())?.map(({ id }) => id) ?? [];
     const before = await sessions();
     const ours = async () => (await sessions()).filter((id) => !before.includes(id));
     await knex.transaction(async (trx) => {
@@ -429,18 +429,18 @@ describe.each(
 
 describe.each(servers.filter(({ name, strategy }) => name === "postgres" && strategy === "version"))(
   "$title",
-  (place) => {
-    const pooled = place.title.includes("pgbouncer");
+  (variant) => {
+    const pooled = variant.title.includes("pgbouncer");
     test.skipIf(pooled)(
-      "takes a lock that nobody has used, where the server has no connection beside that of the transaction (skipped behind pgbouncer: no user of its own)",
+      "takes a never-used lock when the server allows no second connection (skipped behind pgbouncer, which has no separate user)",
       async () => {
-        const { locks, key } = await setUp(place);
+        const { locks, key } = await setUp(variant);
         await (await locks.acquire(key)).release();
         const role = newTable();
-        // For the transaction, and none beside it.
-        await place.database?.query(`CREATE ROLE ${role} LOGIN PASSWORD 'secret' CONNECTION LIMIT 1`);
-        await place.database?.query(`GRANT SELECT, INSERT, UPDATE ON dlock_leases TO ${role}`);
-        const url = new URL(place.database?.url ?? "");
+        // This allows the transaction's connection and no other.
+        await variant.database?.query(`CREATE ROLE ${role} LOGIN PASSWORD 'secret' CONNECTION LIMIT 1`);
+        await variant.database?.query(`GRANT SELECT, INSERT, UPDATE ON dlock_leases TO ${role}`);
+        const url = new URL(variant.database?.url ?? "");
         [url.username, url.password] = [role, "secret"];
         const knex = knexFor("postgres", url.href, { pool: { min: 0, max: 1 } });
         await knex.transaction(async (trx) => {
@@ -451,11 +451,11 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
     );
 
     test.skipIf(pooled)(
-      "a wait ends with the connection of its transaction, and costs the process nothing (skipped behind pgbouncer: the connection is made without it)",
+      "a wait ends when its transaction's connection does, without crashing the process (skipped behind pgbouncer, which this connection bypasses)",
       async () => {
-        const { locks, key } = await setUp(place);
-        const provider = sqlProvider({ url: place.database!.url });
-        const client = new pg.Client(place.database!.url);
+        const { locks, key } = await setUp(variant);
+        const provider = sqlProvider({ url: variant.database!.url });
+        const client = new pg.Client(variant.database!.url);
         onTestFinished(() => provider.close());
         await client.connect();
         const held = await locks.acquire(key, { ttl: 60_000 });
@@ -464,23 +464,23 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
         const waiting = lockInTransaction(pgExecutor(client), key, { locks: provider });
         const refused = expect(waiting).rejects.toMatchObject({ code: "LOCK_BACKEND" });
         await sleep(200);
-        await place.database!.terminate((rows[0] as { readonly id: number }).id);
+        await variant.database!.terminate((rows[0] as { readonly id: number }).id);
         await refused;
         await held.release();
       },
     );
 
-    test("serializable transactions that PostgreSQL cannot order are told to repeat, not that they are wrong", async () => {
+    test("a serialization failure in PostgreSQL is reported as a conflict to retry, not as a configuration error", async () => {
       const table = newTable();
-      const provider = sqlProvider({ url: place.database!.url }, { table });
-      const pool = new pg.Pool({ connectionString: place.database!.url, max: 8 });
+      const provider = sqlProvider({ url: variant.database!.url }, { table });
+      const pool = new pg.Pool({ connectionString: variant.database!.url, max: 8 });
       onTestFinished(async () => {
         await provider.close();
         await pool.end();
       });
       await provider.createSchema();
       // The server now knows that the table is small, and reads all of it.
-      await place.database!.query(`ANALYZE ${table}`);
+      await variant.database!.query(`ANALYZE ${table}`);
       const failures: unknown[] = [];
       const work = async (key: string) => {
         for (let turn = 0; turn < 8 || (failures.length === 0 && turn < 200); turn++) {
@@ -499,9 +499,9 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
     });
 
     test.each(["new", "used before"])(
-      "at repeatable read, a transaction that has read before is refused a %s key, and goes on",
+      "at repeatable read, a transaction that has already read is refused a %s key and stays usable",
       async (what) => {
-        const { knex, table, value, lock, locks, key } = await setUp(place);
+        const { knex, table, value, lock, locks, key } = await setUp(variant);
         if (what !== "new") await (await locks.acquire(key)).release();
         await knex.transaction(
           async (trx) => {
@@ -521,11 +521,11 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
 
 describe.each(servers.filter(({ name, strategy }) => name === "postgres" && strategy !== "version"))(
   "$title",
-  (place) => {
+  (variant) => {
     test.each(["repeatable read", "serializable"] as const)(
-      "a transaction at %s is refused, and goes on",
+      "a transaction at %s is rejected and stays usable",
       async (level) => {
-        const { knex, table, value, lock, key } = await setUp(place);
+        const { knex, table, value, lock, key } = await setUp(variant);
         await knex.transaction(
           async (trx) => {
             await expect(lock(trx, key)).rejects.toThrow(
@@ -543,9 +543,9 @@ describe.each(servers.filter(({ name, strategy }) => name === "postgres" && stra
 
 describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && strategy === "for-update"))(
   "$title",
-  (place) => {
-    test("a transaction that had to wait gets further locks, also those that nobody has used before", async () => {
-      const { knex, lock, locks, key } = await setUp(place);
+  (variant) => {
+    test("a transaction that had to wait can take more locks, including never-used ones", async () => {
+      const { knex, lock, locks, key } = await setUp(variant);
       const held = await locks.acquire(key);
       await knex.transaction(async (trx) => {
         const waiting = lock(trx, key);
@@ -561,9 +561,9 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
 
 describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && strategy === "version"))(
   "$title",
-  (place) => {
-    test("a transaction that is busy for longer than its lease lasts locks nobody else's", async () => {
-      const { knex, lock, locks, key } = await setUp(place);
+  (variant) => {
+    test("a transaction that is busy for longer than its lease lasts does not lock another holder's lease", async () => {
+      const { knex, lock, locks, key } = await setUp(variant);
       await knex.transaction(async (trx) => {
         const busy = trx.raw("SELECT SLEEP(3)").then(() => {});
         const locked = lock(trx, key);
@@ -575,14 +575,14 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
       await (await locks.acquire(key, { waitTimeout: 1_000 })).release();
     });
 
-    test.runIf(place.name === "mariadb")(
-      "a transaction has its lock, and has it again, where the empty text is NULL",
+    test.runIf(variant.name === "mariadb")(
+      "a transaction takes and retakes its lock when the empty string means NULL",
       async () => {
         const afterCreate = (
           raw: { query(sql: string, done: (error: Error | null) => void): void },
           done: (error: Error | null) => void,
         ) => raw.query("SET sql_mode = 'STRICT_ALL_TABLES,EMPTY_STRING_IS_NULL'", done);
-        const { knex, lock, locks, key } = await setUp(place, { pool: { min: 0, max: 3, afterCreate } });
+        const { knex, lock, locks, key } = await setUp(variant, { pool: { min: 0, max: 3, afterCreate } });
         await knex.transaction(async (trx) => {
           await lock(trx, key);
           await lock(trx, key, { waitTimeout: 2_000 });
@@ -592,8 +592,8 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
       },
     );
 
-    test("advisory locks of a transaction are refused: there are none", async () => {
-      const { knex, lock, key } = await setUp(place);
+    test("advisory locks are rejected, because the server has no transaction-scoped ones", async () => {
+      const { knex, lock, key } = await setUp(variant);
       await knex.transaction(async (trx) => {
         const refused = lock(trx, key, { strategy: "advisory" });
         await expect(refused).rejects.toThrow(
@@ -602,8 +602,8 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
       });
     });
 
-    test("a transaction that has read before gets its lock, and goes on seeing what it saw", async () => {
-      const { knex, table, value, lock, key } = await setUp(place);
+    test("a transaction that has already read gets its lock and keeps its snapshot", async () => {
+      const { knex, table, value, lock, key } = await setUp(variant);
       await knex.transaction(async (trx) => {
         await value(trx);
         await knex(table).update({ value: 5 });
@@ -614,17 +614,17 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
   },
 );
 
-describe.each(places.filter(({ name }) => name === "sqlite"))("$title", (place) => {
-  test("the provider of a file is refused, and the option table takes its place", async () => {
-    const { knex, lock, key } = await setUp(place);
+describe.each(variants.filter(({ name }) => name === "sqlite"))("$title", (variant) => {
+  test("an SQLite provider is rejected in favor of the table option", async () => {
+    const { knex, lock, key } = await setUp(variant);
     const provider = sqlProvider(knex);
     onTestFinished(() => provider.close());
     const refused = knex.transaction((trx) => lock(trx, key, { locks: provider }));
     await expect(refused).rejects.toThrow(/For an SQLite file, pass the "table" option instead/);
   });
 
-  test("a transaction that read or wrote before it asks for its lock is told so", async () => {
-    const { knex, table, value, lock, locks, key } = await setUp(place);
+  test("a transaction that read or wrote before requesting its lock gets a clear error", async () => {
+    const { knex, table, value, lock, locks, key } = await setUp(variant);
     await (await locks.acquire(key)).release();
     await knex.transaction(async (trx) => {
       await value(trx);

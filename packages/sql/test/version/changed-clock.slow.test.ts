@@ -41,7 +41,7 @@ const ways = everyChange.flatMap((change) =>
 );
 
 describe.each(servers)("$name in a zone with summer time", ({ database }) => {
-  // In a container, or without libfaketime, which only root on Debian gets installed.
+  // Skipped in a container or without libfaketime, which only root can install on Debian.
   const moving = test.skipIf(database.server.clock === undefined);
   const endOf = async (table: string, key: string, column = "`key`") => {
     const [row] = await database.query(`SELECT expires FROM ${table} WHERE ${column} = ?`, [key]);
@@ -87,12 +87,12 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(Number(token) / 1_000).toBeGreaterThan(wentOn - 1);
     expect(Number(token) / 1_000).toBeLessThanOrEqual(now);
     expect(next).toBeGreaterThan(last);
-    // The clock was read when the statement went on.
+    // The clock was read when the statement resumed.
     for (const key of [free, gone, held, read, counted]) {
       expect(await endOf(table, key)).toBeGreaterThan(wentOn - 1 + ttl);
       expect(await endOf(table, key)).toBeLessThanOrEqual(now + ttl + 1);
     }
-    // Everybody who holds goes on holding, and keeps others out.
+    // Every holder keeps its lock and still excludes other claims.
     const holders = [fresh, again, holder, reader, second, ...permits];
     for (const each of holders) expect(await each.renew(ttl)).toBe(true);
     for (const key of [free, gone, held, read]) expect(await ask(claim(other, key))).toBeUndefined();
@@ -142,7 +142,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
   moving.each(
     everyChange.flatMap((change) => (["for-update", "advisory"] as const).map((strategy) => ({ change, strategy }))),
   )(
-    "$change while a token is drawn for $strategy",
+    "$change while a token is issued for $strategy",
     async ({ change, strategy }: { readonly change: Change; readonly strategy: Strategy }) => {
       const [key, table] = [newKey(), newTable()];
       await setBefore(database, change, 5_000);
@@ -186,7 +186,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(await ask(claim(provider, newKey()), 500)).toBeTypeOf("bigint");
   });
 
-  test("behind a pooler, a statement that was sent before reads the clock when it goes on, too", async () => {
+  test("behind a pooler, a delayed statement also reads the clock when it resumes", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(await startPooler(database), { table, connections: 1 });
     const [before, next] = [claim(provider, key), claim(provider, key, ttl)];
@@ -204,7 +204,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(await endOf(table, key)).toBeGreaterThan(wentOn - 1 + ttl);
   });
 
-  test("the server gets another zone while locks are held", async () => {
+  test("the server's time zone changes while locks are held", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(database.url, { table });
     const holder = claim(provider, key, ttl);
@@ -224,25 +224,25 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(await ask(holder)).toBe(token);
   });
 
-  test("connections of a knex of the application whose clock the application has stopped, a month ahead and in another zone", async () => {
+  test("the application's knex has frozen its session clock a month ahead and in another zone", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(database.url, { table });
     const holder = claim(provider, key, ttl);
     const token = (await ask(holder)) ?? 0n;
-    // A day old, so that the sweep looks at it.
+    // Make the row a day old, so that the sweep considers it.
     await database.query(`UPDATE ${table} SET day = day - 5`);
-    const lent = sqlProvider(stopped(database.url), { table });
-    onTestFinished(() => lent.close());
-    await lent.connect();
-    expect(await ask(claim(lent, key))).toBeUndefined();
+    const borrowing = sqlProvider(stopped(database.url), { table });
+    onTestFinished(() => borrowing.close());
+    await borrowing.connect();
+    expect(await ask(claim(borrowing, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
-    const other = claim(lent, newKey(), ttl);
+    const other = claim(borrowing, newKey(), ttl);
     expect(Number(await ask(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
     expect(await ask(holder)).toBe(token);
   });
 
   test.each(["version", "for-update"] as const)(
-    "a transaction of the application's with a zone and a time of its own, under %s",
+    "an application transaction with its own time zone and clock, under %s",
     async (strategy) => {
       const [key, table] = [newKey(), newTable()];
       const provider = sqlProvider({ url: database.url }, { table, strategy });
@@ -290,18 +290,18 @@ describe.each(frozen)("$name whose clock stands still during a statement", ({ da
     expect(await ask(holder)).toBe(token);
   });
 
-  test("a knex of the application has stopped the clock for good", async () => {
+  test("the application's knex has frozen the clock permanently", async () => {
     const [key, table] = [newKey(), newTable()];
     const holder = claim(provide(database.url, { table }), key, ttl);
     await ask(holder);
-    const lent = sqlProvider(stopped(database.url), { table });
-    onTestFinished(() => lent.close());
-    expect(await ask(claim(lent, key))).toBeUndefined();
+    const borrowing = sqlProvider(stopped(database.url), { table });
+    onTestFinished(() => borrowing.close());
+    expect(await ask(claim(borrowing, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
   });
 });
 
-// Nothing there knows a zone, whatever the roles and the database have set.
+// These statements do not depend on a time zone, whatever the roles and the database have set.
 describe.each(postgres)("$name in a zone with summer time", ({ database }) => {
   test.skipIf(database.server.clock === undefined).each(everyChange)("%s while statements wait", async (change) => {
     const [held, table] = [newKey(), newTable()];
@@ -325,7 +325,8 @@ describe.each(postgres)("$name in a zone with summer time", ({ database }) => {
   });
 });
 
-// A writer in line says so again every second; what it said last ends by itself, unless the clock goes back after its death.
+// A waiting writer renews its row every second. The row expires on its own, unless the clock goes back after the writer
+// dies.
 describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", ({ database }) => {
   const hour = 3_600_000;
   const moving = test.skipIf(database.server.clock === undefined);
@@ -334,7 +335,9 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
       (row) => String(row["holder_group"]).split("/")[0],
     );
 
-  /** A writer that died then, in line behind a reader who holds since then. */
+  /**
+   * Sets up a writer that died while the clock was ahead, waiting behind a reader that has held the lock since then.
+   */
   const dieAhead = async (table: string, key: string) => {
     database.server.clock?.move(hour);
     const [doomed, living] = [provide(database.url, { table }), provide(database.url, { table })];

@@ -12,7 +12,7 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
     await provider.createSchema();
     const rows = () => database.query(`SELECT 1 FROM ${table}_holders WHERE ${keyColumn(server)} = '${key}'`);
     const reader = claim(provider, key, 60_000, { mode: "shared" });
-    // The first statement writes the row, and the second one, which makes it a holder, waits for that answer.
+    // The first statement writes the row. The second, which makes the claim a holder, waits for that reply.
     link.delay(200, "replies");
     const attempt = ask(reader);
     await until(async () => (await rows()).length === 1);
@@ -22,7 +22,7 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
     expect(await rows()).toEqual([]);
   });
 
-  test("a reader whose second statement failed leaves no row, also if its next attempt is refused", async () => {
+  test("a reader whose second statement failed leaves no row, even if its next attempt is refused", async () => {
     const [table, key] = [newTable(), newKey()];
     const provider = provide(database.url, { table, strategy: "version" });
     await provider.createSchema();

@@ -6,40 +6,40 @@ import { LeasePoller, type Poll } from "../../src/lock/leases/lease-poller.js";
 const pollInterval = { minMs: 10, maxMs: 40 };
 const never = () => new AbortController().signal;
 
-/** Leases that last until they are told to end. */
+/** Fake leases that stay held until the test ends them. */
 function leases(...held: readonly string[]) {
   const remaining = new Map(held.map((key) => [key, 60_000]));
-  const looks: (readonly string[])[] = [];
-  const look: Poll = async (keys) => {
-    looks.push(keys);
+  const polls: (readonly string[])[] = [];
+  const poll: Poll = async (keys) => {
+    polls.push(keys);
     const seen = new Map(remaining);
     await sleep(1);
     return seen;
   };
-  return { remaining, looks, watch: new LeasePoller(look, pollInterval) };
+  return { remaining, polls, watch: new LeasePoller(poll, pollInterval) };
 }
 
-test("waits for many keys are one look, and looks come one at a time", async () => {
+test("waits for many keys share one poll, and only one poll runs at a time", async () => {
   const keys = Array.from({ length: 100 }, (_, index) => `key ${index}`);
-  const { watch, looks, remaining } = leases(...keys);
+  const { watch, polls, remaining } = leases(...keys);
   const waits = keys.map((key) => watch.wait(key, never()));
   await sleep(300);
-  expect(looks.flat().length / looks.length).toBeGreaterThan(20);
-  expect(looks.length).toBeLessThan(100);
+  expect(polls.flat().length / polls.length).toBeGreaterThan(20);
+  expect(polls.length).toBeLessThan(100);
   remaining.clear();
   expect(new Set(await Promise.all(waits))).toEqual(new Set([true]));
 });
 
-test("no look is for more keys than a statement takes", async () => {
-  const { watch, looks } = leases();
+test("a poll never includes more keys than a statement allows", async () => {
+  const { watch, polls } = leases();
   const waits = Array.from({ length: 1_200 }, (_, index) => watch.wait(`key ${index}`, never()));
   expect(new Set(await Promise.all(waits))).toEqual(new Set([false]));
-  const sizes = looks.map((keys) => keys.length);
+  const sizes = polls.map((keys) => keys.length);
   expect(Math.max(...sizes)).toBe(512);
   expect(sizes.reduce((sum, size) => sum + size)).toBe(1_200);
 });
 
-test("a lease that is about to end is looked at when it does", async () => {
+test("a lease that is about to expire is polled when it does", async () => {
   const { watch, remaining } = leases();
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   remaining.set("key", 50);
@@ -49,36 +49,36 @@ test("a lease that is about to end is looked at when it does", async () => {
   expect(now() - since).toBeLessThan(1_000);
 });
 
-test("who is woken looks at once, also when woken while he is looked at", async () => {
-  const { watch, remaining, looks } = leases("key", "other");
+test("a wake-up polls immediately, even if it arrives during a poll", async () => {
+  const { watch, remaining, polls } = leases("key", "other");
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const wait = watch.wait("key", never());
   const other = new AbortController();
   const others = watch.wait("other", other.signal);
-  await vi.waitUntil(() => looks.length > 0);
+  await vi.waitUntil(() => polls.length > 0);
   remaining.delete("key");
-  // The look that is under way has yet to say that it is held.
+  // The poll in flight will still report the lease as held.
   watch.wake("key");
   expect(await wait).toBe(true);
   other.abort();
   expect(await others).toBe(true);
 });
 
-test("a wait that is aborted ends at once, and looks end with the last one", async () => {
-  const { watch, looks } = leases("key");
+test("an aborted wait ends immediately, and polling stops after the last wait", async () => {
+  const { watch, polls } = leases("key");
   const aborter = new AbortController();
   const wait = watch.wait("key", aborter.signal);
   await sleep(50);
   aborter.abort();
   expect(await wait).toBe(true);
   await sleep(5);
-  const { length } = looks;
+  const { length } = polls;
   await sleep(100);
-  expect(looks).toHaveLength(length);
+  expect(polls).toHaveLength(length);
   expect(await watch.wait("key", aborter.signal)).toBe(false);
 });
 
-test("a look that fails ends the waits it was for, and the next one is looked for again", async () => {
+test("a failed poll rejects its waits, and polling resumes for the next wait", async () => {
   let broken = true;
   const watch = new LeasePoller(async () => {
     if (broken) throw new Error("broken");
@@ -90,27 +90,27 @@ test("a look that fails ends the waits it was for, and the next one is looked fo
   expect(await watch.wait("a", never())).toBe(false);
 });
 
-test("hints about what nobody waits for cost no look, and those about what somebody does no more than a few", async () => {
-  const { watch, looks, remaining } = leases("key", "other");
+test("notifications for keys without waiters cause no poll, and those for awaited keys cause only a few", async () => {
+  const { watch, polls, remaining } = leases("key", "other");
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const aborter = new AbortController();
   const waits = ["key", "other", "key"].map((key) => watch.wait(key, aborter.signal));
-  await vi.waitUntil(() => looks.length > 0);
+  await vi.waitUntil(() => polls.length > 0);
   await sleep(20);
-  const before = looks.length;
+  const before = polls.length;
   for (let index = 0; index < 20_000; index++) watch.wake(`junk ${index}`);
   await sleep(50);
-  expect(looks).toHaveLength(before);
+  expect(polls).toHaveLength(before);
   const since = now();
   while (now() - since < 1_000) {
     for (let index = 0; index < 1_000; index++) watch.wake("key");
     await sleep(1);
   }
-  const spent = looks.length - before;
+  const spent = polls.length - before;
   expect(spent).toBeGreaterThan(10);
   expect(spent).toBeLessThanOrEqual(10 + (now() - since) / 100 + 1);
-  expect(looks.slice(before).flat()).not.toContain("other");
-  // A release is found out all the same, soon.
+  expect(polls.slice(before).flat()).not.toContain("other");
+  // A release is still detected quickly.
   remaining.delete("key");
   const toldWatch = new Stopwatch();
   watch.wake("key");
@@ -122,7 +122,7 @@ test("hints about what nobody waits for cost no look, and those about what someb
   aborter.abort();
 });
 
-test("hints that are right are never late, however many there are", async () => {
+test("genuine notifications are never delayed, however many there are", async () => {
   const { watch, remaining } = leases("key");
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const since = now();
@@ -137,15 +137,15 @@ test("hints that are right are never late, however many there are", async () => 
   expect(now() - since).toBeLessThan(3_000);
 });
 
-test("a look that was asked for gives back, with time, what looks in vain have cost", async () => {
-  const { watch, looks } = leases("key");
+test("the tokens that useless polls have spent are refilled over time", async () => {
+  const { watch, polls } = leases("key");
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const aborter = new AbortController();
   const wait = watch.wait("key", aborter.signal);
   const flood = async (ms: number) => {
-    const before = looks.length;
+    const before = polls.length;
     for (const end = now() + ms; now() < end; await sleep(1)) watch.wake("key");
-    return looks.length - before;
+    return polls.length - before;
   };
   await sleep(10);
   await flood(300);

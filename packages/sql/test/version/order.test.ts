@@ -11,16 +11,16 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   const { database, postgres } = server;
   const [column, table] = [keyColumn(server), newTable()];
   const open = (options: SqlOptions = {}) => provide(database.url, { table, ...options, strategy: "version" });
-  const places = (key: string) =>
+  const queueEntries = (key: string) =>
     database.query(
       `SELECT * FROM ${table}_holders WHERE ${column} = '${key}' AND holder_group = 'place' ORDER BY token`,
     );
   const isMarked = async (key: string) =>
     (await database.query(`SELECT 1 FROM ${table} WHERE ${column} = '${key}' AND day < 0`)).length > 0;
-  /** The number of waiters, once newcomers have to respect them. */
-  const waiting = async (key: string) => ((await isMarked(key)) ? (await places(key)).length : 0);
+  /** The number of waiters, once the lease is marked so that newcomers must respect them. */
+  const waiting = async (key: string) => ((await isMarked(key)) ? (await queueEntries(key)).length : 0);
 
-  /** A lease that is held, and a claim with a place behind it which never asks again. */
+  /** Sets up a held lease, and a queued claim that never polls again. */
   async function withSilentWaiter(key: string) {
     const [holder, silent] = [claim(open(), key), claim(open(), key)];
     await ask(holder);
@@ -39,11 +39,11 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       const key = newKey();
       const all = await Promise.all(Array.from({ length: 5 }, () => createLocks(open({ notify }))));
       expect(await servedOrder(all, key, () => waiting(key))).toEqual([1, 2, 3, 4, 0]);
-      expect(await places(key)).toEqual([]);
+      expect(await queueEntries(key)).toEqual([]);
     },
   );
 
-  test("a waiter has its place under its key, also if JSON would escape that", async () => {
+  test("a waiter is queued under its key, even if JSON would escape that key", async () => {
     const [key, table] = [`${newKey()} "a" \\ é 🔑`, newTable()];
     const [holder, waiter] = [claim(open({ table }), key), claim(open({ table }), key)];
     await ask(holder);
@@ -54,7 +54,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await winning;
   });
 
-  test("a newcomer does not take a free lease that somebody waits for, unless it only tries or has no queue", async () => {
+  test("a newcomer does not take a free lease that has waiters, unless it makes a single attempt or has the queue disabled", async () => {
     const key = newKey();
     const { holder } = await withSilentWaiter(key);
     await holder.release();
@@ -66,7 +66,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     }
   });
 
-  test("the first who passes dead waiters deletes their places, long before these end", async () => {
+  test("the first claim to overtake dead waiters deletes their entries long before they expire", async () => {
     const key = newKey();
     const { holder } = await withSilentWaiter(key);
     const ends = `${micros(server)} + 19000000`;
@@ -76,31 +76,31 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const next = claim(open(), key);
     await win(next, 8_000);
     await next.release();
-    expect(await places(key)).toEqual([]);
+    expect(await queueEntries(key)).toEqual([]);
   });
 
-  test("a waiter that was passed gets its place back, with its ticket", async () => {
+  test("a waiter that was overtaken gets its entry back with the same ticket", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
-    const [before] = await places(key);
+    const [before] = await queueEntries(key);
     await database.query(`DELETE FROM ${table}_holders WHERE ${column} = '${key}'`);
     const winning = win(silent);
-    await until(async () => (await places(key)).length === 1);
-    expect(String((await places(key))[0]?.["token"])).toBe(String(before?.["token"]));
+    await until(async () => (await queueEntries(key)).length === 1);
+    expect(String((await queueEntries(key))[0]?.["token"])).toBe(String(before?.["token"]));
     await holder.release();
     await winning;
   });
 
-  test("when the last waiter has given up, a newcomer gets the lease at its first attempt", async () => {
+  test("after the last waiter has left, a newcomer gets the lease on its first attempt", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     await Promise.all([silent.release(), holder.release()]);
-    expect([await places(key), await isMarked(key)]).toEqual([[], true]);
+    expect([await queueEntries(key), await isMarked(key)]).toEqual([[], true]);
     expect(await ask(claim(open(), key))).toBeDefined();
     expect(await isMarked(key)).toBe(false);
   });
 
-  test("a ticket from a clock that was ahead does not keep its waiter behind all who come later", async () => {
+  test("a ticket from a clock that was ahead does not keep its waiter behind all later arrivals", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     const hour = 3_600_000_000;
@@ -114,7 +114,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await winning;
   });
 
-  test("a waiter can downgrade at once, while its place is being deleted", async () => {
+  test("a waiter can downgrade at once, while its queue entry is being deleted", async () => {
     const [first, second] = [open(), open()];
     for (let round = 0; round < 8; round++) {
       const key = newKey();
@@ -134,8 +134,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await ask(holder);
     const provider = open();
     const winning = win(claim(provider, key));
-    await until(async () => (await places(key)).length === 1);
-    // The looks of a provider come one after the other: that for the first key is over when another key has its mark.
+    await until(async () => (await queueEntries(key)).length === 1);
+    // A provider's polls run one at a time, so the poll for the first key has finished once another key is marked.
     const other = newKey();
     await ask(claim(open(), other));
     const stop = new AbortController();
@@ -149,7 +149,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await winning;
   });
 
-  test("without the right to the table of holders, a waiter polls, and ignores the queue of others", async () => {
+  test("without permission on the holders table, a waiter polls and ignores the queue", async () => {
     const key = newKey();
     const { holder } = await withSilentWaiter(key);
     const role = `r_${newTable()}`;
@@ -175,7 +175,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await ask(claim(limited(), key))).toBeDefined();
   });
 
-  test("without the table of holders, a waiter polls, and does not create it", async () => {
+  test("without the holders table, a waiter polls and does not create it", async () => {
     const [own, key] = [newTable(), newKey()];
     const [holder, waiter] = [claim(open({ table: own }), key), claim(open({ table: own }), key)];
     await ask(holder);

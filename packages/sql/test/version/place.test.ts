@@ -9,9 +9,9 @@ beforeEach(() => {
   onTestFinished(() => clock.mockRestore());
 });
 
-/** Lets the place look at `at` ms. The lease was taken at `taken` ms. */
+/** Gives the entry a poll result at `at` ms, for a lease that was acquired at `taken` ms. */
 function look(
-  place: QueueEntry,
+  entry: QueueEntry,
   { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>,
   isTold: boolean,
 ): number {
@@ -26,35 +26,35 @@ function look(
     longestWaitMs: 24,
     entries: new Map([["mine", { ahead, ticket: "1" }]]),
   };
-  return place.update(view, isTold);
+  return entry.update(view, isTold);
 }
 
-test("a waiter that is told of releases looks during the hold before its turn, and not between the release and its try", () => {
-  const place = new QueueEntry("key", "mine");
-  look(place, { at: 101, taken: 100, ahead: 2 }, true);
-  expect(place.onReleaseNotification()).toBe(20);
-  expect(place.onReleaseNotification()).toBe(2);
-  look(place, { at: 113, taken: 112, ahead: 0 }, true);
-  expect([place.onReleaseNotification(), place.turn]).toEqual([undefined, turns.beforeOthers]);
+test("a notified waiter polls during the hold before its turn, not between the release and its attempt", () => {
+  const entry = new QueueEntry("key", "mine");
+  look(entry, { at: 101, taken: 100, ahead: 2 }, true);
+  expect(entry.onReleaseNotification()).toBe(20);
+  expect(entry.onReleaseNotification()).toBe(2);
+  look(entry, { at: 113, taken: 112, ahead: 0 }, true);
+  expect([entry.onReleaseNotification(), entry.turn]).toEqual([undefined, turns.beforeOthers]);
 });
 
-test("announcements that are false cause that look once", () => {
-  const place = new QueueEntry("key", "mine");
+test("false notifications trigger that poll only once", () => {
+  const entry = new QueueEntry("key", "mine");
   const delays = [101, 102].map((at) => {
-    look(place, { at, taken: 100, ahead: 1 }, true);
-    return place.onReleaseNotification();
+    look(entry, { at, taken: 100, ahead: 1 }, true);
+    return entry.onReleaseNotification();
   });
   expect(delays).toEqual([2, 10]);
 });
 
-test("a waiter that has moved up tries without a pause only when the hold is about to end, and looks again if it lasts", () => {
-  const place = new QueueEntry("key", "mine");
-  look(place, { at: 101, taken: 100, ahead: 3 }, false);
+test("a waiter that has moved to the front retries without delay only near the end of the hold, and polls again if the hold continues", () => {
+  const entry = new QueueEntry("key", "mine");
+  look(entry, { at: 101, taken: 100, ahead: 3 }, false);
   // Three holds have taken 18 ms, so this one is expected to end at 124.
-  expect(look(place, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
+  expect(look(entry, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
   const seen = [121, 123, 125, 136].map((at) => {
     time = at;
-    return [place.turn, place.isHoldEnding];
+    return [entry.turn, entry.isHoldEnding];
   });
   expect(seen).toEqual([
     [turns.early, false],
@@ -62,11 +62,11 @@ test("a waiter that has moved up tries without a pause only when the hold is abo
     [turns.early, false],
     [turns.beforeOthers, false],
   ]);
-  expect(look(place, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
+  expect(look(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
 });
 
-test("a waiter that was first from the start only looks", () => {
-  const place = new QueueEntry("key", "mine");
-  expect(look(place, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
-  expect(place.turn).toBe(turns.beforeOthers);
+test("a waiter that was first from the start only polls", () => {
+  const entry = new QueueEntry("key", "mine");
+  expect(look(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
+  expect(entry.turn).toBe(turns.beforeOthers);
 });

@@ -21,7 +21,7 @@ describe.each(servers)("a forced release on $name", (server) => {
   };
 
   for (const mode of ["exclusive", "shared"] as const) {
-    test(`of a ${mode} hold whose answer is cut is rejected, and asked for again it leaves the next claim alone`, async () => {
+    test(`of a ${mode} hold rejects if its reply is lost, and a retry leaves the next claim alone`, async () => {
       const { link, provider } = await linked();
       const key = newKey();
       const others = provide(database.url);
@@ -40,7 +40,7 @@ describe.each(servers)("a forced release on $name", (server) => {
     });
   }
 
-  test("that comes late, behind a row that somebody else is about to take, ends nothing that it has not seen", async () => {
+  test("that comes late, behind a row that another claim is about to take, ends only the hold that it saw", async () => {
     const provider = provide(database.url);
     const key = newKey();
     await ask(claim(provider, key, 20_000));
@@ -55,7 +55,7 @@ describe.each(servers)("a forced release on $name", (server) => {
     expect((await provider.inspect(key)).holders).toHaveLength(1);
   });
 
-  test("ends a hold whose token was raised, and readers who go on joining", async () => {
+  test("ends a hold whose token was raised, and a group that readers keep joining", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 20_000) as LeaseClaim;
@@ -71,7 +71,7 @@ describe.each(servers)("a forced release on $name", (server) => {
   });
 });
 
-test("a forced release in a file ends the hold that it sees, and no other", async () => {
+test("a forced release on SQLite ends the hold that it sees, and no other", async () => {
   const folder = mkdtempSync(join(tmpdir(), "dlock-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const provider = sqlProvider({ filename: join(folder, "locks.db") });

@@ -6,8 +6,8 @@ import { guarantees, shared } from "../helpers/version-harness.js";
 
 const servers = { postgres: openPostgres, mariadb: openMariadb, mysql: openMysql };
 const selected = (["postgres", "mariadb", "mysql"] as const).filter((name) => isSelected(name));
-for (const [place, name] of selected.entries()) {
-  // One size here, and both with DLOCK_TEST_ALL=1, as for the strategies that live by connections.
+for (const [index, name] of selected.entries()) {
+  // One pool size runs by default and both with DLOCK_TEST_ALL=1, as for the connection-based strategies.
   describe.each(process.env["DLOCK_TEST_ALL"] ? [2, 10] : [name === "postgres" ? 2 : 10])(
     `strategy version on ${name}, with %i connections of its own and as many of the application's`,
     async (size) => {
@@ -15,8 +15,8 @@ for (const [place, name] of selected.entries()) {
       afterAll(() => database.stop());
       const options = { strategy: "version", connections: size } as const;
       const harness = { name: `${name}-version-${size}`, database, guarantees, options, applicationPool: size };
-      // One server meets every law, each further one a third of them.
-      const isWanted = place === 0 ? undefined : portion(place + 1, 3);
+      // One server runs every conformance test, and each other server runs a third of them.
+      const isWanted = index === 0 ? undefined : portion(index + 1, 3);
       conformance(test.concurrent, { ...shared, ...serverHarness(harness) }, isWanted);
     },
   );

@@ -17,7 +17,8 @@ test(`${title}, on sqlite`, async () => {
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ database }) => {
   test(title, async () => {
     const table = newTable();
-    // One for each schedule that is played at a time: the model has no patience with claims that wait for a connection.
+    // One connection for each concurrent schedule, because the model does not tolerate claims that wait for a
+    // connection.
     const options = { table, connections: 16 };
     const providers = [provide(database.url, options), provide(database.url, options)] as const;
     await modelCheck({ providers });

@@ -31,7 +31,7 @@ async function lockRow(server: Server, key: string, table = "dlock_leases"): Pro
 describe.each(servers)("strategy version on $name", (server) => {
   const { database, postgres } = server;
 
-  test("a repeat while the lease lasts gives the same token and restarts the lease at the full ttl", async () => {
+  test("a repeated attempt during the lease returns the same token and resets the full ttl", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 1_000);
@@ -44,7 +44,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(seen?.fencingToken).toBe(token);
   });
 
-  test("what a claim takes after its lease ended is another hold, with a larger token", async () => {
+  test("an attempt after the lease has expired starts a new hold with a higher token", async () => {
     const holder = claim(provide(database.url), newKey(), 50);
     const first = await ask(holder);
     await sleep(80);
@@ -52,7 +52,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await ask(holder)).toBeGreaterThan(first ?? 0n);
   });
 
-  test("a downgrade whose answer was lost goes on as whatever it is by then, and is done when it is asked for again", async () => {
+  test("after a downgrade's reply is lost, the hold continues in either mode, and a retry completes the downgrade", async () => {
     const link = await database.link();
     onTestFinished(() => link.close());
     const key = newKey();
@@ -68,7 +68,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     link.heal();
     expect(await holder.renew(20_000)).toBe(true);
     const reader = claim(provide(database.url), key, 20_000, { mode: "shared" });
-    // Elsewhere the answer to the first of two statements was lost.
+    // On the other servers, the lost reply belonged to the first of two statements.
     expect((await ask(reader)) !== undefined).toBe(postgres);
     expect(await holder.downgrade?.()).toBe(true);
     expect(await ask(holder)).toBe(token);
@@ -159,7 +159,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await ask(claim(provider, key))).toBe(2n ** 60n + 1n);
   });
 
-  test("a row that a transaction has locked is not free, nobody waits for it in the server, and waiters look at it now and then", async () => {
+  test("a row that a transaction has locked is not free, and waiters poll it instead of blocking on the server", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 100);
@@ -197,7 +197,7 @@ describe.each(servers)("strategy version on $name", (server) => {
   });
 
   test(
-    "who comes after a transaction had the row locked for longer than a ttl gets all of a ttl",
+    "a claim that follows a row lock longer than its ttl still gets a full ttl",
     paced(async (pace) => {
       const provider = provide(database.url);
       const key = newKey();
@@ -212,7 +212,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     }),
   );
 
-  test("a holder that asks again while its row is locked is not refused: it gets its token afterwards, or an error", async () => {
+  test("a holder that retries while its row is locked gets its token later or an error, but never a refusal", async () => {
     const [provider, key] = [provide(database.url), newKey()];
     const holder = claim(provider, key, 60_000);
     const token = await ask(holder);
@@ -224,7 +224,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await again).toBe(token);
   });
 
-  test("a renewal that waits for a locked row rejects in time, and no ghost of it is left in the server", async () => {
+  test("a renewal that waits for a locked row rejects in time and leaves no statement running on the server", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 60_000);
@@ -236,7 +236,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await until(async () => (await database.sessions()).every(({ waits }) => !waits), 2_000);
   });
 
-  test("8 processes that come to 10 fresh names at once, and to no table, share them out without an error, whatever isolation the database is set to", async () => {
+  test("8 processes racing for 10 new keys without a table see no errors, at any isolation level", async () => {
     const levels = postgres
       ? ["read committed", "repeatable read", "serializable"]
       : ["READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE"];
@@ -252,7 +252,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     const pooler =
       postgres && isSelected("pgbouncer") ? await startPgbouncer(database, { default_pool_size: "8" }) : undefined;
     onTestFinished(() => pooler?.stop());
-    // Behind a pooler nothing is set in the session, which may be anybody's.
+    // Behind a pooler dlock sets nothing in the session, because other clients may share it.
     for (const url of [database.url, ...(pooler ? [pooler.url] : [])]) {
       for (const level of url === database.url ? levels : levels.slice(-1)) {
         await set(level);
@@ -282,7 +282,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     for (const trx of taken) await trx.rollback();
   });
 
-  test("an application's pool of two serves its queries while 10 locks are held and 100 waited for, and waiters of 100 keys cost four connections", async () => {
+  test("an application pool of two stays usable with 10 locks held and 100 awaited, and waiters for 100 keys use four connections", async () => {
     const before = (await database.sessions()).length;
     const knex = application(database.url, { pool: { min: 0, max: 2 } });
     const provider = sqlProvider(knex);
@@ -312,7 +312,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     const waits = Array.from({ length: 1_000 }, () =>
       locks.acquire("the one key", { signal: aborter.signal }).catch(() => "abandoned"),
     );
-    for (let looks = 0; looks < 10; looks++) {
+    for (let polls = 0; polls < 10; polls++) {
       await sleep(50);
       expect((await database.sessions()).length - before).toBeLessThanOrEqual(1);
     }
@@ -340,13 +340,13 @@ describe.each(servers)("strategy version on $name", (server) => {
           (lock) => lock.release(),
           () => {},
         );
-        // It may have ended by itself.
+        // The session may already have ended.
         if (cycles % 20 === 0) for (const { id } of await mine()) await database.terminate(id).catch(() => {});
       }
     };
     await Promise.all(Array.from({ length: 8 }, cycle));
     expect((await mine()).length).toBeLessThanOrEqual(4);
-    // The first to ask on a connection that was just killed is told so.
+    // The first request on a connection that was just killed gets an error.
     const free = async (key: string) => (await provider.inspect(key).catch(() => undefined))?.holders.length === 0;
     for (const key of keys) await until(() => free(key));
     await locks.close();
@@ -354,7 +354,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await until(async () => (await mine()).length === 0);
   });
 
-  test("rows that were free for a day are deleted, those with a token ahead of the clock and those that are held are not", async () => {
+  test("rows that have been free for a day are deleted, unless their token is ahead of the clock or they are held", async () => {
     const table = newTable();
     await provide(database.url, { table }).createSchema();
     const [hour, at] = [3_600_000_000, micros(server)];
@@ -386,14 +386,14 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await keys()).toEqual(["", "ahead", "held", "recent"]);
   });
 
-  test("neither sweeping nor what concerns another key waits for a row that a transaction has locked", async () => {
+  test("neither the sweep nor an operation on another key waits for a row that a transaction has locked", async () => {
     const table = newTable();
     await ask(claim(provide(database.url, { table }), "locked"));
     await lockRow(server, "locked", table);
     const watch = new Stopwatch();
     const provider = provide(database.url, { table });
     await provider.connect();
-    // Nor does anything about another key.
+    // Operations on another key do not wait either.
     const other = claim(provider, "other");
     expect(await ask(other)).toBeTypeOf("bigint");
     expect(await other.renew(1_000)).toBe(true);
@@ -403,7 +403,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await watch.elapsed()).toBeLessThan(800);
   });
 
-  test("a table that was dropped is created again, and its holders are told", async () => {
+  test("a dropped table is recreated, and its holders learn that they lost their locks", async () => {
     const table = newTable();
     const provider = provide(database.url, { table });
     const holder = claim(provider, "key");
@@ -413,7 +413,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await ask(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
   });
 
-  test("somebody else's table and a table of another layout are refused", async () => {
+  test("a foreign table and a table with another layout are rejected", async () => {
     const [theirs, newer] = [newTable(), newTable()];
     await database.query(`CREATE TABLE ${theirs} (a int)`);
     await expect(provide(database.url, { table: theirs }).connect()).rejects.toMatchObject({
@@ -428,7 +428,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     }
   });
 
-  test("a wrong password, a missing database and a missing right are told as what they are, without the password", async () => {
+  test("a wrong password, a missing database and a missing permission each get a specific error that hides the password", async () => {
     const wrong = new URL(database.url);
     wrong.password = "sesame";
     const nowhere = new URL(database.url);
@@ -440,7 +440,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     }
   });
 
-  test("closing twice does what closing once does, and whatever comes later is told so", async () => {
+  test("close is idempotent, and later calls are rejected", async () => {
     const provider = provide(database.url);
     const key = newKey();
     await ask(claim(provider, key));
