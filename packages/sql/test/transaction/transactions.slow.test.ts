@@ -629,7 +629,7 @@ describe.each(variants.filter(({ name }) => name === "sqlite"))("$title", (varia
     await knex.transaction(async (trx) => {
       await value(trx);
       await expect(lock(trx, key)).rejects.toThrow(
-        /reads a snapshot from before the lock was acquired\. Take a single lock/,
+        /trx: "a snapshot" is not accepted; expected a transaction that takes its lock/,
       );
     });
     await knex.transaction(async (trx) => {

@@ -193,8 +193,8 @@ export class LeaseTable implements HoldTable {
     for (let previousClaim: string | undefined; ;) {
       const [lease] = (await this.table.query(this.#statements.holder, { key: storedKey }, limits)).rows;
       const claim = lease && textOf(lease["claim"]);
-      if (lease === undefined || claim === undefined || (previousClaim !== undefined && claim !== previousClaim))
-        return false;
+      const hasNewHolder = previousClaim !== undefined && claim !== previousClaim;
+      if (lease === undefined || claim === undefined || hasNewHolder) return false;
       // Without a version, this hold cannot be distinguished from a later one.
       if (lease["token"] === null) throw this.corruptRowError(key, "version");
       const bindings = { key: storedKey, claim, version: textOf(lease["token"]) };
