@@ -139,7 +139,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       onTestFinished(() => pooler.stop());
       const provider = provide(pooler.url, notify);
       await expect(provider.connect()).rejects.toThrow(
-        /notify: true is not accepted.*through a transaction pooler LISTEN hears nothing/,
+        /notify: true is not accepted.*LISTEN receives nothing through a transaction pooler/,
       );
       const key = newKey();
       await ask(claim(provide(database.url), key));

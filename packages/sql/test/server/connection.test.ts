@@ -292,7 +292,7 @@ test("the token of a locked row is drawn first, and the connection proves after 
     },
   };
   const wanted = { id: "k", key: "k", claim: "c", owner: "o", mode: "exclusive" } as const;
-  const step = { session: session as never, wanted, deadline: now() + 1_000 };
+  const step = { session: session as never, target: wanted, deadline: now() + 1_000 };
   const rows = new RowLock(postgresLockRows("t"), tokens as never, readers as never);
   expect(await rows.nextToken(step)).toBe(7n);
   expect(steps).toEqual(["draw", "SELECT 1"]);

@@ -220,7 +220,7 @@ test.each([
     "GRANT SELECT, INSERT, UPDATE, DELETE ON each table of these locks in `db` TO …",
   ],
 ])("%s: %s", (said, grant) => {
-  expect(missingRight(said)).toBe(`a role that has the rights it needs (${grant}): ${said}`);
+  expect(missingRight(said)).toBe(`a role that has the required permissions (${grant}): ${said}`);
 });
 
 test("on SQLite, tables that were emptied or dropped one by one are used on", async () => {

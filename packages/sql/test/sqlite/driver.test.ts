@@ -102,8 +102,7 @@ test("the driver of a server that is not installed is told with the line to type
 for (const url of ["postgres://db/app", "mariadb://db/app"])
   try { sqlProvider({ url }) } catch ({ code, message }) { console.log(code, message) }`;
   writeFileSync(join(folder, "main.mjs"), program);
-  const sentence = (name: string) =>
-    `LOCK_CONFIG driver: "${name}" is not accepted; expected the driver to be installed: npm install ${name}`;
+  const sentence = (name: string) => `LOCK_CONFIG The ${name} driver is not installed. Run: npm install ${name}`;
   expect((await run()).split("\n")).toEqual([sentence("pg"), sentence("mysql2")]);
 });
 
