@@ -16,27 +16,28 @@ import { tlsBeside } from "./config/tls-option.js";
 import { parseUrl } from "./config/url.js";
 
 /**
- * Returns the provider for a `sqlite:`, `postgres:`, `mysql:` or `mariadb:` URL. Options may be in its query or beside it in the entry.
- * Throws `LockConfigError`.
+ * Creates the provider for a `sqlite:`, `postgres:`, `mysql:` or `mariadb:` URL. `createLocks` calls this for you.
+ * Options can be in the URL's query string or in the other fields of the entry. Throws `LockConfigError` if they are
+ * invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): SqlProvider {
-  const { url: given, tls, password: secret, passwordFile, ...beside } = entry;
-  const { url, password } = takePassword(given, { password: secret, passwordFile } as Password);
-  const named = parseUrl(url);
-  const fields = "filename" in named ? ["strategy", "table", "driver", "schema"] : optionFields;
-  checkFields("url", named.query, fields);
-  checkFields("entry", beside, "filename" in named ? fields : [...fields, "tls", ...passwordFields]);
-  if ("filename" in named && tls !== undefined) {
-    throw new LockConfigError("tls", typeof tls, "nothing: a file has no TLS");
+  const { url: rawUrl, tls, password: secret, passwordFile, ...entryOptions } = entry;
+  const { url, password } = takePassword(rawUrl, { password: secret, passwordFile } as Password);
+  const parsed = parseUrl(url);
+  const fields = "filename" in parsed ? ["strategy", "table", "driver", "schema"] : optionFields;
+  checkFields("url", parsed.query, fields);
+  checkFields("entry", entryOptions, "filename" in parsed ? fields : [...fields, "tls", ...passwordFields]);
+  if ("filename" in parsed && tls !== undefined) {
+    throw new LockConfigError("tls", typeof tls, "no value, because an SQLite file does not use TLS");
   }
-  if ("filename" in named && password !== undefined) {
-    throw new LockConfigError("password", "…", "nothing: a file has no password");
+  if ("filename" in parsed && password !== undefined) {
+    throw new LockConfigError("password", "…", "no value, because an SQLite file has no password");
   }
-  // The values are checked where they are used.
-  const { driver, ...options } = mergeOptions(named.query, beside) as SqlOptions & { readonly driver?: never };
+  // The option values are validated later, by the code that uses them.
+  const { driver, ...options } = mergeOptions(parsed.query, entryOptions) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
-  if ("filename" in named) return sqliteProvider("url", { filename: named.filename, driver }, { ...options, emit });
-  return openServer(urlSource({ url: named.url, tls: tlsBeside(named.url, tls), password }), {
+  if ("filename" in parsed) return sqliteProvider("url", { filename: parsed.filename, driver }, { ...options, emit });
+  return openServer(urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, tls), password }), {
     ...options,
     emit,
   });

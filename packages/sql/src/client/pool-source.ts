@@ -2,31 +2,34 @@ import { LockConfigError } from "@dlock/core";
 import { connectingSettings, type MysqlPool } from "../families/mysql/driver/mysql2.js";
 import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
-import { lentSource, load, outageOf, type ServerSource } from "./server-source.js";
+import { applicationSource, loadServerDriver, withRetryableFailure, type ServerSource } from "./server-source.js";
 
-/** A pool of `pg`, with only what is used here. */
+/** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
   readonly options: object;
   readonly totalCount: number;
   connect(): Promise<unknown>;
 }
 
-/** A pool of `mysql2` or `mysql2/promise`, with only what is used here. */
+/** The members of a `mysql2` or `mysql2/promise` pool that dlock uses. */
 export interface Mysql2Pool {
-  getConnection(...given: never[]): unknown;
+  getConnection(...args: never[]): unknown;
 }
 
 /**
- * Returns the server that a pool of the application connects to. Only its settings are used: all its connections may be taken by the
- * application's queries. `undefined`: it is no pool.
+ * Describes the server behind the application's pool, or returns `undefined` if the value is not a pool. dlock only
+ * copies the pool's settings, because the application's queries may be using all of its connections.
  */
-export function poolSource(where: unknown): ServerSource | undefined {
-  if (typeof where !== "object" || where === null) return undefined;
-  if ("totalCount" in where && "options" in where) return pgSource(where as unknown as PgPoolParts);
-  return "getConnection" in where ? mysqlSource(where as unknown as MysqlPool) : undefined;
+export function poolSource(value: unknown): ServerSource | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  if ("totalCount" in value && "options" in value) return pgSource(value as unknown as PgPoolParts);
+  return "getConnection" in value ? mysqlSource(value as unknown as MysqlPool) : undefined;
 }
 
-/** Returns true for a client of `pg.native`, or its prototype: it hides the connection, and so all that the server says beside answers. */
+/**
+ * Detects a `pg.native` client or its prototype. It hides its connection, so dlock would miss every server message that
+ * is not a query result.
+ */
 export function isNative(client: object): boolean {
   return "isConnected" in client && !("getStartupConf" in client);
 }
@@ -34,16 +37,23 @@ export function isNative(client: object): boolean {
 function pgSource(pool: PgPoolParts): ServerSource {
   const { Client, options } = pool;
   if (isNative(Client.prototype)) {
-    throw new LockConfigError("pool", "a pool of pg.native", "one of JavaScript clients, new pg.Pool()");
+    throw new LockConfigError(
+      "pool",
+      "a pool of pg.native",
+      "a pool of JavaScript clients, created with new pg.Pool()",
+    );
   }
   const { onConnect, max } = options;
   const size = typeof max === "number" ? max : 10;
   return {
-    ...lentSource(families.postgres, options),
+    ...applicationSource(families.postgres, options),
     pool: { id: pool, size, isFull: () => pool.waitingCount > 0 && pool.totalCount >= size },
     driver: { Client },
-    // The pool hides the password from enumeration.
-    settings: async () => ({ ...options, ...("password" in options ? { password: outageOf(options.password) } : {}) }),
+    // The pool makes the password non-enumerable, so the spread alone would drop it.
+    settings: async () => ({
+      ...options,
+      ...("password" in options ? { password: withRetryableFailure(options.password) } : {}),
+    }),
     prepare: typeof onConnect === "function" ? (client) => onConnect(client) as unknown : undefined,
   };
 }
@@ -52,9 +62,9 @@ function mysqlSource(pool: MysqlPool): ServerSource {
   const { connectionConfig } = (pool.pool ?? pool).config ?? {};
   if (connectionConfig === undefined) throw new LockConfigError("pool", "a cluster", "a pool of one server");
   return {
-    ...lentSource(families.mysql, connectionConfig),
-    driver: load(families.mysql.driver.name),
-    // Read for each connection: applications change the password there.
+    ...applicationSource(families.mysql, connectionConfig),
+    driver: loadServerDriver(families.mysql.driver.name),
+    // Read the settings for each connection, because applications rotate the password in that object.
     settings: async () => connectingSettings(connectionConfig),
   };
 }

@@ -4,70 +4,80 @@ import type { SessionId, SessionStatements } from "../families/contract/session.
 import { hasCode } from "../families/transport/error-code.js";
 import type { Connection } from "./connection.js";
 
-/** ms that ending one session may take, and connecting for it. */
-const timeout = 3_000;
-/** ms that the connection stays for the next session: a thousand waiters are given up one by one. */
-const linger = 500;
+/** The time allowed for terminating one session, and for opening the connection that does it. */
+const timeoutMs = 3_000;
+/** The connection stays open this long for the next session, because many waiters are often cancelled in a row. */
+const lingerMs = 500;
 
-/** Ends sessions of a server from the side, one after the other, all on one connection that is there while it is needed. */
+/** Terminates sessions one at a time from a separate connection, which stays open only while it is needed. */
 export class SessionTerminator {
   readonly #statements: SessionStatements;
   readonly #open: (deadline: number) => Promise<Connection>;
-  readonly #closing = new DeadlineTimer(() => void this.#connection?.close(), { background: true });
+  readonly #closeTimer = new DeadlineTimer(
+    () => {
+      void this.#connection?.close();
+    },
+    { background: true },
+  );
   #connection: Connection | undefined;
-  #last: Promise<unknown> = Promise.resolve();
-  /** The last attempt to connect that failed. `at`: monotonic ms. */
-  #failure: { readonly at: number; readonly error: unknown } | undefined;
+  #queueTail: Promise<unknown> = Promise.resolve();
+  #lastConnectFailure: { readonly at: number; readonly error: unknown } | undefined;
 
   constructor(statements: SessionStatements, open: (deadline: number) => Promise<Connection>) {
     this.#statements = statements;
     this.#open = open;
   }
 
-  /** Resolves when the server says that there is no such session any more: whatever it held is free. */
+  /** Resolves when the server confirms that the session no longer exists, so all of its locks are free. */
   end(id: SessionId): Promise<void> {
-    const since = monotonicNow();
-    const ended = this.#last.then(async () => {
-      this.#closing.clear();
-      const connection = this.#connection?.lost.aborted === false ? this.#connection : await this.#connect(since);
-      while ((await this.#terminate(connection, id, since)) > 0) await delay(5, { background: true });
+    const requestedAt = monotonicNow();
+    const ended = this.#queueTail.then(async () => {
+      this.#closeTimer.clear();
+      const connection = this.#connection?.lost.aborted === false ? this.#connection : await this.#connect(requestedAt);
+      while ((await this.#terminate(connection, id, requestedAt)) > 0) await delay(5, { background: true });
     });
-    this.#last = ended.catch(() => {}).then(() => this.#closing.set(monotonicNow() + linger));
+    this.#queueTail = ended.catch(() => {}).then(() => this.#closeTimer.set(monotonicNow() + lingerMs));
     return ended;
   }
 
-  /** If the server cannot be reached, the calls of all who wait reject, and they ask again. */
-  async #connect(since: number): Promise<Connection> {
-    if (this.#failure !== undefined && this.#failure.at > since) throw this.#failure.error;
+  /** If connecting fails, every call that was already queued fails with the same error. Their callers retry. */
+  async #connect(requestedAt: number): Promise<Connection> {
+    if (this.#lastConnectFailure !== undefined && this.#lastConnectFailure.at > requestedAt) {
+      throw this.#lastConnectFailure.error;
+    }
     try {
-      return (this.#connection = await this.#open(monotonicNow() + timeout));
+      this.#connection = await this.#open(monotonicNow() + timeoutMs);
+      return this.#connection;
     } catch (error) {
-      this.#failure = { at: monotonicNow(), error };
+      this.#lastConnectFailure = { at: monotonicNow(), error };
       throw error;
     }
   }
 
-  /** Resolves with the number of sessions of that id that are left. */
-  async #terminate(connection: Connection, id: SessionId, since: number): Promise<number> {
-    const deadline = since + timeout;
-    const [look, kill] = this.#statements.end(id);
-    let left: number;
+  /**
+   * Kills the session if it has not ended on its own in time. Resolves with the number of matching sessions before the
+   * kill.
+   */
+  async #terminate(connection: Connection, id: SessionId, requestedAt: number): Promise<number> {
+    const deadline = requestedAt + timeoutMs;
+    const [countSql, killSql] = this.#statements.end(id);
+    let remaining: number;
     try {
-      left = Number((await connection.ask(look, deadline))[0]?.["left_over"]);
+      remaining = Number((await connection.queryRows(countSql, deadline))[0]?.["left_over"]);
     } catch (error) {
       if (hasCode(error, this.#statements.unlisted)) return 1;
       throw error;
     }
-    if (left > 0 && monotonicNow() >= since + this.#statements.endsWithin) {
-      // The address may lead to a pooler by now, which it did not when the session was opened.
-      if (await this.#statements.hasHiddenPooler?.((sql) => connection.ask(sql, deadline))) {
+    if (remaining > 0 && monotonicNow() >= requestedAt + this.#statements.endsWithin) {
+      // The address may lead to a pooler now, even though it did not when the session was opened.
+      if (await this.#statements.hasHiddenPooler?.((sql) => connection.queryRows(sql, deadline))) {
         const message = "a session that may hold a lock has not ended, and cannot be terminated through a pooler";
         throw new LockBackendError(message, { retryable: true });
       }
-      await connection.ask(kill, deadline).catch((error: unknown) => {
+      await connection.queryRows(killSql, deadline).catch((error: unknown) => {
         if (!hasCode(error, this.#statements.unknownSession)) throw error;
       });
     }
-    return left;
+    return remaining;
   }
 }

@@ -28,29 +28,41 @@ import { openVersion } from "./version/version-strategy.js";
 import { tlsBeside } from "../config/tls-option.js";
 import { parseUrl } from "../config/url.js";
 
-/** A database file for dlock to open, created when it is missing. A relative path starts at the working directory. */
+/** An SQLite file for dlock to open. It is created if it does not exist. */
 export interface SqliteFile {
-  /** The path; `:memory:` is refused, since nobody else would see locks in memory. */
+  /**
+   * The path, absolute or relative to the working directory. `:memory:` is rejected, because other processes could not
+   * see its locks.
+   */
   readonly filename: string;
-  /** What opens the file. Default: the first package that is installed and works, else `node:sqlite`, which Node has from 22.13 on. */
+  /**
+   * The SQLite driver. Default: the first installed driver package that works, or else `node:sqlite` (Node 22.13 and
+   * later).
+   */
   readonly driver?: Driver | undefined;
 }
 
-/** A server for dlock to connect to. */
+/** A database server for dlock to connect to. */
 export interface SqlServer extends Password {
-  /** `postgres:`, `postgresql:`, `mysql:` or `mariadb:`, with a database. Of dlock's options it may have only `schema`, as Prisma's URLs do. */
+  /**
+   * A `postgres:`, `postgresql:`, `mysql:` or `mariadb:` URL that includes the database. The only dlock option allowed
+   * in its query string is `schema`, as in Prisma's URLs.
+   */
   readonly url: string;
   /**
-   * Options of `node:tls` for a connection with TLS: `ca`, `cert`, `key`, `rejectUnauthorized`, `servername` … Not together with `ssl…` in
-   * the URL.
+   * Options for `node:tls`, such as `ca`, `cert`, `key`, `rejectUnauthorized` and `servername`. They cannot be combined
+   * with `ssl…` parameters in the URL.
    */
   readonly tls?: object | undefined;
 }
 
-/** A database for `sqlProvider`. A pool or a knex is only read: locks have connections of their own, and dlock closes only those. */
+/**
+ * The database for `sqlProvider`. From a pool or a knex instance, dlock only copies the settings. It opens its own
+ * connections and never closes yours.
+ */
 export type SqlSource = KnexLike | PgPool | Mysql2Pool | SqlServer | SqliteFile;
 
-/** A provider on a server, and what a transaction needs to take a lock that excludes its holders. */
+/** A server provider, with the internals that `lockInTransaction` needs to exclude that provider's holders. */
 export interface ServerProvider {
   readonly provider: SqlProvider;
   readonly settings: Settings;
@@ -59,16 +71,26 @@ export interface ServerProvider {
 }
 
 const strategies = { version: openVersion, "for-update": openForUpdate, advisory: openAdvisory };
-const opened = new WeakMap<object, ServerProvider>();
+const serverProviders = new WeakMap<object, ServerProvider>();
 
 /**
- * Returns a provider of locks in a database: that of a pool of `pg` or `mysql2` or of a knex, a server, or a file. Throws `LockConfigError`
- * for options that cannot work.
+ * Creates a provider that keeps locks in an SQL database. Pass a `pg` or `mysql2` pool, a knex instance, `{ url }` for
+ * a server or `{ filename }` for SQLite. Throws `LockConfigError` if the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { sqlProvider } from "@dlock/sql";
+ *
+ * const provider = sqlProvider({ url: "postgres://app@localhost/shop" }, { table: "shop_locks" });
+ * const shopLocks = await createLocks(provider);
+ * ```
  */
 export function sqlProvider(
   where: SqlSource,
   options?: SqlOptions & { readonly strategy?: "version" | undefined },
 ): VersionProvider;
+/** Creates a provider for any strategy. Only the `version` strategy supports `forceRelease`. */
 export function sqlProvider(where: SqlSource, options?: SqlOptions): SqlProvider;
 export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProvider {
   const pool = poolSource(where);
@@ -81,29 +103,31 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
   if (typeof where === "object" && where !== null && "url" in where) {
     checkFields("where", where, ["url", "tls", ...passwordFields]);
     const { url, password } = takePassword(checkText("url", where.url, undefined, Number.POSITIVE_INFINITY), where);
-    const named = parseUrl(url);
-    if ("filename" in named) throw new LockConfigError("url", where.url, "a server; { filename } names a file");
-    // Prisma's URLs have a schema. It means the same here as for `createLocks`.
-    const [other] = Object.keys(named.query).filter((name) => name !== "schema");
-    if (other !== undefined) {
-      const accepted = "options not in its query, but in the second argument: sqlProvider({ url }, { table })";
-      throw new LockConfigError("url", other, accepted);
+    const parsed = parseUrl(url);
+    if ("filename" in parsed) {
+      throw new LockConfigError("url", where.url, "the URL of a server. For an SQLite file, pass { filename }");
+    }
+    // Prisma's URLs contain `schema`, so allow it. It means the same as in a URL for `createLocks`.
+    const [unsupportedOption] = Object.keys(parsed.query).filter((name) => name !== "schema");
+    if (unsupportedOption !== undefined) {
+      const accepted = "a URL without dlock options. Pass them in the second argument: sqlProvider({ url }, { table })";
+      throw new LockConfigError("url", unsupportedOption, accepted);
     }
     checkFields("options", options, [...optionFields, "emit"]);
-    const source = urlSource({ url: named.url, tls: tlsBeside(named.url, where.tls), password });
-    return openServer(source, mergeOptions(named.query, options));
+    const source = urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, where.tls), password });
+    return openServer(source, mergeOptions(parsed.query, options));
   }
   checkFile(where);
   return sqliteProvider("filename", where, options);
 }
 
-/** Returns the provider for a file. `field` is the option that named it, for errors. */
+/** Creates the provider for an SQLite file. `field` is the option that errors blame for a bad path. */
 export function sqliteProvider(field: string, file: SqliteFile, options: SqlOptions): SqlProvider {
   sqliteSettingsOf(options);
   return openFile(sourceOfFile(field, file), options);
 }
 
-/** Returns the provider for a server. */
+/** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const settings = settingsOf(options);
   const location = new TableLocation(source, settings);
@@ -111,32 +135,35 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const provider = Object.assign(strategies[settings.strategy](parts), { diagnose });
-  opened.set(provider, { provider, settings, source, location });
+  serverProviders.set(provider, { provider, settings, source, location });
   return provider;
 }
 
-/** Returns the parts of a provider that a user has handed in. Throws `LockConfigError` for anything else. */
-export function partsOf(locks: unknown): ServerProvider {
-  const parts = opened.get(Object(locks) as object);
+/**
+ * Looks up the internals of a provider that the user passed in. Throws `LockConfigError` if it is not a server
+ * provider.
+ */
+export function serverProviderOf(locks: unknown): ServerProvider {
+  const parts = serverProviders.get(Object(locks) as object);
   if (parts !== undefined) return parts;
   const accepted =
-    "the provider that sqlProvider() returned for a server; for an SQLite file, the option table instead";
+    'the provider that sqlProvider() returned for a server. For an SQLite file, pass the "table" option instead';
   throw new LockConfigError("locks", locks, accepted);
 }
 
-/** Throws `LockConfigError` that says what to write, unless `where` names a file. */
+/** Checks that `where` describes a file. For common mistakes, the `LockConfigError` shows the correct call. */
 function checkFile(where: unknown): asserts where is SqliteFile {
-  const named = Object(where) as object;
-  if ("knex" in named) throw new LockConfigError("where", "{ knex }", "the knex itself: sqlProvider(knex, options)");
-  if ("pool" in named) throw new LockConfigError("where", "{ pool }", "the pool itself: sqlProvider(pool, options)");
+  const fields = Object(where) as object;
+  if ("knex" in fields) throw new LockConfigError("where", "{ knex }", "the knex itself: sqlProvider(knex, options)");
+  if ("pool" in fields) throw new LockConfigError("where", "{ pool }", "the pool itself: sqlProvider(pool, options)");
   if (typeof where === "string") {
     throw new LockConfigError("where", where, "the URL in an object, sqlProvider({ url }), or createLocks(url)");
   }
-  if (typeof where === "object" && Object.getPrototypeOf(named) === Object.prototype) {
+  if (typeof where === "object" && Object.getPrototypeOf(fields) === Object.prototype) {
     return checkFields("where", where, ["filename", "driver"]);
   }
   const accepted = "a pool of pg or mysql2, a knex, { url } or { filename }";
-  throw new LockConfigError("where", where, "query" in named ? `${accepted}: not a single connection` : accepted);
+  throw new LockConfigError("where", where, "query" in fields ? `${accepted}: not a single connection` : accepted);
 }
 
 function isKnex(where: unknown): where is KnexLike {
@@ -144,13 +171,13 @@ function isKnex(where: unknown): where is KnexLike {
 }
 
 function sourceOfFile(field: string, { filename, driver }: SqliteFile): FileSource {
-  // A driver may end the process over it.
+  // A NUL character in the path can make a driver crash the process.
   if (typeof filename === "string" && filename.includes("\0")) {
     throw new LockConfigError(field, filename, "a path without NUL");
   }
   if (checkText(field, filename, undefined, Number.POSITIVE_INFINITY) === ":memory:") {
-    throw new LockConfigError(field, filename, "a file: nobody else would see locks in memory");
+    throw new LockConfigError(field, filename, "a file: other processes cannot see an in-memory database");
   }
-  const wanted: Driver | undefined = driver === undefined ? undefined : checkOneOf("driver", driver, drivers);
-  return fileSource(field, resolve(filename), loadDriver(wanted));
+  const checkedDriver: Driver | undefined = driver === undefined ? undefined : checkOneOf("driver", driver, drivers);
+  return fileSource(field, resolve(filename), loadDriver(checkedDriver));
 }

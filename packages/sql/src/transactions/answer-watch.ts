@@ -1,41 +1,46 @@
 import type { Lock } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort } from "@dlock/core/adapter";
 
-/** ms that an answer of the database is waited for once the hold is lost. */
-const longestSilence = 2_000;
+/** How long to keep waiting for the database's reply after the lock is lost. */
+const replyGraceMs = 2_000;
 
-/** Ends the wait for a database that does not answer, a little after the hold was lost: until then, nobody else can have the lock. */
-export class AnswerWatch {
+/**
+ * Stops waiting for an unresponsive database shortly after the lock is lost. Until then waiting is safe, because no
+ * other client can hold the lock.
+ */
+export class ReplyTimeout {
   readonly #lock: Lock;
-  readonly #silence: Promise<never>;
+  readonly #timeout: Promise<never>;
   #reject: (reason: unknown) => void = () => {};
-  #stop: () => void = () => {};
+  #cancel: () => void = () => {};
 
   constructor(lock: Lock) {
     this.#lock = lock;
-    this.#silence = new Promise((_, reject) => (this.#reject = reject));
-    // Nobody may be waiting when it rejects.
-    this.#silence.catch(() => {});
+    this.#timeout = new Promise((_, reject) => {
+      this.#reject = reject;
+    });
+    // Prevent an unhandled rejection if no caller is waiting at that moment.
+    this.#timeout.catch(() => {});
   }
 
-  /** The database owes an answer from now on. `reason` returns the error for the case that there is none. */
-  isDue(reason: () => unknown): void {
-    this.#stop();
+  /** Starts waiting for a reply. `reason` creates the error for the case that it never arrives. */
+  start(reason: () => unknown): void {
+    this.#cancel();
     const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
-    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + longestSilence));
-    this.#stop = () => {
+    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + replyGraceMs));
+    this.#cancel = () => {
       stopListening();
       timer.clear();
     };
   }
 
-  /** The database owes no answer any more. */
-  came(): void {
-    this.#stop();
+  /** Stops the timeout, because no reply is outstanding. */
+  stop(): void {
+    this.#cancel();
   }
 
-  /** Settles as the promise does, or rejects with the reason for a silence that was too long. */
-  orSilence<Result>(promise: Promise<Result>): Promise<Result> {
-    return Promise.race([promise, this.#silence]);
+  /** Settles like the promise, unless the wait for a reply times out first. */
+  race<Result>(promise: Promise<Result>): Promise<Result> {
+    return Promise.race([promise, this.#timeout]);
   }
 }

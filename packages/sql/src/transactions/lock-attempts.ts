@@ -9,72 +9,78 @@ import {
   withDeadline,
 } from "@dlock/core/adapter";
 
-/** The lock that a transaction wants, and how long it waits. */
+/** The lock that a transaction requests, and how long it waits for it. */
 export interface TransactionWait {
   readonly key: string;
   readonly table: string;
   readonly schema: string | undefined;
-  /** ms; 0: one try. */
+  /** In milliseconds. 0 means a single attempt. */
   readonly waitTimeout: number;
-  /** Monotonic ms at which the wait is over; infinite also for a single try, which may take as long as it takes. */
-  readonly end: number;
+  /** When the wait times out. It is infinite for a single attempt, which only the attempt timeout limits. */
+  readonly deadline: number;
   readonly signal: Signal | undefined;
 }
 
-/** ms that one try may take, and for which a failing database is tried again, as in core. */
-const attemptTimeout = defaultBackendTimeout;
-/** ms without an answer, after which nobody can say that the lock was held. */
-const longestSilence = 1_000;
-/** ms for which the answer to a statement is waited for that was sent in time: the transaction may have the lock. */
-const lateAnswer = 1_000;
-/** ms between two tries, at most. */
-const longestPause = 100;
+/** Limits one attempt, and also how long a failing database is retried, as in core. */
+const attemptTimeoutMs = defaultBackendTimeout;
+/**
+ * If the database was failing for this long when the wait ended, report that error: `LockTimeoutError` would wrongly
+ * claim that the lock was held.
+ */
+const outageThresholdMs = 1_000;
+/** Extra time for the reply to a statement that was sent before the deadline, because it may have acquired the lock. */
+const replyGraceMs = 1_000;
+const maxDelayMs = 100;
 
 /**
- * Calls `attempt` until it resolves with true; it sends nothing after its deadline (monotonic ms). `turn` resolves when another try may succeed, and when its signal aborts. Rejects with
- * `LockTimeoutError` when the time is over, and with the reason of the signal.
+ * Calls `attempt` until it resolves with true. `attempt` must send nothing after its deadline. Between attempts it
+ * awaits `turn`, which must resolve when another attempt may succeed or when its signal aborts.
+ *
+ * Rejects with `LockTimeoutError` when the wait times out, and with the signal's reason when it aborts.
  */
-export async function tryUntilTaken(
-  { key, waitTimeout, end, signal }: TransactionWait,
+export async function retryUntilAcquired(
+  { key, waitTimeout, deadline: waitDeadline, signal }: TransactionWait,
   attempt: (deadline: number) => Promise<boolean>,
   turn: (signal: Signal) => Promise<void>,
 ): Promise<void> {
-  const isLate = () => monotonicNow() >= end;
-  const over = new AbortController();
-  const stop = signal && onAbort(signal, () => over.abort());
-  if (Number.isFinite(end)) {
-    void delay(end - monotonicNow(), { background: true, signal: over.signal }).then(() => over.abort());
+  const isLate = () => monotonicNow() >= waitDeadline;
+  const done = new AbortController();
+  const stop = signal && onAbort(signal, () => done.abort());
+  if (Number.isFinite(waitDeadline)) {
+    void delay(waitDeadline - monotonicNow(), { background: true, signal: done.signal }).then(() => done.abort());
   }
   try {
-    for (let failing: number | undefined; ;) {
+    for (let failingSince: number | undefined; ;) {
       if (signal?.aborted) throw signal.reason;
       let since = monotonicNow();
-      const deadline = Math.min(end, since + attemptTimeout);
+      const deadline = Math.min(waitDeadline, since + attemptTimeoutMs);
       try {
-        const answer = () => abortable(attempt(deadline), signal);
-        if (await withDeadline(answer, deadline + lateAnswer, () => unanswered(key), { background: false })) return;
+        const runAttempt = () => abortable(attempt(deadline), signal);
+        const timeoutError = () => noReplyError(key);
+        if (await withDeadline(runAttempt, deadline + replyGraceMs, timeoutError, { background: false })) return;
         if (signal?.aborted) throw signal.reason;
         if (waitTimeout === 0 || isLate()) throw new LockTimeoutError(key, waitTimeout);
-        failing = undefined;
+        failingSince = undefined;
         since = monotonicNow();
-        await turn(over.signal);
+        await turn(done.signal);
       } catch (error) {
         if (!isRetryable(error) || waitTimeout === 0) throw error;
         if (isLate()) {
-          throw end - (failing ?? since) < longestSilence ? new LockTimeoutError(key, waitTimeout, error) : error;
+          const isBriefFailure = waitDeadline - (failingSince ?? since) < outageThresholdMs;
+          throw isBriefFailure ? new LockTimeoutError(key, waitTimeout, error) : error;
         }
-        failing ??= since;
-        if (monotonicNow() - failing >= attemptTimeout) throw error;
-        await delay(backoff(3), { background: false, signal: over.signal });
+        failingSince ??= since;
+        if (monotonicNow() - failingSince >= attemptTimeoutMs) throw error;
+        await delay(backoff(3), { background: false, signal: done.signal });
       }
     }
   } finally {
     stop?.();
-    over.abort();
+    done.abort();
   }
 }
 
-/** Settles as the promise does, or resolves with `undefined` when the signal aborts. */
+/** Settles like the promise, or resolves with `undefined` if the signal aborts first. */
 export function abortable<Value>(promise: Promise<Value>, signal: Signal | undefined): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     const stop = signal && onAbort(signal, () => resolve(undefined));
@@ -82,18 +88,25 @@ export function abortable<Value>(promise: Promise<Value>, signal: Signal | undef
   });
 }
 
-/** True if nothing may be sent in the transaction any more: its connection may have another one by now. `deadline`: monotonic ms. */
-export function isOver({ signal }: TransactionWait, deadline: number): boolean {
+/**
+ * Whether the call was aborted or timed out. Nothing may be sent after that, because the connection may already be in
+ * another transaction.
+ */
+export function mustStop({ signal }: TransactionWait, deadline: number): boolean {
   return signal?.aborted === true || monotonicNow() >= deadline;
 }
 
-/** Returns the error for a database that did not answer in time. */
-export function unanswered(key: string): LockBackendError {
-  return new LockBackendError(`no answer about "${key}"`, { key, retryable: true });
+/** Creates the error for a database that did not reply in time. */
+export function noReplyError(key: string): LockBackendError {
+  return new LockBackendError(`the database did not reply to the request for "${key}"`, { key, retryable: true });
 }
 
-/** Returns a `turn` for `tryUntilTaken` that is a pause, ever longer. */
-export function pauses(): (signal: Signal) => Promise<void> {
+/** Returns a `turn` function for `retryUntilAcquired` that waits with exponential backoff. */
+export function createBackoff(): (signal: Signal) => Promise<void> {
   let turns = 0;
-  return (signal) => delay(backoff(turns++, longestPause), { background: false, signal });
+  return (signal) => {
+    const delayMs = backoff(turns, maxDelayMs);
+    turns += 1;
+    return delay(delayMs, { background: false, signal });
+  };
 }

@@ -1,8 +1,8 @@
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-/** ms for which connections are kept after their last use. */
-const idle = 1_000;
+/** How long a resource keeps its connections after its last use. */
+const idleMs = 1_000;
 
 interface Closable {
   close(): Promise<void>;
@@ -14,45 +14,45 @@ interface Shared {
   timer: ReturnType<typeof setTimeout> | undefined;
 }
 
-/** By what all transactions on the same database have in common, then by name. */
+/** The open resources, by `TransactionRunner.databaseId` and then by name. */
 const resources = new WeakMap<object, Map<string, Shared>>();
 
-/** One use of a shared resource. */
+/** One reference to a shared resource. */
 export interface SharedResource<Value> {
   readonly value: Value;
-  /** To be called once. */
+  /** Must be called exactly once. */
   readonly release: () => void;
 }
 
-/** Returns a name that is the same for all transactions that use the same tables for the same `purpose`. */
+/** Returns a name that is equal for all transactions that use the same tables for the same `purpose`. */
 export function resourceName(purpose: string, { table, schema }: Pick<TransactionWait, "table" | "schema">): string {
   return JSON.stringify([purpose, schema ?? null, table]);
 }
 
 /**
- * Shares one resource, with connections of its own, among all transactions on a database that ask for the same name. It is closed soon after
- * the last use.
+ * Shares one reference-counted resource, which has its own connections, among all transactions on a database that use
+ * the same name. The resource is closed shortly after its last use.
  */
 export function shareResource<Value extends Closable>(
   trx: TransactionRunner,
   name: string,
   open: () => Value,
 ): SharedResource<Value> {
-  const all = resources.get(trx.home) ?? new Map<string, Shared>();
-  resources.set(trx.home, all);
-  const shared = all.get(name) ?? { value: open(), users: 0, timer: undefined };
-  all.set(name, shared);
+  const byName = resources.get(trx.databaseId) ?? new Map<string, Shared>();
+  resources.set(trx.databaseId, byName);
+  const shared = byName.get(name) ?? { value: open(), users: 0, timer: undefined };
+  byName.set(name, shared);
   shared.users += 1;
   clearTimeout(shared.timer);
   const release = () => {
     shared.users -= 1;
     if (shared.users > 0) return;
     shared.timer = setTimeout(() => {
-      all.delete(name);
+      byName.delete(name);
       void shared.value.close();
-    }, idle);
+    }, idleMs);
     shared.timer.unref?.();
   };
-  // The name says which `open` made it.
+  // The cast is safe, because a given name is always used with the same kind of `open` function.
   return { value: shared.value as Value, release };
 }

@@ -1,15 +1,16 @@
 import { shareLeases } from "./companion-leases.js";
 import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
-import { pauses, type TransactionWait, tryUntilTaken } from "./lock-attempts.js";
-import { takeOwnLock } from "./own-lock.js";
-import { notify, OwnPin } from "./own-pin.js";
+import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
+import { tryLockDirectly } from "./own-lock.js";
+import { notify, TransactionPin } from "./own-pin.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
- * The strategy `version` in a transaction: it locks the row of the free lease, and so keeps everybody out until it ends. Where it cannot, or would not
- * see what the holder before it committed, a connection beside it takes the lease.
+ * Implements the `version` strategy in a transaction. The transaction locks the row of the free lease, which excludes
+ * all other claims until it ends. If it cannot do that, or would then not see the previous holder's commits, a
+ * companion connection acquires the lease and the transaction pins it.
  */
 export async function lockLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { family } = trx;
@@ -19,7 +20,7 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
     const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
     return own.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
   };
-  if (own !== undefined && (await takeOwnLock(trx, wait, find))) await notify(trx, wait);
+  if (own !== undefined && (await tryLockDirectly(trx, wait, find))) await notify(trx, wait);
   else await pinLease(trx, wait);
 }
 
@@ -27,25 +28,26 @@ async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<
   const { key, table } = wait;
   const { soleWriter } = trx.family;
   const { value: leases, release } = shareLeases(trx, wait);
-  const ownPin = new OwnPin(trx, wait, leases);
-  // With an earlier lock the transaction became the only one that writes: no lease can be taken now, not even by this process on another connection.
-  if (soleWriter !== undefined && ownPin.hasAny) {
+  const pin = new TransactionPin(trx, wait, leases);
+  // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
+  // not even the companion, so it is enough to check that the key is free.
+  if (soleWriter !== undefined && pin.hasAny) {
     const isFree = async (deadline: number) => {
-      if (await ownPin.holds(deadline)) return true;
+      if (await pin.isHeld(deadline)) return true;
       const schema = await leases.locate(deadline);
       await soleWriter.become(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
       return (await trx.count(soleWriter.findHolder(table), [key])) === 0;
     };
-    await tryUntilTaken(wait, isFree, pauses()).finally(release);
+    await retryUntilAcquired(wait, isFree, createBackoff()).finally(release);
     return;
   }
-  const pinning = new LeasePinning(trx, wait, leases, ownPin);
+  const pinning = new LeasePinning(trx, wait, leases, pin);
   const heartbeat = new Heartbeat(trx);
   try {
-    await tryUntilTaken(
+    await retryUntilAcquired(
       wait,
       (deadline) => pinning.tryAcquire(deadline),
-      (signal) => heartbeat.during((over) => pinning.waitTurn(over), signal),
+      (signal) => heartbeat.during((stopSignal) => pinning.waitTurn(stopSignal), signal),
     );
   } finally {
     void pinning.leave().then(release);

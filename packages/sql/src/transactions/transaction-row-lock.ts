@@ -9,77 +9,84 @@ import { putSchema } from "../families/tables/schema-prefix.js";
 import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
-import { isOver, pauses, type TransactionWait, tryUntilTaken, unanswered } from "./lock-attempts.js";
-import { lockOnOwn } from "./own-lock.js";
+import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired, noReplyError } from "./lock-attempts.js";
+import { lockDirectly } from "./own-lock.js";
 import { RowWait } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
-const maxNamingMs = 1_000;
+const recordHolderTimeoutMs = 1_000;
 
-/** The rows that each transaction has locked, by the name of the store and the key. */
+/** The rows that each transaction has locked, as the resource name followed by the key. */
 const lockedRows = new WeakMap<object, Set<string>>();
 
-/** The strategy `for-update` in a transaction: the row that its holders lock, locked in the same way. */
+/** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
 export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { source, family } = trx;
   const { own } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
-  if (own === undefined) return lockAtOnce(trx, wait, sql, share());
-  await lockOnOwn(trx, wait, async (deadline) => {
+  if (own === undefined) return lockByPolling(trx, wait, sql, share());
+  await lockDirectly(trx, wait, async (deadline) => {
     const schema = await findSchema(trx, wait, sql.name, share, deadline);
     return own.row(trx.tableIn(schema, sql.name), String(family.stored(wait.key)), sql.gateOf?.(wait.key) ?? "");
   });
 }
 
-/** Takes the lock where a transaction must not wait for a row: MySQL and MariaDB may be set to roll it back when the wait is over. */
-async function lockAtOnce(
+/**
+ * Polls with NOWAIT instead of blocking, because MySQL and MariaDB can be configured to roll back the whole transaction
+ * on a lock wait timeout.
+ */
+async function lockByPolling(
   trx: TransactionRunner,
   wait: TransactionWait,
   sql: LockRowStatements,
   { value: rows, release }: SharedResource<CompanionRows>,
 ): Promise<void> {
   const name = resourceName("for-update", wait) + wait.key;
-  const mine = lockedRows.get(trx.outermost) ?? new Set();
-  lockedRows.set(trx.outermost, mine);
+  const lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
+  lockedRows.set(trx.outermost, lockedByTransaction);
   const { sql: take = "", locked = [] } = sql.takeInTransaction ?? {};
-  const isNew = !mine.has(name);
+  const isNew = !lockedByTransaction.has(name);
   const rowWait = new RowWait(trx, wait);
   const attempt = async (deadline: number) => {
-    // Each time, since old rows are deleted. To look for a missing row would lock the gap into which others insert it.
+    // Ensure the row on every attempt, because the sweep deletes old rows. Locking a missing row would take a gap lock
+    // and block other sessions from inserting it.
     const schema = await rows.locate(deadline, wait.key);
-    const ask = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
+    const toSql = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
     const key = [trx.family.stored(wait.key)];
-    // A row that the transaction has locked is not free for anybody else.
-    if (!mine.has(name) && !(await rows.isFree(wait.key, deadline))) {
-      if (!rowWait.isDue || !(await rowWait.run(ask(sql.wait.exclusive), key))) return false;
-      mine.add(name);
+    // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
+    if (!lockedByTransaction.has(name) && !(await rows.isFree(wait.key, deadline))) {
+      if (!rowWait.isDue || !(await rowWait.run(toSql(sql.wait.exclusive), key))) return false;
+      lockedByTransaction.add(name);
       return true;
     }
-    if (isOver(wait, deadline)) return false;
+    if (mustStop(wait, deadline)) return false;
     try {
-      const isTaken = (await trx.count(ask(take), key)) > 0;
-      if (isTaken) mine.add(name);
+      const isTaken = (await trx.count(toSql(take), key)) > 0;
+      if (isTaken) lockedByTransaction.add(name);
       return isTaken;
     } catch (error) {
-      // Somebody was faster.
+      // Another transaction locked the row first.
       if (!hasCode(error, locked)) throw error;
       await trx.checkOpen(wait.key);
       return false;
     }
   };
   try {
-    const [heartbeat, pause] = [new Heartbeat(trx), pauses()];
-    await tryUntilTaken(wait, attempt, (signal) => heartbeat.during(pause, signal));
-    if (isNew) await rows.nameHolder(wait.key);
+    const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
+    await retryUntilAcquired(wait, attempt, (signal) => heartbeat.during(backoff, signal));
+    if (isNew) await rows.recordHolder(wait.key);
   } finally {
     release();
   }
 }
 
-/** Inserts rows beside the transaction: for one that was inserted in it, everybody else would have to wait until it ends. */
+/**
+ * Inserts lock rows on a companion connection. A row inserted inside the transaction would block all other sessions
+ * until it ends.
+ */
 class CompanionRows {
   readonly #location: TableLocation;
   readonly #tokens: TokenTable;
@@ -92,32 +99,35 @@ class CompanionRows {
     this.#sql = sql;
   }
 
-  /** Resolves with the schema of the rows when that of the key is there. `deadline`: monotonic ms. */
+  /** Makes sure that the key's row exists, and resolves with the table's schema. */
   async locate(deadline: number, key: string): Promise<string> {
     const inserting = () => this.#ensure(key);
-    await withDeadline(inserting, deadline, () => unanswered(key), { background: false });
+    await withDeadline(inserting, deadline, () => noReplyError(key), { background: false });
     return this.#location.schema;
   }
 
   /**
-   * Inserts a row unless it is there. One insert of a key at a time: on MySQL a second insert waits for whoever has locked the row of the
-   * first. The calls that share it have deadlines of their own.
+   * Inserts the row if it is missing. Concurrent calls for a key share one insert, because on MySQL a second insert
+   * would block on the transaction that locks the new row. Each caller applies its own deadline.
    */
   #ensure(key: string): Promise<void> {
-    const known = this.#ensuring.get(key);
-    if (known !== undefined) return known;
+    const inFlight = this.#ensuring.get(key);
+    if (inFlight !== undefined) return inFlight;
     const ensuring = this.#insert(key, defaultDeadline()).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return ensuring;
   }
 
-  /** Counts a token, because `inspect` shows the owner of the last one as the holder. Never rejects: the lock does not depend on it. */
-  async nameHolder(key: string): Promise<void> {
+  /**
+   * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
+   * not depend on it.
+   */
+  async recordHolder(key: string): Promise<void> {
     const holder = { key, claim: "", owner: "a transaction" };
-    await this.#tokens.nextToken(holder, monotonicNow() + maxNamingMs).catch(() => {});
+    await this.#tokens.nextToken(holder, monotonicNow() + recordHolderTimeoutMs).catch(() => {});
   }
 
-  /** Resolves with true if the row is there and nobody has locked it. */
+  /** Whether the row exists and is not locked. */
   async isFree(key: string, deadline: number): Promise<boolean> {
     const bindings = { key: storedKey(key) };
     return (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0;

@@ -3,28 +3,30 @@ import { LockBackendError, type LockStatus, type Signal } from "@dlock/core";
 import { helpUrl, monotonicNow, withAnySignal } from "@dlock/core/adapter";
 import type { TransactionPool } from "../client/server-source.js";
 
-/** ms for which all connections of a pool have to have waited. */
-const patience = 1_000;
+/** The pool counts as exhausted once all of its connections have been waiting for this long. */
+const exhaustedAfterMs = 1_000;
 
-/** A transaction that waits for a lock, with a connection of the application's pool. */
+/** A transaction that occupies a connection from the application's pool while it waits for a lock. */
 interface WaitingTransaction {
   readonly key: string;
-  /** Resolves with the holders of the lock; `undefined`: nobody can tell. */
+  /** Resolves with the lock's holders, or with `undefined` if they cannot be determined. */
   inspect(): Promise<LockStatus | undefined>;
-  /** Monotonic ms. */
   readonly since: number;
-  /** The token of the holder in this process that was seen last. */
+  /** The token of the holder in this process at the last check, if there was one. */
   holder?: bigint | undefined;
-  readonly gaveUp: AbortController;
+  readonly controller: AbortController;
 }
 
-/** The transactions of this process that wait, by their pools. */
+/** The waiting transactions of this process, by pool. */
 const waiting = new WeakMap<object, Set<WaitingTransaction>>();
-let isWarned = false;
+let hasWarned = false;
 
 /**
- * Calls `take` while its transaction counts as waiting. When all connections of the pool wait for locks, nobody else gets one: dlock warns of that, and
- * rejects the last one that waits for a holder in this very process, which may need a connection to come to its end.
+ * Calls `take`, and counts the transaction as waiting until it settles.
+ *
+ * If every connection in the pool is waiting for a lock, no other query can run, and dlock emits a warning. If the
+ * newest waiter is blocked by a holder in this same process, dlock also rejects that waiter, because the holder may
+ * need a connection to finish.
  */
 export async function whileWaiting(
   pool: TransactionPool,
@@ -32,38 +34,46 @@ export async function whileWaiting(
   signal: Signal | undefined,
   take: (signal: Signal) => Promise<void>,
 ): Promise<void> {
-  const all = waiting.get(pool.id) ?? new Set<WaitingTransaction>();
-  waiting.set(pool.id, all);
-  const mine: WaitingTransaction = { key, inspect, since: monotonicNow(), gaveUp: new AbortController() };
-  all.add(mine);
-  const timer = all.size < pool.size ? undefined : setInterval(() => void lookAt([...all], pool), patience);
+  const waiters = waiting.get(pool.id) ?? new Set<WaitingTransaction>();
+  waiting.set(pool.id, waiters);
+  const waiter: WaitingTransaction = { key, inspect, since: monotonicNow(), controller: new AbortController() };
+  waiters.add(waiter);
+  const check = () => {
+    void checkExhaustion([...waiters], pool);
+  };
+  const timer = waiters.size < pool.size ? undefined : setInterval(check, exhaustedAfterMs);
   timer?.unref();
   try {
-    await withAnySignal(signal === undefined ? [mine.gaveUp.signal] : [signal, mine.gaveUp.signal], take);
+    await withAnySignal(signal === undefined ? [waiter.controller.signal] : [signal, waiter.controller.signal], take);
   } finally {
     clearInterval(timer);
-    all.delete(mine);
+    waiters.delete(waiter);
   }
 }
 
-async function lookAt(all: readonly WaitingTransaction[], { size, isFull }: TransactionPool): Promise<void> {
-  const last = all.at(-1);
-  // Where others come and go, each has its turn.
-  if (last === undefined || all.length < size || !isFull() || monotonicNow() - last.since < patience) return;
-  const message = `all ${size} connections of a pool are in transactions that wait for locks, such as "${last.key}": nothing else gets one, not even a holder that needs one to come to its end. Take the lock before the connection, by lockedTransaction`;
-  if (!isWarned) {
+async function checkExhaustion(
+  waiters: readonly WaitingTransaction[],
+  { size, isFull }: TransactionPool,
+): Promise<void> {
+  const newest = waiters.at(-1);
+  // If the newest waiter arrived only recently, connections are still turning over and the pool is not stuck.
+  if (newest === undefined || waiters.length < size || !isFull() || monotonicNow() - newest.since < exhaustedAfterMs) {
+    return;
+  }
+  const message = `all ${size} connections of a pool are in transactions that wait for locks, such as "${newest.key}": no other query can get a connection, not even a lock holder that needs one to finish. Use lockedTransaction, which acquires the lock before it takes a connection`;
+  if (!hasWarned) {
     process.emitWarning(message, {
       type: "DlockWarning",
       code: "DLOCK_CONNECTIONS_TAKEN",
       detail: helpUrl("CONNECTIONS_TAKEN"),
     });
   }
-  isWarned = true;
-  const status = await last.inspect().catch(() => undefined);
-  // The label that holders have by default.
+  hasWarned = true;
+  const status = await newest.inspect().catch(() => undefined);
+  // Holders in this process are recognized by the default owner label.
   const holder = status?.holders.find(({ owner }) => owner === `${hostname()}:${process.pid}`)?.fencingToken;
-  const isSame = holder !== undefined && holder === last.holder;
-  last.holder = holder;
+  const isSame = holder !== undefined && holder === newest.holder;
+  newest.holder = holder;
   if (!isSame) return;
-  last.gaveUp.abort(new LockBackendError(message, { key: last.key, retryable: true, noEffect: true }));
+  newest.controller.abort(new LockBackendError(message, { key: newest.key, retryable: true, noEffect: true }));
 }

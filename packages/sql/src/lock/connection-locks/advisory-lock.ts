@@ -4,27 +4,27 @@ import type {
   AdvisoryModeStatements,
 } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
-import type { LockPrimitive, LockStep, TakenLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import type { ReaderTable } from "./reader-table.js";
 import type { TokenTable } from "./token-table.js";
 
-/** An advisory lock of a session, which the server knows by a number or a name. */
+/** A session-level advisory lock, which the server identifies by a number or a name. */
 export class AdvisoryLock implements LockPrimitive {
   readonly sharesSessions = true;
   readonly modes: Guarantees["modes"];
   readonly downgrade: LockPrimitive["downgrade"];
-  readonly held: string;
+  readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable | undefined;
   readonly #batches = new WeakMap<LockSession, AdvisoryBatch>();
 
-  /** `readers`: where the server has shared locks. */
+  /** `readers` is given only if the server supports shared advisory locks. */
   constructor(table: string, tokens: TokenTable, readers: ReaderTable | undefined) {
     this.#statements = tokens.family.advisoryLocks;
-    this.held = this.#statements.held;
+    this.heldQuery = this.#statements.held;
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -34,9 +34,9 @@ export class AdvisoryLock implements LockPrimitive {
       this.downgrade = async (step, token) => {
         await this.#addReader(step, token);
         try {
-          await this.#isTaken(step, downgrade);
+          await this.#runAcquire(step, downgrade);
         } catch (error) {
-          // Nobody knows which of the two locks the session has now.
+          // The session may now hold either lock, and ending it is the only way to a known state.
           step.session.destroy();
           throw error;
         }
@@ -48,31 +48,31 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#statements.idOf(this.#table, key);
   }
 
-  async take(step: LockStep): Promise<TakenLock | undefined> {
+  async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     const batch = this.#batchFor(step);
-    if (batch === undefined) return (await this.#isTaken(step, this.#inMode(step).take)) ? {} : undefined;
+    if (batch === undefined) return (await this.#runAcquire(step, this.#statementsFor(step).take)) ? {} : undefined;
     try {
-      const token = this.#tokens.countedIn(await batch.add(step, true), step.wanted.key);
+      const token = this.#tokens.tokenFromResult(await batch.add(step, true), step.target.key);
       return token === undefined ? undefined : { token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
-    return this.#takeThenCount(step);
+    return this.#acquireThenIssueToken(step);
   }
 
-  /** For while somebody keeps the table of leases: whether the lock is free can be told all the same. */
-  async #takeThenCount(step: LockStep): Promise<TakenLock | undefined> {
-    const { take, free } = this.#inMode(step);
-    // The session may have it from the attempt that failed, and would have it twice.
+  /** The fallback for when another session has locked the lease table. The advisory lock itself can still be tried. */
+  async #acquireThenIssueToken(step: LockStep): Promise<AcquiredLock | undefined> {
+    const { take, free } = this.#statementsFor(step);
+    // The failed attempt may have acquired the lock. Release it first, or the session would hold it twice.
     await this.#tokens.runOn(step, free);
-    if (!(await this.#isTaken(step, take))) return undefined;
-    // Not on this session, where the other locks that live by it would wait too.
-    return { token: await this.#countBeside(step) };
+    if (!(await this.#runAcquire(step, take))) return undefined;
+    // Use another connection, because waiting for the table here would block the session's other locks.
+    return { token: await this.#issueTokenSeparately(step) };
   }
 
   async wait(step: LockStep): Promise<boolean> {
     try {
-      return await this.#isTaken(step, this.#inMode(step).wait);
+      return await this.#runAcquire(step, this.#statementsFor(step).wait);
     } catch (error) {
       const { freeAll } = this.#statements;
       if (freeAll === undefined || !this.#tokens.isLockTimeout(error)) throw error;
@@ -82,40 +82,41 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   nextToken(step: LockStep): Promise<FencingToken> {
-    // Somebody may keep the table of leases: the other locks that live by this session would wait too.
-    const isAlone = step.wanted.mode === "exclusive" && !step.session.isShared;
-    return isAlone ? this.#tokens.nextTokenOn(step) : this.#countBeside(step);
+    // If the lease table is locked, a wait on a shared session would block that session's other locks too.
+    const isAlone = step.target.mode === "exclusive" && !step.session.isShared;
+    return isAlone ? this.#tokens.nextTokenOn(step) : this.#issueTokenSeparately(step);
   }
 
-  /** Counts the token on another connection, and proves that the session still has the lock. */
-  async #countBeside(step: LockStep): Promise<FencingToken> {
-    const { session, wanted, deadline } = step;
-    const token = await this.#tokens.nextToken(wanted, deadline);
-    if (wanted.mode === "shared") await this.#addReader(step, token);
+  /** Issues the token on another connection, then verifies that the session is alive and so still holds the lock. */
+  async #issueTokenSeparately(step: LockStep): Promise<FencingToken> {
+    const { session, target, deadline } = step;
+    const token = await this.#tokens.nextToken(target, deadline);
+    if (target.mode === "shared") await this.#addReader(step, token);
     await session.run("SELECT 1", [], deadline);
     return token;
   }
 
-  async free(step: LockStep): Promise<void> {
+  async release(step: LockStep): Promise<void> {
     const batch = this.#batchFor(step);
-    if (batch === undefined) await this.#tokens.runOn(step, this.#inMode(step).free);
+    if (batch === undefined) await this.#tokens.runOn(step, this.#statementsFor(step).free);
     else await batch.add(step, false);
-    if (step.wanted.mode === "shared") await this.readerTable?.remove(step.wanted);
-    void this.#tokens.leases.released();
+    if (step.target.mode === "shared") await this.readerTable?.remove(step.target);
+    void this.#tokens.leases.recordRelease();
   }
 
-  async readers(key: string, deadline: number): Promise<readonly HolderStatus[]> {
+  async listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]> {
     const sql = this.#statements.readers?.(this.#table);
-    return (sql && (await this.readerTable?.show(sql, key, this.idOf(key), deadline))) || [];
+    if (!sql) return [];
+    return (await this.readerTable?.list(sql, key, this.idOf(key), deadline)) ?? [];
   }
 
-  async #addReader({ session, wanted, deadline }: LockStep, token: FencingToken): Promise<void> {
+  async #addReader({ session, target, deadline }: LockStep, token: FencingToken): Promise<void> {
     const { id } = await session.opened(deadline);
-    await this.readerTable?.add(wanted, token, deadline, id.backend);
+    await this.readerTable?.add(target, token, deadline, id.backend);
   }
 
-  /** Returns the batch of the session, if the lock can be taken and freed together with others. */
-  #batchFor({ session, wanted: { mode } }: LockStep): AdvisoryBatch | undefined {
+  /** Returns the session's batch, or `undefined` if this lock cannot be batched. */
+  #batchFor({ session, target: { mode } }: LockStep): AdvisoryBatch | undefined {
     const { together } = this.#statements;
     if (together === undefined || mode === "shared") return undefined;
     let batch = this.#batches.get(session);
@@ -126,12 +127,12 @@ export class AdvisoryLock implements LockPrimitive {
     return batch;
   }
 
-  #inMode({ wanted: { mode } }: LockStep): AdvisoryModeStatements {
+  #statementsFor({ target: { mode } }: LockStep): AdvisoryModeStatements {
     const { exclusive, shared = exclusive } = this.#statements;
     return mode === "exclusive" ? exclusive : shared;
   }
 
-  async #isTaken(step: LockStep, sql: string): Promise<boolean> {
+  async #runAcquire(step: LockStep, sql: string): Promise<boolean> {
     const [row] = (await this.#tokens.runOn(step, sql)).rows;
     return row?.["taken"] === "t" || Number(row?.["taken"]) === 1;
   }

@@ -3,45 +3,46 @@ import { monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { ReaderStatements } from "../../families/contract/statements/readers.js";
 import { tokenIn } from "../../families/tables/corrupt-row.js";
 import { storedKey } from "../../families/tables/stored-key.js";
-import type { WantedLock } from "./lock-primitive.js";
+import type { LockTarget } from "./lock-primitive.js";
 import { bindingsOf, type TokenTable } from "./token-table.js";
 
-/** Readers that leave between two sweeps, each of which searches the whole table. */
+/** The number of reader releases between sweeps. A sweep scans the whole table. */
 const sweepEvery = 512;
 
 /**
- * The table that shows people who reads: nothing depends on it. Rows of readers that died stay for a day or more; whoever shows
- * them has to know which of them live.
+ * The table from which `inspect` lists shared holders. Locking does not depend on it. The rows of crashed readers stay
+ * for a day or more, so a query that lists readers must filter out the dead ones.
  */
 export class ReaderTable {
   readonly statements: ReaderStatements;
   readonly #tokens: TokenTable;
-  #left = 0;
+  #removedCount = 0;
 
   constructor(tokens: TokenTable, statements: ReaderStatements) {
     this.#tokens = tokens;
     this.statements = statements;
   }
 
-  /** Adds a reader with its token. `backend`: PostgreSQL's number of the session. */
-  async add(wanted: WantedLock, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
-    const bindings = { ...bindingsOf(wanted), token: String(token), backend };
+  /** Records a reader and its token. On PostgreSQL, `backend` is the process ID of the reader's session. */
+  async add(target: LockTarget, token: FencingToken, deadline: number, backend = "0"): Promise<void> {
+    const bindings = { ...bindingsOf(target), token: String(token), backend };
     await this.#tokens.query(this.statements.add, bindings, deadline);
   }
 
-  /** Deletes a reader. Never rejects. */
-  async remove(wanted: WantedLock): Promise<void> {
+  /** Deletes a reader's row. Never rejects. */
+  async remove(target: LockTarget): Promise<void> {
     try {
       const deadline = monotonicNow() + 1_000;
-      await this.#tokens.query(this.statements.remove, bindingsOf(wanted), deadline);
-      if (++this.#left % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
+      await this.#tokens.query(this.statements.remove, bindingsOf(target), deadline);
+      this.#removedCount += 1;
+      if (this.#removedCount % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
     } catch {
-      // Another sweep will.
+      // A later sweep deletes the row.
     }
   }
 
-  /** Resolves with the readers of a key that `sql` finds. `id`: the lock as the server knows it. */
-  async show(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
+  /** Lists the readers of a key with the query `sql`. `id` is the server's identifier for the lock. */
+  async list(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
     const { rows } = await this.#tokens.query(sql, { key: storedKey(key), id }, deadline);
     return rows.map(({ owner, token }) => {
       const fencingToken = tokenIn(String(token), this.statements.name, key, "holderToken");

@@ -13,22 +13,25 @@ import { tokenIn } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
-import { asSeen, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
+import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./revoked-claim.js";
 
-/** The id of no claim, for who asks about no claim in particular. */
+/** Matches no claim, for queries that are not about a particular claim. */
 const noClaim = "";
-/** More readers than there can be. */
+/** The capacity of a reader group, which is larger than any real number of readers. */
 const unlimited = 2 ** 31;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
-/** Runs the statements about the holders who share leases. Claims that are given together want the same key. */
+/**
+ * Runs the statements for the holders table, which has a row for each holder of a shared lease. Claims that are passed
+ * in one call must have the same key.
+ */
 export class HolderRows {
   readonly #leases: LeaseTable;
   readonly #statements: HolderStatements;
   readonly #clock = new ServerClock();
-  /** Known as soon as the table is known to be there. */
+  /** The name of the group column, which differs between releases. It is set once the table is known to exist. */
   #groupColumn: string | undefined;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
@@ -36,7 +39,7 @@ export class HolderRows {
     this.#statements = statements;
   }
 
-  /** Units of the time in the table that are one millisecond. */
+  /** The number of database time units in a millisecond. */
   get perMs(): bigint {
     return this.#statements.perMs;
   }
@@ -46,42 +49,46 @@ export class HolderRows {
     this.#groupColumn = groupColumnOf(await this.#leases.table.ensure(this.#statements, limits));
     const { index } = this.#statements;
     if (index !== undefined) await this.#leases.table.query(putGroupColumn(index, this.#groupColumn), {}, limits);
-    // It could not be prepared when the connection was opened, and the first renewal has no round trip to lose.
+    // Warm up the renewal statement now. It could not be prepared when the connection was opened, and the first real
+    // renewal cannot afford an extra round trip.
     const renew = putGroupColumn(this.#statements.renew, this.#groupColumn);
     await this.#leases.table.query(renew, { key: "", claims: ["nobody"], ttl: 1 }, limits);
   }
 
-  /** Resolves with the state of the key as these claims see it. */
-  async look(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
+  /** Reads the state of the claims' key, and inserts its lease row if there is none. */
+  async read(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
     const { key, claims: ids } = this.#bindingsOf(claims);
     for (;;) {
-      const askedAt = monotonicNow();
-      const [row] = await this.#rows([key], ids, limits);
+      const sentAt = monotonicNow();
+      const [row] = await this.#readRows([key], ids, limits);
       if (row !== undefined) {
-        const seen = occupancyOf(row);
-        this.#clock.learn(Number(seen.clock), askedAt);
-        return seen;
+        const snapshot = occupancyOf(row);
+        this.#clock.learn(Number(snapshot.clock), sentAt);
+        return snapshot;
       }
       await this.#query(this.#statements.insertLease, { key }, limits);
     }
   }
 
-  /** Throws `LockBackendError` when no token or no time can follow those that were seen. */
-  check(seen: Occupancy, key: string): void {
-    checkOccupancy(seen, { key, leases: this.#leases.table.name, holders: this.#name }, this.perMs);
+  /** Throws `LockBackendError` if the rows contain a token or an expiry time that is out of range. */
+  check(snapshot: Occupancy, key: string): void {
+    checkOccupancy(snapshot, { key, leases: this.#leases.table.name, holders: this.#name }, this.perMs);
   }
 
-  /** Resolves with what is known of each key, by stored key. */
+  /** Reads the state of several keys. The result is indexed by stored key. */
   async occupancies(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, Occupancy>> {
-    const rows = await this.#rows(keys, [noClaim], limits);
+    const rows = await this.#readRows(keys, [noClaim], limits);
     return new Map(rows.map((row) => [textOf(row["key"]), occupancyOf(row)]));
   }
 
-  /** Adds claims to a group, in their order, as long as there is room. Resolves with the tokens of those that are in, by id. */
+  /**
+   * Adds the claims to a group, in order, until it is full. Resolves with the tokens of the admitted claims, by claim
+   * id.
+   */
   async join(
     requests: readonly ClaimRequest[],
     group: string,
-    seen: Occupancy,
+    snapshot: Occupancy,
     limits: CallLimits,
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
@@ -94,26 +101,26 @@ export class HolderRows {
     const room = mode === "shared" ? unlimited : limit;
     const bindings = {
       ...this.#bindingsOf(requests),
-      ...asSeen(seen),
+      ...expectedBindings(snapshot),
       entering: JSON.stringify(entering),
       count: entering.length,
       room,
-      hadRoom: Number(seen.ended !== undefined && seen.others + seen.ended < room),
+      hadRoom: Number(snapshot.expiredCount !== undefined && snapshot.memberCount + snapshot.expiredCount < room),
       group,
       owner,
       ttl: Math.ceil(ttl),
       deadline: this.#clock.at(limits.deadline),
     };
-    return this.#tokensIn(await this.#use(limits, (run) => this.#statements.join(run, bindings)), key);
+    return this.#tokensIn(await this.#withTable(limits, (run) => this.#statements.join(run, bindings)), key);
   }
 
-  /** Resolves with the tokens of those claims that are in the group, by id. */
+  /** Resolves with the tokens of the claims that are already in the group, by claim id. */
   async tokens(claims: readonly ClaimKey[], limits: CallLimits): Promise<ReadonlyMap<string, FencingToken>> {
     const { rows } = await this.#query(this.#statements.tokens, this.#bindingsOf(claims), limits);
     return this.#tokensIn(rows, claims[0]?.key ?? "");
   }
 
-  /** Restarts the time of the claims for `ttl` ms. Resolves with true if all of them hold. */
+  /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
   async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
     const { renew, renewedBesides } = this.#statements;
     const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
@@ -125,26 +132,30 @@ export class HolderRows {
     return (await this.#query(this.#statements.raise, bindings, limits)).affected > 0;
   }
 
-  /** Makes the lease of the claim that of a group, with the claim in it. Resolves with false if the claim has no lease. */
+  /**
+   * Converts the claim's exclusive lease to a group lease with the claim as its member. Resolves with false if the
+   * claim does not hold the lease.
+   */
   downgrade(claim: ClaimKey, group: string, limits: CallLimits): Promise<boolean> {
-    // The renewals of the hold wait for this statement: on a slow link, each round trip before it may cost the hold.
-    this.#groupColumn ??= groupColumnOf(this.#leases.table.found);
-    return this.#use(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
+    // Avoid a query for the column name. Renewals wait for the downgrade, so on a slow network each extra round trip
+    // could lose the lock.
+    this.#groupColumn ??= groupColumnOf(this.#leases.table.existsRow);
+    return this.#withTable(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
   }
 
-  /** For `ttl` ms, readers that come from now on let the claim go first. */
-  async wait(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
+  /** Registers a waiting writer. For `ttl` milliseconds, new readers let it go first. */
+  async addWaitingWriter(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.wait, { ...this.#bindings(claim), ttl }, limits);
   }
 
-  /** Deletes the rows of the claims, and leaves the lease as it is. */
+  /** Deletes the claims' rows without changing the lease. */
   async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits);
   }
 
-  /** Lets the lease end with the last of its holder group. */
-  async settle(key: string, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.settle, { key: this.#leases.stored(key) }, limits);
+  /** Sets the lease to expire when the last member of its group expires. */
+  async syncLeaseExpiry(key: string, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.settle, { key: this.#leases.storedKey(key) }, limits);
   }
 
   /** Deletes old rows. Never rejects. */
@@ -152,9 +163,9 @@ export class HolderRows {
     await this.#query(this.#statements.sweep, {}, limits).catch(() => {});
   }
 
-  /** Resolves with all who are in a holder group. */
+  /** Lists the members of a holder group. */
   async holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
-    const bindings = { key: this.#leases.stored(key), group };
+    const bindings = { key: this.#leases.storedKey(key), group };
     const { rows } = await this.#query(this.#statements.holders, bindings, limits);
     const mode: LockMode = isReaderGroup(group) ? "shared" : "exclusive";
     return rows.map((row) => ({
@@ -166,22 +177,22 @@ export class HolderRows {
     }));
   }
 
-  /** Revokes or evicts the one in a holder group who has this token. */
+  /** Revokes or evicts the group member that has this token. */
   async end(
-    how: "revoke" | "evict",
+    action: "revoke" | "evict",
     key: string,
     group: string,
     token: FencingToken,
     limits: CallLimits,
   ): Promise<void> {
-    const stored = this.#leases.stored(key);
+    const stored = this.#leases.storedKey(key);
     const { rows } = await this.#query(this.#statements.holders, { key: stored, group }, limits);
-    const row = rows.find((one) => this.#tokenIn(one, key) === token);
+    const row = rows.find((member) => this.#tokenIn(member, key) === token);
     if (row === undefined) return;
     const claim = textOf(row["claim"]);
-    if (how === "evict") {
+    if (action === "evict") {
       await this.leave([{ key, id: claim }], limits);
-      await this.settle(key, limits);
+      await this.syncLeaseExpiry(key, limits);
     } else if (!isRevokedId(claim)) {
       const bindings = { key: stored, claim, revoked: revokedId(claim), token: String(token) };
       await this.#query(this.#statements.revoke, bindings, limits);
@@ -192,10 +203,10 @@ export class HolderRows {
     return holderTable(this.#leases.table.name);
   }
 
-  async #rows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
+  async #readRows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
     const { rows } = await this.#query(this.#statements.look, { keys, claims }, limits);
     const stale = rows.filter((row) => Number(row["stale"]) > 0).map((row) => textOf(row["key"]));
-    // Stale rows were not counted. If they stay, the next look deletes them.
+    // The query has already ignored the stale rows. If this delete fails, the next read tries again.
     if (stale.length > 0) await this.#query(this.#statements.deleteStale, { keys: stale }, limits).catch(() => {});
     return rows;
   }
@@ -209,18 +220,18 @@ export class HolderRows {
   }
 
   #bindings({ key, id }: ClaimKey): { readonly key: string; readonly claim: string } {
-    return { key: this.#leases.stored(key), claim: id };
+    return { key: this.#leases.storedKey(key), claim: id };
   }
 
   #bindingsOf(claims: readonly ClaimKey[]): { readonly key: string; readonly claims: readonly string[] } {
-    return { key: this.#leases.stored(claims[0]?.key ?? ""), claims: claims.map(({ id }) => id) };
+    return { key: this.#leases.storedKey(claims[0]?.key ?? ""), claims: claims.map(({ id }) => id) };
   }
 
   #query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
-    return this.#use(limits, (run) => run(sql, bindings));
+    return this.#withTable(limits, (run) => run(sql, bindings));
   }
 
-  async #use<Value>(limits: CallLimits, step: (run: RunStatement) => Promise<Value>): Promise<Value> {
+  async #withTable<Value>(limits: CallLimits, step: (run: RunStatement) => Promise<Value>): Promise<Value> {
     if (this.#groupColumn === undefined) await this.create(limits);
     const withColumn = (run: RunStatement) =>
       step((sql, values) => run(putGroupColumn(sql, this.#groupColumn), values));

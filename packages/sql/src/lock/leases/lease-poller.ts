@@ -1,94 +1,93 @@
 import { type Signal } from "@dlock/core";
 import { monotonicNow, delay, onAbort } from "@dlock/core/adapter";
-import { HintBudget } from "./hint-budget.js";
+import { NotifyRateLimiter } from "./hint-budget.js";
 
-/** ms between two looks at a lease that lasts. */
+/** The delay between polls of a lease that stays held. It grows exponentially from `minMs` to `maxMs`. */
 export interface PollInterval {
-  /** At first. */
-  readonly shortest: number;
-  /** After a while. */
-  readonly longest: number;
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
-/** Resolves with what there is to see of some keys; a key that is left out is free. `deadline`: monotonic ms. */
-export type Look<Seen = number> = (keys: readonly string[], deadline: number) => Promise<ReadonlyMap<string, Seen>>;
+/** Reads the current state of several keys. A key that is missing from the result is free. */
+export type Poll<State = number> = (keys: readonly string[], deadline: number) => Promise<ReadonlyMap<string, State>>;
 
-interface Wait<Seen> {
+interface Wait<State> {
   readonly key: string;
-  /** ms until the wait may be over, by what was seen. */
-  timeLeft(seen: Seen): number;
-  /** ms from a hint to the look; `undefined`: the wait ends without one. Is called once for each hint. */
-  hintDelay(): number | undefined;
-  /** Monotonic ms of the next look. */
-  due: number;
-  pause: number;
-  /** A look found the lease held. */
-  held: boolean;
+  /** Computes from the polled state how many milliseconds the wait is expected to last. */
+  timeLeft(snapshot: State): number;
+  /**
+   * Called once for each notification. Returns the delay until the next poll, or `undefined` to end the wait without
+   * one.
+   */
+  onNotification(): number | undefined;
+  nextPollAt: number;
+  delayMs: number;
+  /** Whether any poll found the lease held. */
+  wasHeld: boolean;
   end(error?: unknown): void;
 }
 
 /** All waits for one key. */
-interface KeyWaits<Seen> {
-  readonly waits: Set<Wait<Seen>>;
-  readonly budget: HintBudget;
-  /** A hint has asked for a look that is still to come. */
-  hinted: boolean;
+interface KeyWaits<State> {
+  readonly waits: Set<Wait<State>>;
+  readonly rateLimiter: NotifyRateLimiter;
+  /** Whether a notification has requested a poll that has not started yet. */
+  isNotified: boolean;
 }
 
-/** Keys that one look asks for, at most. */
-const mostKeys = 512;
-/** ms: looks that are due so soon after one another are one. */
-const together = 5;
-/** ms that a look may take. */
-const lookTimeout = 1_000;
+const maxKeysPerPoll = 512;
+/** Polls that are due within this time of each other are combined. */
+const coalesceMs = 5;
+const pollTimeoutMs = 1_000;
 
 /**
- * The waits of this process for leases to end: one look for all that are due, one at a time, with jitter, at the latest when a lease ends.
+ * Polls the leases that this process is waiting for. One query covers all waits that are due, and only one query runs
+ * at a time. Each wait backs off with jitter, but is polled no later than when its lease expires.
  */
-export class LeasePoller<Seen = number> {
-  readonly #look: Look<Seen>;
-  readonly #waits = new Set<Wait<Seen>>();
-  readonly #byKey = new Map<string, KeyWaits<Seen>>();
+export class LeasePoller<State = number> {
+  readonly #poll: Poll<State>;
+  readonly #waits = new Set<Wait<State>>();
+  readonly #byKey = new Map<string, KeyWaits<State>>();
   #pollInterval: PollInterval;
   #sleep = new AbortController();
-  #running = false;
-  #unansweredSince: number | undefined;
+  #isRunning = false;
+  #inFlightSince: number | undefined;
 
-  constructor(look: Look<Seen>, pollInterval: PollInterval) {
-    this.#look = look;
+  constructor(poll: Poll<State>, pollInterval: PollInterval) {
+    this.#poll = poll;
     this.#pollInterval = pollInterval;
   }
 
-  /** Monotonic ms at which the look was sent that has no answer yet; `undefined`: there is none. */
-  get unansweredSince(): number | undefined {
-    return this.#unansweredSince;
+  /** When the poll in flight was sent, or `undefined` if there is none. */
+  get inFlightSince(): number | undefined {
+    return this.#inFlightSince;
   }
 
   /**
-   * Resolves when no `timeLeft` is left by what is seen of the key, or when the signal aborts: with true if the lease was held meanwhile.
-   * Rejects when looking fails.
+   * Resolves when `timeLeft` returns zero or less for the key's state, or when the signal aborts. The result tells
+   * whether any poll found the lease held. Rejects if a poll fails.
    */
   wait(
     key: string,
     signal: Signal,
-    timeLeft: (seen: Seen) => number = Number,
-    hintDelay: () => number | undefined = () => 0,
+    timeLeft: (snapshot: State) => number = Number,
+    onNotification: () => number | undefined = () => 0,
   ): Promise<boolean> {
     return new Promise((resolve, reject) => {
       let stop = () => {};
-      const wait: Wait<Seen> = {
+      const wait: Wait<State> = {
         key,
         timeLeft,
-        hintDelay,
-        due: monotonicNow(),
-        pause: this.#pollInterval.shortest,
-        held: false,
+        onNotification,
+        nextPollAt: monotonicNow(),
+        delayMs: this.#pollInterval.minMs,
+        wasHeld: false,
         end: (error) => {
           this.#remove(wait);
           stop();
-          // The last one leaves nothing that keeps the process alive.
+          // Cancel the timer after the last wait, or it would keep the process alive.
           if (this.#waits.size === 0) this.#sleep.abort();
-          if (error === undefined) resolve(wait.held);
+          if (error === undefined) resolve(wait.wasHeld);
           else reject(error);
         },
       };
@@ -101,101 +100,116 @@ export class LeasePoller<Seen = number> {
   }
 
   /**
-   * Takes a hint that the lease of a key was given up, which anybody may give: a hint about a key that nobody here waits for costs nothing,
-   * and many hints cost no more looks than the budget of the key has left. Without a key, looks at all that is waited for.
+   * Handles a notification that a key's lease was released. Any database user can send one, so keys without local
+   * waiters are ignored and the resulting polls are rate-limited for each key. Without a key, it polls all waits
+   * immediately.
    */
   wake(key?: string): void {
-    if (key === undefined) for (const wait of this.#waits) wait.due = 0;
-    else if (!this.#takeHint(this.#byKey.get(key))) return;
-    this.#sleep.abort();
+    if (key === undefined) {
+      for (const wait of this.#waits) wait.nextPollAt = 0;
+      this.#sleep.abort();
+      return;
+    }
+    const isSooner = this.#handleNotification(this.#byKey.get(key));
+    if (isSooner) this.#sleep.abort();
   }
 
-  /** Changes the time between looks, after a look at once. */
+  /** Changes the interval and polls all waits immediately. */
   set pollInterval(pollInterval: PollInterval) {
     this.#pollInterval = pollInterval;
-    for (const wait of this.#waits) wait.pause = pollInterval.shortest;
+    for (const wait of this.#waits) wait.delayMs = pollInterval.minMs;
     this.wake();
   }
 
-  /** Returns false if nobody waits for the key, or the looks are to come anyway. */
-  #takeHint(waits: KeyWaits<Seen> | undefined): boolean {
-    if (waits === undefined || waits.hinted) return false;
-    const [now, soonest] = [monotonicNow(), waits.budget.delay];
+  /** Reschedules the key's waits after a notification. Returns true if any of them is now due sooner. */
+  #handleNotification(waits: KeyWaits<State> | undefined): boolean {
+    if (waits === undefined || waits.isNotified) return false;
+    const [now, rateLimitMs] = [monotonicNow(), waits.rateLimiter.delayMs];
     let isSooner = false;
     for (const wait of waits.waits) {
-      const later = wait.hintDelay();
-      if (later === undefined) {
+      const requestedMs = wait.onNotification();
+      if (requestedMs === undefined) {
         wait.end();
         continue;
       }
-      // A look that is put off costs no budget: it is expected to find the lease taken.
-      waits.hinted ||= later === 0;
-      const due = now + Math.max(later, soonest);
-      isSooner ||= due < wait.due;
-      wait.due = Math.min(wait.due, due);
+      // A delayed poll is expected to find the lease held, so it does not count against the rate limit.
+      waits.isNotified ||= requestedMs === 0;
+      const pollAt = now + Math.max(requestedMs, rateLimitMs);
+      isSooner ||= pollAt < wait.nextPollAt;
+      wait.nextPollAt = Math.min(wait.nextPollAt, pollAt);
     }
     return isSooner;
   }
 
-  #add(wait: Wait<Seen>): void {
+  #add(wait: Wait<State>): void {
     this.#waits.add(wait);
-    const others = this.#byKey.get(wait.key) ?? { waits: new Set(), budget: new HintBudget(), hinted: false };
-    this.#byKey.set(wait.key, others);
-    others.waits.add(wait);
+    const keyWaits = this.#byKey.get(wait.key) ?? {
+      waits: new Set(),
+      rateLimiter: new NotifyRateLimiter(),
+      isNotified: false,
+    };
+    this.#byKey.set(wait.key, keyWaits);
+    keyWaits.waits.add(wait);
   }
 
-  #remove(wait: Wait<Seen>): void {
+  #remove(wait: Wait<State>): void {
     this.#waits.delete(wait);
     const waits = this.#byKey.get(wait.key)?.waits;
-    if (waits?.delete(wait) && waits.size === 0) this.#byKey.delete(wait.key);
+    if (waits === undefined) return;
+    const wasWaiting = waits.delete(wait);
+    if (wasWaiting && waits.size === 0) this.#byKey.delete(wait.key);
   }
 
   async #run(): Promise<void> {
-    if (this.#running) return;
-    this.#running = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
     while (this.#waits.size > 0) {
       this.#sleep = new AbortController();
-      const left = Math.min(...[...this.#waits].map(({ due }) => due)) - monotonicNow();
-      if (left > 0) await delay(left, { signal: this.#sleep.signal, background: false });
-      else await this.#ask();
+      const remainingMs = Math.min(...[...this.#waits].map(({ nextPollAt }) => nextPollAt)) - monotonicNow();
+      if (remainingMs > 0) await delay(remainingMs, { signal: this.#sleep.signal, background: false });
+      else await this.#pollDue();
     }
-    this.#running = false;
+    this.#isRunning = false;
   }
 
-  async #ask(): Promise<void> {
-    const soon = monotonicNow() + together;
+  async #pollDue(): Promise<void> {
+    const cutoffAt = monotonicNow() + coalesceMs;
     const keys = new Set<string>();
-    const due = [...this.#waits].filter((wait) => wait.due <= soon && keys.size < mostKeys && keys.add(wait.key));
-    // A hint that comes during the look asks for another look.
-    for (const wait of due) wait.due = Number.POSITIVE_INFINITY;
-    const hinted = [...keys].filter((key) => this.#clearHint(key));
-    this.#unansweredSince = monotonicNow();
+    const due: Wait<State>[] = [];
+    for (const wait of this.#waits) {
+      if (wait.nextPollAt <= cutoffAt && keys.size < maxKeysPerPoll) {
+        keys.add(wait.key);
+        due.push(wait);
+      }
+    }
+    // Reset the schedule first, so that a notification that arrives during this poll triggers another one.
+    for (const wait of due) wait.nextPollAt = Number.POSITIVE_INFINITY;
+    const notifiedKeys = [...keys].filter((key) => this.#byKey.get(key)?.isNotified);
+    for (const key of notifiedKeys) this.#clearNotified(key);
+    this.#inFlightSince = monotonicNow();
     try {
-      const leases = await this.#look([...keys], monotonicNow() + lookTimeout);
-      for (const wait of due) this.#tell(wait, leases.get(wait.key));
-      // For those who still wait the hint was wrong.
-      for (const key of hinted) this.#byKey.get(key)?.budget.spend();
+      const leases = await this.#poll([...keys], monotonicNow() + pollTimeoutMs);
+      for (const wait of due) this.#applyResult(wait, leases.get(wait.key));
+      // If a key still has waiters, its notification was a false alarm.
+      for (const key of notifiedKeys) this.#byKey.get(key)?.rateLimiter.recordUselessPoll();
     } catch (error) {
       for (const wait of due) wait.end(error);
     } finally {
-      this.#unansweredSince = undefined;
+      this.#inFlightSince = undefined;
     }
   }
 
-  /** Returns true if there was a hint. */
-  #clearHint(key: string): boolean {
+  #clearNotified(key: string): void {
     const waits = this.#byKey.get(key);
-    const hinted = waits?.hinted ?? false;
-    if (waits) waits.hinted = false;
-    return hinted;
+    if (waits) waits.isNotified = false;
   }
 
-  #tell(wait: Wait<Seen>, seen: Seen | undefined): void {
-    const left = seen === undefined ? 0 : wait.timeLeft(seen);
-    if (left <= 0) return wait.end();
-    wait.held = true;
-    const next = monotonicNow() + Math.min(left, wait.pause * (0.5 + Math.random() / 2));
-    wait.due = Math.min(wait.due, next);
-    wait.pause = Math.min(wait.pause * 1.5, this.#pollInterval.longest);
+  #applyResult(wait: Wait<State>, snapshot: State | undefined): void {
+    const remainingMs = snapshot === undefined ? 0 : wait.timeLeft(snapshot);
+    if (remainingMs <= 0) return wait.end();
+    wait.wasHeld = true;
+    const pollAt = monotonicNow() + Math.min(remainingMs, wait.delayMs * (0.5 + Math.random() / 2));
+    wait.nextPollAt = Math.min(wait.nextPollAt, pollAt);
+    wait.delayMs = Math.min(wait.delayMs * 1.5, this.#pollInterval.maxMs);
   }
 }

@@ -3,107 +3,124 @@ import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { turns } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
-import type { Place } from "./place.js";
-import type { QueueRows, QueueView } from "./queue-rows.js";
-
-/** The longest pause of the poller, so that places are written again in time. A place asks for shorter ones. */
-const pollInterval = { shortest: 2_000, longest: 2_000 };
-/** ms without queues after the database has refused one of their statements: the table or a right is missing. */
-const refusalPause = 60_000;
-/** ms that the deletion of a place may take. */
-const leaveTimeout = 1_000;
+import type { QueueEntry } from "./place.js";
+import type { QueueRows, QueueSnapshot } from "./queue-rows.js";
 
 /**
- * The places of this process in the queues of leases. One look serves all that are due; it also writes the places and the marks. Whatever
- * goes wrong there ends a place: its claim then polls, and ignores the queue.
+ * Only an upper bound, so that queue entries are refreshed before they expire. Each entry requests shorter delays
+ * itself.
+ */
+const pollInterval = { minMs: 2_000, maxMs: 2_000 };
+/**
+ * Queueing is disabled for this long after a permanent error, which means that the table or a permission is missing.
+ */
+const disableMs = 60_000;
+const leaveTimeoutMs = 1_000;
+
+/**
+ * Manages this process's entries in the wait queues of leases. One poll serves all entries that are due. It also writes
+ * their rows, and marks the leases as having a queue.
+ *
+ * The queue only provides fairness. After any error the entry is dropped, and its claim falls back to plain polling.
  */
 export class LeaseQueues {
-  readonly poller: LeasePoller<QueueView>;
+  readonly poller: LeasePoller<QueueSnapshot>;
   readonly #rows: QueueRows;
-  /** The places that wait now, by stored key. */
-  readonly #waiting = new Map<string, Set<Place>>();
-  #isTold = false;
-  #refusedUntil = 0;
+  /** The entries that are currently waiting, by stored key. */
+  readonly #waiting = new Map<string, Set<QueueEntry>>();
+  #isSubscribed = false;
+  #disabledUntil = 0;
 
-  /** `beforeLook` is called before each look of the poller. What it throws ends the waits. */
-  constructor(rows: QueueRows, beforeLook: () => void) {
+  /** `beforePoll` is called before each poll. If it throws, the waits fail with that error. */
+  constructor(rows: QueueRows, beforePoll: () => void) {
     this.#rows = rows;
     this.poller = new LeasePoller((keys, deadline) => {
-      beforeLook();
-      return this.#noted(this.#look(keys, { deadline }));
+      beforePoll();
+      return this.#trackFailure(this.#poll(keys, { deadline }));
     }, pollInterval);
   }
 
   get isAvailable(): boolean {
-    return this.#refusedUntil === 0 || monotonicNow() >= this.#refusedUntil;
+    return this.#disabledUntil === 0 || monotonicNow() >= this.#disabledUntil;
   }
 
-  /** true: the poller gets a hint for every release from now on. */
-  set isTold(isTold: boolean) {
-    this.#isTold = isTold;
+  /** Set this to true once the poller receives a notification for every release. */
+  set isSubscribed(isSubscribed: boolean) {
+    this.#isSubscribed = isSubscribed;
     this.poller.wake();
   }
 
-  /** As `LeasePoller.wait`, until it is the turn of the place. */
-  async wait(place: Place, signal: Signal): Promise<boolean> {
-    const places = this.#waiting.get(place.key) ?? new Set();
-    this.#waiting.set(place.key, places.add(place));
+  /** Like `LeasePoller.wait`, but resolves when it is the entry's turn. */
+  async wait(entry: QueueEntry, signal: Signal): Promise<boolean> {
+    const entries = this.#waiting.get(entry.key) ?? new Set();
+    this.#waiting.set(entry.key, entries.add(entry));
     try {
-      const timeLeft = (view: QueueView) => place.see(view, this.#isTold);
-      const held = await this.poller.wait(place.key, signal, timeLeft, () => place.hearRelease());
-      return held || place.turn === turns.early;
+      const timeLeft = (snapshot: QueueSnapshot) => entry.update(snapshot, this.#isSubscribed);
+      const wasHeld = await this.poller.wait(entry.key, signal, timeLeft, () => entry.onReleaseNotification());
+      return wasHeld || entry.turn === turns.early;
     } catch (error) {
-      void this.leave(place);
+      void this.leave(entry);
       if (isRetryable(error)) throw error;
       return true;
     } finally {
-      if (places.delete(place) && places.size === 0) this.#waiting.delete(place.key);
+      const wasWaiting = entries.delete(entry);
+      if (wasWaiting && entries.size === 0) this.#waiting.delete(entry.key);
     }
   }
 
-  /** Lets the place see its queue once, and writes nothing. Never rejects. `deadline`: monotonic ms. */
-  async peek(place: Place, deadline: number): Promise<void> {
-    const views = await this.#noted(this.#rows.look([place.key], { deadline })).catch(() => void this.leave(place));
-    const view = views?.get(place.key);
-    if (view !== undefined) place.see(view, this.#isTold);
+  /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
+  async peek(entry: QueueEntry, deadline: number): Promise<void> {
+    const snapshots = await this.#trackFailure(this.#rows.read([entry.key], { deadline })).catch(() => {
+      void this.leave(entry);
+    });
+    const snapshot = snapshots?.get(entry.key);
+    if (snapshot !== undefined) entry.update(snapshot, this.#isSubscribed);
   }
 
-  /** Gives up the place. `holds`: the claim has the lease, so it has passed whoever was still ahead. Never rejects: places end by themselves. */
-  leave(place: Place, holds: boolean = false): Promise<void> {
-    return (place.left ??= this.#delete(place, holds && place.ahead > 0));
+  /**
+   * Removes the entry from its queue. If the claim got the lease (`holdsLease`), the entries that it overtook are
+   * deleted too. Never rejects, because entries expire anyway.
+   */
+  leave(entry: QueueEntry, holdsLease: boolean = false): Promise<void> {
+    entry.leaving ??= this.#delete(entry, holdsLease && entry.ahead > 0);
+    return entry.leaving;
   }
 
-  /** To be called when this process has released the lease of a stored key: its own waiters need no announcement. */
-  released(key: string): void {
-    if (!this.#isTold) this.poller.wake(key);
+  /** Wakes the local waiters after this process has released the stored key, unless a notification will do that. */
+  onLocalRelease(key: string): void {
+    if (!this.#isSubscribed) this.poller.wake(key);
   }
 
-  async #look(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueView>> {
-    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((place) => place.isDue));
+  async #poll(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
+    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((entry) => entry.needsWrite));
     if (due.length > 0) {
-      const entering = this.#rows.enter(due, limits);
-      for (const place of due) place.written(entering);
-      await entering;
+      const writing = this.#rows.upsert(due, limits);
+      for (const entry of due) entry.recordWrite(writing);
+      await writing;
     }
-    const views = await this.#rows.look(keys, limits);
-    const unmarked = keys.filter((key) => views.get(key)?.unmarked && this.#waiting.has(key));
+    const snapshots = await this.#rows.read(keys, limits);
+    const unmarked = keys.filter((key) => snapshots.get(key)?.isUnmarked && this.#waiting.has(key));
     if (unmarked.length > 0) await this.#rows.mark(unmarked, limits);
-    return views;
+    return snapshots;
   }
 
-  async #delete(place: Place, passed: boolean): Promise<void> {
-    if (place.writing === undefined) return;
-    const limits = { deadline: monotonicNow() + leaveTimeout };
-    await place.writing;
-    const deletions = [this.#rows.leave(place, limits), ...(passed ? [this.#rows.pass(place, limits)] : [])];
-    await Promise.allSettled(deletions.map((deletion) => this.#noted(deletion)));
+  async #delete(entry: QueueEntry, hasOvertaken: boolean): Promise<void> {
+    if (entry.lastWrite === undefined) return;
+    const limits = { deadline: monotonicNow() + leaveTimeoutMs };
+    await entry.lastWrite;
+    const deletions = [
+      this.#rows.leave(entry, limits),
+      ...(hasOvertaken ? [this.#rows.deleteAhead(entry, limits)] : []),
+    ];
+    await Promise.allSettled(deletions.map((deletion) => this.#trackFailure(deletion)));
   }
 
-  async #noted<Answer>(call: Promise<Answer>): Promise<Answer> {
+  /** Passes on the outcome of the call, and disables queueing for a while after a permanent error. */
+  async #trackFailure<Result>(call: Promise<Result>): Promise<Result> {
     try {
       return await call;
     } catch (error) {
-      if (!isRetryable(error)) this.#refusedUntil = monotonicNow() + refusalPause;
+      if (!isRetryable(error)) this.#disabledUntil = monotonicNow() + disableMs;
       throw error;
     }
   }

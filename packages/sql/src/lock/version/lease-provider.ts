@@ -17,24 +17,24 @@ import type { LastAcquisition, LeaseTable } from "../leases/lease-table.js";
 import { LeaseQueues } from "../queue/lease-queues.js";
 import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
-import type { LeaseAccess } from "./turn-wait.js";
+import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
 
-/** The pace of those who are told when to look. */
-const listeningInterval: PollInterval = { shortest: 2_000, longest: 2_000 };
+/** While notifications arrive, polling is only a fallback and can be slow. */
+const listeningInterval: PollInterval = { minMs: 2_000, maxMs: 2_000 };
 
-/** What depends on the database. */
+/** The settings that differ between SQLite and servers. */
 interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
   readonly pollInterval: PollInterval;
-  /** Only a server has these two, if the options ask for them. */
+  /** These two are set only on a server, and only if the `notify` or `queue` option is on. */
   readonly listener?: ReleaseListener | undefined;
   readonly queueRows?: QueueRows | undefined;
 }
 
-/** The provider of the strategy `version`. */
+/** The provider for the `version` strategy. */
 export class LeaseProvider implements VersionProvider {
   readonly guarantees: Guarantees;
-  readonly #access: LeaseAccess;
+  readonly #context: LeaseContext;
   readonly #listener: ReleaseListener | undefined;
   readonly #pollInterval: PollInterval;
 
@@ -51,7 +51,7 @@ export class LeaseProvider implements VersionProvider {
     };
     this.#listener = listener;
     this.#pollInterval = pollInterval;
-    this.#access = {
+    this.#context = {
       leases,
       holders,
       leasePoller: new LeasePoller((keys, deadline) => {
@@ -68,23 +68,26 @@ export class LeaseProvider implements VersionProvider {
 
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim(this.#access, request);
+    return new VersionClaim(this.#context, request);
   }
 
-  /** As `claim`, for a transaction: it ignores the queue, because it also waits for the row, and could not keep a place meanwhile. */
+  /**
+   * Like `claim`, but bypasses the queue. It is for transactions, which also block on the row and could not refresh a
+   * queue entry meanwhile.
+   */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#access, queues: undefined }, request);
+    return new VersionClaim({ ...this.#context, queues: undefined }, request);
   }
 
-  /** Resolves when the tables are there. `deadline`: monotonic ms. */
+  /** Makes sure that the lease table exists. */
   prepare(deadline: number): Promise<void> {
-    return this.#access.leases.table.prepare({ deadline });
+    return this.#context.leases.table.prepare({ deadline });
   }
 
-  /** As `LeaseTable.last`. `deadline`: monotonic ms. */
-  last(key: string, deadline: number, unlocked?: string): Promise<LastAcquisition | undefined> {
-    return this.#access.leases.last(key, { deadline }, unlocked);
+  /** See `LeaseTable.lastAcquisition`. */
+  lastAcquisition(key: string, deadline: number, ifUnlockedAnd?: string): Promise<LastAcquisition | undefined> {
+    return this.#context.leases.lastAcquisition(key, { deadline }, ifUnlockedAnd);
   }
 
   async inspect(key: string): Promise<LockStatus> {
@@ -92,7 +95,7 @@ export class LeaseProvider implements VersionProvider {
   }
 
   async #inspect(key: string): Promise<LockStatus> {
-    const { leases, holders: group } = this.#access;
+    const { leases, holders: group } = this.#context;
     const holder = await keepProcessAlive(leases.holder(key, defaultLimits()));
     if (holder === undefined) return { key, holders: [], waiters: [] };
     const holders =
@@ -103,54 +106,58 @@ export class LeaseProvider implements VersionProvider {
   }
 
   list(pattern: string): AsyncIterable<LockStatus> {
-    const { leases } = this.#access;
+    const { leases } = this.#context;
     return listLocks(leases.keys(defaultLimits), pattern, async (key) => {
-      const cut = leases.stored(key) === key ? undefined : nameOfCut(key);
+      const cut = leases.storedKey(key) === key ? undefined : nameOfCut(key);
       return cut === undefined ? this.#inspect(key) : { ...(await this.#inspect(cut)), key, keyIsCut: true };
     });
   }
 
   async forceRelease(key: string): Promise<boolean> {
-    return keepProcessAlive(this.#access.leases.evict(checkKey(key), defaultLimits()));
+    return keepProcessAlive(this.#context.leases.evict(checkKey(key), defaultLimits()));
   }
 
   async revoke(key: string, fencingToken: FencingToken): Promise<void> {
-    await keepProcessAlive(this.#access.holders.end("revoke", checkKey(key), fencingToken, defaultLimits()));
+    await keepProcessAlive(this.#context.holders.end("revoke", checkKey(key), fencingToken, defaultLimits()));
   }
 
   async evict(key: string, fencingToken: FencingToken): Promise<void> {
-    await keepProcessAlive(this.#access.holders.end("evict", checkKey(key), fencingToken, defaultLimits()));
+    await keepProcessAlive(this.#context.holders.end("evict", checkKey(key), fencingToken, defaultLimits()));
   }
 
   async createSchema(): Promise<void> {
-    await keepProcessAlive(this.#access.leases.table.create(defaultLimits()));
-    await keepProcessAlive(this.#access.holders.rows.create(defaultLimits()));
+    await keepProcessAlive(this.#context.leases.table.create(defaultLimits()));
+    await keepProcessAlive(this.#context.holders.rows.create(defaultLimits()));
   }
 
   async connect(): Promise<void> {
-    await keepProcessAlive(this.#access.leases.table.reach(defaultLimits()));
+    await keepProcessAlive(this.#context.leases.table.verify(defaultLimits()));
     if (this.#listener) await keepProcessAlive(this.#listener.check());
   }
 
   close(): Promise<void> {
-    return keepProcessAlive(this.#access.leases.table.close());
+    return keepProcessAlive(this.#context.leases.table.close());
   }
 
-  /** Sees to it that releases are heard of, where they can be: from then on there is less to look for. */
+  /** Subscribes to release notifications, if they are enabled, so that the pollers can slow down. */
   #listen(): void {
-    const { leasePoller, groupPoller, queues } = this.#access;
+    const { leasePoller, groupPoller, queues } = this.#context;
     this.#listener?.start({
-      released: (key) => [leasePoller, groupPoller, queues?.poller].forEach((poller) => poller?.wake(key)),
-      // To set the pace looks once more at all that is waited for: nothing was heard until now.
-      listening: (listens) => {
-        leasePoller.pollInterval = groupPoller.pollInterval = listens ? listeningInterval : this.#pollInterval;
-        if (queues) queues.isTold = listens;
+      onRelease: (key) => {
+        for (const poller of [leasePoller, groupPoller, queues?.poller]) poller?.wake(key);
+      },
+      // Setting the interval also polls every wait once, which catches releases from before the subscription.
+      onListeningChange: (isListening) => {
+        const interval = isListening ? listeningInterval : this.#pollInterval;
+        groupPoller.pollInterval = interval;
+        leasePoller.pollInterval = interval;
+        if (queues) queues.isSubscribed = isListening;
       },
     });
   }
 }
 
-/** As long as core waits for a backend by default. */
+/** The deadline matches core's default backend timeout. */
 function defaultLimits(): CallLimits {
   return { deadline: monotonicNow() + 10_000 };
 }

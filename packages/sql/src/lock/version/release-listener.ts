@@ -4,25 +4,30 @@ import type { Connection } from "../../client/connection.js";
 import type { Connector } from "../../client/connector.js";
 import { storedKeyLength } from "../../families/tables/stored-key.js";
 
-/** Gets what `ReleaseListener` hears. */
+/** Receives the events of a `ReleaseListener`. */
 export interface ReleaseHandler {
-  /** The lease of this stored key was given up, says whoever may connect to the database. */
-  released(key: string): void;
-  /** true: every release from now on is heard; false: it is not. */
-  listening(listens: boolean): void;
+  /** Reports that the lease of this stored key was released. Any database user can send this, so it may be false. */
+  onRelease(key: string): void;
+  /** Reports whether every release from now on will be delivered. */
+  onListeningChange(isListening: boolean): void;
 }
 
-/** ms that connecting and each statement may take. */
-const listenTimeout = 10_000;
-/** ms from one proof that the connection lives to the next: a dead link says as little as a server with nothing to announce. */
-const proofInterval = 5_000;
+/** The timeout for connecting and for each statement. */
+const listenTimeoutMs = 10_000;
+/**
+ * How often the connection is checked. Without a check, a dead connection looks the same as one with no notifications.
+ */
+const healthCheckIntervalMs = 5_000;
 
-/** PostgreSQL: hears of releases by `LISTEN` on one connection, made when somebody waits, and made again when it breaks. */
+/**
+ * Receives release notifications from PostgreSQL with `LISTEN`. It connects when the first claim waits, and reconnects
+ * after a failure.
+ */
 export class ReleaseListener {
   readonly #connector: Connector;
   readonly #channel: string;
-  #begun = false;
-  #refusal: LockConfigError | undefined;
+  #isStarted = false;
+  #configError: LockConfigError | undefined;
 
   constructor(connector: Connector, channel: string) {
     this.#connector = connector;
@@ -30,52 +35,55 @@ export class ReleaseListener {
   }
 
   /**
-   * Listens in the background until the connector is closed; a second call does nothing. Throws `LockConfigError` once it is known that
-   * nothing could be heard.
+   * Listens in the background until the connector is closed. Later calls start nothing new, but throw `LockConfigError`
+   * once it is known that notifications cannot be received.
    */
   start(handler: ReleaseHandler): void {
-    if (this.#refusal) throw this.#refusal;
-    if (this.#begun) return;
-    this.#begun = true;
+    if (this.#configError) throw this.#configError;
+    if (this.#isStarted) return;
+    this.#isStarted = true;
     void this.#keepListening(handler);
   }
 
-  /** Resolves if a connection can be opened on which releases are heard. */
+  /** Checks that a connection can be opened that is able to receive notifications. */
   async check(): Promise<void> {
     const opened = await this.#open();
     await opened.connection.close();
   }
 
   async #keepListening(handler: ReleaseHandler): Promise<void> {
-    for (let failures = 0; !this.#connector.closed && !this.#refusal; failures++) {
-      let listens = false;
+    for (let failures = 0; !this.#connector.isClosed && !this.#configError; failures++) {
+      let isListening = false;
       let connection: Connection | undefined;
       try {
         ({ connection } = await this.#open());
         connection.onNotification((_, key) => {
-          if (key.length <= storedKeyLength) handler.released(key);
+          if (key.length <= storedKeyLength) handler.onRelease(key);
         });
-        // Until it fails. To LISTEN again on the same connection loses nothing.
+        // Repeat LISTEN as the health check until it fails. Repeating it on the same connection loses no notifications.
         for (;;) {
-          await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeout);
-          if (!listens) handler.listening(true);
-          [listens, failures] = [true, 0];
-          await delay(proofInterval, { background: true, signal: connection.lost });
+          await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeoutMs);
+          if (!isListening) handler.onListeningChange(true);
+          isListening = true;
+          failures = 0;
+          await delay(healthCheckIntervalMs, { background: true, signal: connection.lost });
         }
       } catch {
-        // Waiters go on looking meanwhile. A server that refuses to tell, as a replica does, would keep the connection.
+        // Waiters fall back to polling. Destroy the connection, because a server that rejects LISTEN (a replica) would
+        // leave it open.
         void connection?.destroy();
-        if (listens) handler.listening(false);
+        if (isListening) handler.onListeningChange(false);
       }
       await delay(backoff(failures), { background: true });
     }
   }
 
   async #open() {
-    const opened = await this.#connector.open(monotonicNow() + listenTimeout, { alone: true });
-    if (opened.direct) return opened;
+    const opened = await this.#connector.open(monotonicNow() + listenTimeoutMs, { alone: true });
+    if (opened.isDirect) return opened;
     await opened.connection.close();
-    const accepted = "a connection of its own to PostgreSQL: through a transaction pooler LISTEN hears nothing";
-    throw (this.#refusal = new LockConfigError("notify", true, accepted));
+    const accepted = "a direct connection to PostgreSQL, because LISTEN receives nothing through a transaction pooler";
+    this.#configError = new LockConfigError("notify", true, accepted);
+    throw this.#configError;
   }
 }

@@ -7,12 +7,15 @@ import { familyOfDialect } from "../../client/families.js";
 import { numbered } from "../../families/tables/placeholders.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/** The rows that an executor reaches, with the names and the values of the database. */
+/**
+ * Reads and updates rows through an executor. Names and values are those of the database, without any mapping by an
+ * ORM.
+ */
 export class ExecutorRows implements RowStore {
   readonly #executor: SqlExecutor;
   readonly #server: ServerFamily;
 
-  /** Throws `LockConfigError` for a dialect that dlock does not know. */
+  /** Throws `LockConfigError` for an unsupported dialect. */
   constructor(executor: SqlExecutor) {
     this.#executor = executor;
     this.#server = familyOfDialect("dialect", executor.dialect);
@@ -26,12 +29,13 @@ export class ExecutorRows implements RowStore {
     return this.#executor.transaction !== undefined;
   }
 
-  raw(sql: string, given: readonly unknown[]): SqlFragment {
+  raw(sql: string, bindings: readonly unknown[]): SqlFragment {
     const values: unknown[] = [];
-    let next = 0;
-    const text = sql.replaceAll(/\?\??/g, (place) => {
-      const value = given[next++];
-      if (place === "??") return this.#name(String(value));
+    let index = 0;
+    const text = sql.replaceAll(/\?\??/g, (marker) => {
+      const value = bindings[index];
+      index += 1;
+      if (marker === "??") return this.#quoteName(String(value));
       values.push(value);
       return "\0";
     });
@@ -39,23 +43,23 @@ export class ExecutorRows implements RowStore {
   }
 
   async find({ table, key }: StoredRow, columns: readonly unknown[], locked: boolean): Promise<unknown> {
-    const { rows } = await this.#run((written) => {
-      const wanted = columns.map((column) =>
-        column instanceof SqlFragment ? written(column) : this.#name(String(column)),
+    const { rows } = await this.#run((toSql) => {
+      const selected = columns.map((column) =>
+        column instanceof SqlFragment ? toSql(column) : this.#quoteName(String(column)),
       );
-      const where = this.#condition(key, written);
-      const end = locked ? " FOR UPDATE" : "";
-      return `SELECT ${wanted.join(", ") || "*"} FROM ${this.#name(table)} WHERE ${where} LIMIT 2${end}`;
+      const where = this.#condition(key, toSql);
+      const lockClause = locked ? " FOR UPDATE" : "";
+      return `SELECT ${selected.join(", ") || "*"} FROM ${this.#quoteName(table)} WHERE ${where} LIMIT 2${lockClause}`;
     });
     return rows;
   }
 
   async update({ table, key }: StoredRow, condition: unknown, changes: object): Promise<unknown> {
-    const { affected } = await this.#run((written) => {
+    const { affected } = await this.#run((toSql) => {
       const columns = Object.entries(changes).filter(([, value]) => value !== undefined);
-      const set = columns.map(([column, value]) => `${this.#name(column)} = ${written(value)}`);
-      const where = `${this.#condition(key, written)} AND ${this.#condition(condition, written)}`;
-      return `UPDATE ${this.#name(table)} SET ${set.join(", ")} WHERE ${where}`;
+      const set = columns.map(([column, value]) => `${this.#quoteName(column)} = ${toSql(value)}`);
+      const where = `${this.#condition(key, toSql)} AND ${this.#condition(condition, toSql)}`;
+      return `UPDATE ${this.#quoteName(table)} SET ${set.join(", ")} WHERE ${where}`;
     });
     return affected;
   }
@@ -63,21 +67,21 @@ export class ExecutorRows implements RowStore {
   named(table: string): NamedTable {
     const ask = async (sql: string, values: readonly unknown[]) =>
       (await this.#executor.run(this.#server.numbersPlaceholders ? numbered(sql) : sql, values)).rows;
-    return { table, written: this.#name(table), ask };
+    return { table, written: this.#quoteName(table), ask };
   }
 
-  /** Returns a condition: a fragment, or columns that have to have these values. */
-  #condition(condition: unknown, written: (value: unknown) => string): string {
-    if (condition instanceof SqlFragment) return `(${written(condition)})`;
+  /** Builds the SQL for a condition, which is either a fragment or an object of column values. */
+  #condition(condition: unknown, toSql: (value: unknown) => string): string {
+    if (condition instanceof SqlFragment) return `(${toSql(condition)})`;
     const columns = Object.entries(condition as object).map(([column, value]) => {
       if (value === undefined) throw new LockConfigError(column, value, "a value, or null");
-      return value === null ? `${this.#name(column)} IS NULL` : `${this.#name(column)} = ${written(value)}`;
+      return value === null ? `${this.#quoteName(column)} IS NULL` : `${this.#quoteName(column)} = ${toSql(value)}`;
     });
     return columns.join(" AND ");
   }
 
-  /** Returns a name as it stands in a statement: `schema.table` are two. */
-  #name(name: string): string {
+  /** Quotes an identifier. The parts of `schema.table` are quoted separately. */
+  #quoteName(name: string): string {
     return name
       .split(".")
       .map((part) => this.#server.quote(part))
@@ -85,25 +89,29 @@ export class ExecutorRows implements RowStore {
   }
 
   /**
-   * Returns an object as JSON. mysql2 would make SQL of it, `id = 1` of `{ id: 1 }`: whoever sends JSON to the application could choose
-   * other rows. Lists are values on PostgreSQL alone.
+   * Serializes plain objects as JSON. mysql2 would expand `{ id: 1 }` to the SQL `id = 1`, so untrusted JSON input
+   * could select other rows. Arrays are serialized too, except on PostgreSQL, which has array values.
    */
-  #plain(value: unknown): unknown {
+  #toParameter(value: unknown): unknown {
     if (typeof value !== "object" || value === null) return value;
-    const isList = Array.isArray(value) && !this.#server.numbersPlaceholders;
-    return isList || [Object.prototype, null].includes(Object.getPrototypeOf(value)) ? JSON.stringify(value) : value;
+    const isUnsupportedArray = Array.isArray(value) && !this.#server.numbersPlaceholders;
+    return isUnsupportedArray || [Object.prototype, null].includes(Object.getPrototypeOf(value))
+      ? JSON.stringify(value)
+      : value;
   }
 
-  /** Runs the statement that `write` returns; it is given a function that returns the text for a value or a fragment. */
-  #run(write: (written: (value: unknown) => string) => string): Promise<SqlAnswer> {
+  /**
+   * Runs the statement that `build` returns. `build` receives a function that converts a value or a fragment to SQL.
+   */
+  #run(build: (toSql: (value: unknown) => string) => string): Promise<SqlAnswer> {
     const values: unknown[] = [];
-    const place = (value: unknown) => {
+    const toPlaceholder = (value: unknown) => {
       const type = this.family.typeOfNumber?.(value);
-      const number = values.push(type === undefined ? this.#plain(value) : String(value));
-      const placeholder = this.#server.numbersPlaceholders ? `$${number}` : "?";
+      values.push(type === undefined ? this.#toParameter(value) : String(value));
+      const placeholder = this.#server.numbersPlaceholders ? `$${values.length}` : "?";
       return type === undefined ? placeholder : `CAST(${placeholder} AS ${type})`;
     };
-    const sql = write((value) => (value instanceof SqlFragment ? value.write(place) : place(value)));
+    const sql = build((value) => (value instanceof SqlFragment ? value.write(toPlaceholder) : toPlaceholder(value)));
     return this.#executor.run(sql, values);
   }
 }
