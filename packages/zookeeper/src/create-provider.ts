@@ -13,7 +13,8 @@ import type { ZooKeeperProvider, ZooKeeperServer } from "./zookeeper-provider.js
 const numberFields = ["sessionTimeout", "tickTime"];
 
 /**
- * Opens the provider of a `zookeeper:` or `zk:` URL in dlock's configuration. Options may stand in the query of the URL or beside it.
+ * Creates the provider for a `zookeeper:` or `zk:` URL. `createLocks` calls this for each such entry of its
+ * configuration, so applications rarely need it. Options can be set in the URL's query or as fields of the entry.
  * Throws a `LockConfigError` if an option is invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): ZooKeeperProvider {

@@ -9,40 +9,52 @@ import { parseUrl } from "./config/url.js";
 export interface ZooKeeperServer extends Password {
   /** `zookeeper://[user:password@]host[:port],…[/chroot]`; `zk:` means the same. The default port is 2181. */
   readonly url: string;
-  /** Options of `node:tls` for connections with TLS, such as `ca`, `cert` and `key`. Default: no TLS, unless the URL says `tls=true`. */
+  /** Options for `node:tls`, such as `ca`, `cert` and `key`. By default, TLS is used only if the URL has `tls=true`. */
   readonly tls?: object | undefined;
 }
 
-/** A client from `createClient()` of the package `node-zookeeper-client`, connected or not. */
+/** A client from `createClient()` of the package `node-zookeeper-client`. It does not have to be connected. */
 export interface ZooKeeperClient {
+  /** Identifies the client's type. dlock never calls it. */
   connect(): void;
+  /** Identifies the client's type. dlock never calls it. */
   getSessionTimeout(): number;
 }
 
-/** A `LockProvider` on ZooKeeper, with all optional methods. */
+/** A `LockProvider` for ZooKeeper. Pass it to `createLocks`. */
 export interface ZooKeeperProvider extends LockProvider {
-  /** Makes a claim, and sends nothing yet. Throws a `LockConfigError` if the lock cannot have the requested mode. */
+  /** Creates a claim without sending any request. Throws a `LockConfigError` if the requested mode is not supported. */
   claim(request: ClaimRequest): SessionClaim & { raise(floor: FencingToken): Promise<boolean> };
-  /** Resolves with the holders and the waiters of the key, in the order of the queue. Rejects with a `LockBackendError` if no server answers. */
+  /**
+   * Resolves with the key's holders and waiters in queue order. Rejects with a `LockBackendError` if no server replies.
+   */
   inspect(key: string): Promise<LockStatus>;
-  /** Ends every hold of the key. Resolves with true if there was one. Those that are granted the lock meanwhile keep it. */
+  /**
+   * Ends every current hold on the key, and resolves with true if there was any. Waiters that get the lock during the
+   * call keep it.
+   */
   forceRelease(key: string): Promise<boolean>;
-  /** Resolves when the session is open. Rejects with a `LockConfigError` or a `LockBackendError` after 10 000 ms at the latest. */
+  /** Resolves when the session is open. Rejects with a `LockConfigError` or a `LockBackendError` within 10 seconds. */
   connect(): Promise<void>;
-  /** Ends the sessions, and with them every hold and every place in a queue. Never rejects. */
+  /** Closes the sessions, which releases all of their locks and queue entries. Never rejects. */
   close(): Promise<void>;
 }
 
 /**
- * Opens the locks below the chroot of a URL or of a client. They share one session, which is opened when it is first needed; only
- * thousands of locks need more. Throws a `LockConfigError` if the URL, the client or an option is invalid.
+ * Creates a provider for the locks under the chroot of a URL or an existing client. The locks share one session, which
+ * is opened on first use. More sessions are opened only for thousands of simultaneous locks. Throws a `LockConfigError`
+ * if the URL, the client or an option is invalid.
  *
- * Of a client, dlock reads the servers, the chroot, the session timeout and the credentials. It never uses the client's session, and
- * never connects or closes the client.
+ * If you pass a client from node-zookeeper-client, dlock only reads its servers, chroot, session timeout and
+ * credentials. It never uses the client's session, and never connects or closes the client.
  *
+ * @example
  * ```ts
- * const client = createClient("zk1:2181,zk2:2181,zk3:2181/app"); // from node-zookeeper-client
- * const locks = await createLocks(zookeeperProvider(client));
+ * import { createLocks } from "@dlock/core";
+ * import { zookeeperProvider } from "@dlock/zookeeper";
+ *
+ * const url = "zookeeper://zk1:2181,zk2:2181,zk3:2181/app";
+ * const locks = await createLocks(zookeeperProvider({ url }, { sessionTimeout: 10_000 }));
  * ```
  */
 export function zookeeperProvider(

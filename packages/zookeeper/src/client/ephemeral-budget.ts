@@ -1,7 +1,7 @@
 /**
- * When a session ends, ZooKeeper writes the paths of all its ephemeral nodes into one transaction. A server cannot read a transaction
- * of more than twice `jute.maxbuffer`, 2 MiB by default, and then does not start again (ZOOKEEPER-4306). Half of that leaves room for
- * the nodes that a restore from a backup brings back.
+ * When a session ends, ZooKeeper writes the paths of all its ephemeral nodes into one transaction. A server cannot read
+ * a transaction larger than twice `jute.maxbuffer` (2 MiB by default), and then fails to restart (ZOOKEEPER-4306).
+ * Using only half of that leaves room for nodes that a restore from a backup brings back.
  */
 export const maxSessionBytes = 1_000_000;
 
@@ -17,7 +17,7 @@ export class EphemeralBudget {
     return this.#reservedBytes + bytes <= maxSessionBytes;
   }
 
-  /** Counts the bytes until the returned function is first called. The caller checks `fits` before it creates a node. */
+  /** Reserves the bytes and returns an idempotent function that frees them. Check `fits` before creating a node. */
   reserve(bytes: number): () => void {
     let reserved = bytes;
     this.#reservedBytes += reserved;
@@ -28,7 +28,7 @@ export class EphemeralBudget {
   }
 }
 
-/** Returns the size of a path in a transaction, where four bytes with its length precede it. */
+/** Returns the size of a path in a transaction, including its four-byte length prefix. */
 export function pathBytes(path: string): number {
   return 4 + Buffer.byteLength(path);
 }

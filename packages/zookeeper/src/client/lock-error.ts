@@ -4,28 +4,28 @@ import { type Failure, failedWith, ZooKeeperError } from "./protocol/zookeeper-e
 import { SetupMismatch } from "./transport/connection-error.js";
 
 const remedies: Partial<Record<Failure, string>> = {
-  NO_AUTH: "the ACL of that node, or of its parent, has to give us cdrw",
+  NO_AUTH: "grant this client the permissions cdrw in the ACL of that node or of its parent",
   QUOTA_EXCEEDED:
-    "the quota of that node, or of one above it, has to leave room for one node for each holder and waiter (setquota)",
+    "raise the quota of that node or of its ancestor (setquota) to allow one node for each holder and waiter",
   TOO_MANY_NODES: "release some locks, use shorter keys, or let one lock cover several keys (striped)",
-  THROTTLED: "the server has more requests than it can serve (throttledOpWaitTime)",
-  NOT_READ_ONLY: "that server is cut off from the others and serves reads only",
+  THROTTLED: "the server is overloaded and is throttling requests (throttledOpWaitTime)",
+  NOT_READ_ONLY: "the server is partitioned from the ensemble and is in read-only mode",
   LOCAL_SESSION:
-    "the servers keep sessions to themselves (localSessionsEnabled), and locks need more: localSessionsUpgradingEnabled=true lets them have it",
+    "the servers use local sessions (localSessionsEnabled), which cannot hold locks. Set localSessionsUpgradingEnabled=true on the servers",
   INVALID_ACL:
-    'acl: "creator" needs a user that the server knows: it did not ask for the certificate (ssl.clientAuth), or there is none; user:password@ in the URL names one, and with sasl the servers need the SASLAuthenticationProvider',
+    'acl: "creator" needs an authenticated client. Send a client certificate and let the servers request it (ssl.clientAuth), or put user:password@ in the URL. With sasl, the servers also need the SASLAuthenticationProvider',
 };
 
-/** Turns an error of a session into an error of dlock. An error of dlock stays as it is. */
+/** Converts a session's error to a `LockError`. An existing `LockError` is returned unchanged. */
 export function toLockError(error: unknown, key?: string): LockError {
   if (error instanceof LockError) return error;
-  // A password or a certificate that could not be read before the connect.
+  // A password or a certificate could not be read before connecting.
   if (error instanceof ZooKeeperError && error.cause instanceof LockConfigError) return error.cause;
   if (failedWith(error, "TLS_FAILED") && isSetupMismatch(error)) {
     const { field, actual, expected, detail } = error.cause;
     return new LockConfigError(field, actual, `${expected}; ${detail}`, key, error);
   }
-  const about = key === undefined ? "" : ` about "${key}"`;
+  const about = key === undefined ? "" : ` for "${key}"`;
   const known = error instanceof ZooKeeperError ? error : undefined;
   const remedy = known && remedies[known.reason];
   const message = (isError(error) ? error.message : String(error)) + (remedy === undefined ? "" : `; ${remedy}`);
@@ -37,7 +37,7 @@ export function toLockError(error: unknown, key?: string): LockError {
   });
 }
 
-/** True if no server could be reached because of how the two sides are configured. */
+/** True if the connection failed because the client's and the server's configurations do not match. */
 export function isSetupMismatch(error: unknown): error is ZooKeeperError & { readonly cause: SetupMismatch } {
   return error instanceof ZooKeeperError && error.cause instanceof SetupMismatch;
 }

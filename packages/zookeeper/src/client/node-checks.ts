@@ -1,8 +1,8 @@
 import { failedWith, refusal } from "./protocol/zookeeper-error.js";
 
-/** The number of nodes in one request. A path may take 3 kB, and a server accepts 1 MiB. */
+/** A path may take 3 kB, and a server accepts requests of up to 1 MiB. */
 const maxNodes = 200;
-/** The server's code for a check that comes after a failed one in the same transaction: it was not made. */
+/** The error code for a check that the server skipped because an earlier check in the same transaction failed. */
 const notChecked = -2;
 
 interface Caller {
@@ -10,41 +10,56 @@ interface Caller {
   readonly reject: (error: unknown) => void;
 }
 
-/** Asks the leader about all paths in one request. Resolves with an error code for each; 0 means that the node exists. */
+/**
+ * Checks all paths in one transaction. Resolves with an error code for each path, where 0 means that the node exists.
+ */
 export type CheckNodes = (paths: readonly string[]) => Promise<readonly number[]>;
 
-/** Asks the leader if nodes exist, once or again and again. A read would prove nothing: any server answers it, also one that is behind. */
+/**
+ * Checks through the leader that nodes exist, either once or with every heartbeat. A plain read would prove nothing,
+ * because any server handles it locally, even a server that lags behind.
+ */
 export class NodeChecks {
   readonly #checkNodes: CheckNodes;
   readonly #repeated = new Set<{ readonly path: string; readonly gone: () => void }>();
-  /** The callers of the next request, by path. */
+  /** The callers that the next batch will serve, by path. */
   #waiting = new Map<string, Caller[]>();
 
   constructor(checkNodes: CheckNodes) {
     this.#checkNodes = checkNodes;
   }
 
-  /** True if no node is checked repeatedly. */
+  /** True if no node is registered for repeated checks. */
   get idle(): boolean {
     return this.#repeated.size === 0;
   }
 
-  /** Includes the node in every `checkRepeated`, until the returned function is called. Calls `gone` once if the node does not exist any more. */
+  /**
+   * Includes the node in every `checkRepeated` until the returned function is called. Calls `onGone` once if the node
+   * no longer exists.
+   */
   repeat(path: string, gone: () => void): () => void {
     const entry = { path, gone };
     this.#repeated.add(entry);
-    return () => void this.#repeated.delete(entry);
+    return () => {
+      this.#repeated.delete(entry);
+    };
   }
 
   checkRepeated(): void {
     for (const entry of this.#repeated) {
       this.check(entry.path).catch((error: unknown) => {
-        if (failedWith(error, "NO_NODE") && this.#repeated.delete(entry)) entry.gone();
+        if (!failedWith(error, "NO_NODE") || !this.#repeated.has(entry)) return;
+        this.#repeated.delete(entry);
+        entry.gone();
       });
     }
   }
 
-  /** Resolves when the leader has said that the node exists. Rejects with `NO_NODE` if it does not. Checks in the same iteration of the event loop share a request. */
+  /**
+   * Resolves when the leader confirms that the node exists, and rejects with `NO_NODE` otherwise. Checks from the same
+   * tick are batched into one request.
+   */
   check(path: string): Promise<void> {
     if (this.#waiting.size === 0) queueMicrotask(() => this.#flush());
     return new Promise((resolve, reject) => {
@@ -71,7 +86,7 @@ export class NodeChecks {
           else if (code !== notChecked) reject(refusal(code, `check ${path}`));
         }
       }
-      // They were not checked because another one failed. That one is not asked about again, so this comes to an end.
+      // Retry the checks that the server skipped. The failed check is not among them, so the recursion terminates.
       if (left.length > 0) await this.#settle(left);
     } catch (error) {
       for (const [, callers] of waiting) for (const { reject } of callers) reject(error);

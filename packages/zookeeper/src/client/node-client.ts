@@ -15,23 +15,23 @@ import { readStat, type Stat } from "./protocol/stat.js";
 import { ignoring, refusal } from "./protocol/zookeeper-error.js";
 import { type Watch, Watches } from "./watches.js";
 
-/** The ACL of a node, as it was read. */
+/** The result of `getAcl`. */
 export interface NodeAcl {
   readonly acl: readonly Acl[];
   readonly stat: Stat;
 }
 
 /**
- * Reads and changes nodes. Every method rejects with a `ZooKeeperError`: with the server's refusal, with `CONNECTION_LOSS`, or
- * with the reason why the session is over.
+ * The ZooKeeper operations on nodes. Every method rejects with a `ZooKeeperError`, whose reason is the server's error
+ * code, `CONNECTION_LOSS`, or the reason why the session ended.
  */
 export abstract class NodeClient {
   protected readonly watches: Watches = new Watches();
 
-  /** `succeeded` is called before anything is handled that the server sent after this answer. */
+  /** Sends the operation. `onSuccess` is called before any later frame from the server is handled. */
   protected abstract call<Result>(operation: Operation<Result>, succeeded?: () => void): Promise<Result>;
 
-  /** Resolves with the node's path and `czxid`. Without an `acl` everybody has all rights. */
+  /** Resolves with the node's path and `czxid`. The default ACL gives all permissions to all clients. */
   create(
     path: string,
     data: Uint8Array,
@@ -60,7 +60,7 @@ export abstract class NodeClient {
     return this.#read("getData", path, watch, (answer) => ({ data: answer.data(), stat: readStat(answer) }));
   }
 
-  /** Where we have no right to see them, the server leaves out the hashes of the users' passwords. */
+  /** The server omits password hashes from the ACL unless this client has permission to see them. */
   getAcl(path: string): Promise<NodeAcl> {
     const request = new RequestWriter(codes.getAcl).text(path);
     return this.call(query(`getAcl ${path}`, request, (answer) => ({ acl: readAcl(answer), stat: readStat(answer) })));
@@ -71,32 +71,32 @@ export abstract class NodeClient {
     return this.call(exists(path)).catch(ignoring("NO_NODE"));
   }
 
-  /** Rejects with `BAD_VERSION` if the node has another version. `version` -1 replaces any version. */
+  /** Rejects with `BAD_VERSION` if the node has a different version. Version -1 matches any version. */
   setData(path: string, data: Uint8Array, version: number): Promise<Stat> {
     return this.call(
       write(`setData ${path}`, new RequestWriter(codes.setData).text(path).data(data).int(version), readStat),
     );
   }
 
-  /** Rejects with `BAD_VERSION` if the node has another version. `version` -1 removes any version. */
+  /** Rejects with `BAD_VERSION` if the node has a different version. Version -1 matches any version. */
   delete(path: string, version: number): Promise<void> {
     return this.call(write(`delete ${path}`, new RequestWriter(codes.delete).text(path).int(version), () => {}));
   }
 
-  /** Deletes the node and makes an ephemeral one at `by`, in one transaction. */
+  /** Atomically deletes the node and creates an ephemeral node at `newPath`. */
   async replace(path: string, by: string, data: Uint8Array, acl: readonly Acl[]): Promise<void> {
     const results = await this.call(replace(path, by, data, acl));
-    // The steps before the failed one have the code 0.
+    // The steps before the failed step report code 0.
     const failed = results.find((code) => code !== 0);
     if (failed !== undefined) throw refusal(failed, `replace ${path}`);
   }
 
-  /** Makes every later read see at least what the leader had committed by now. */
+  /** Makes later reads see everything that the leader has committed so far. */
   sync(path: string): Promise<void> {
     return this.call(query(`sync ${path}`, new RequestWriter(codes.sync).text(path), () => {}));
   }
 
-  /** Resolves with the paths of all nodes that end with this session. Rejects with `UNIMPLEMENTED` if the servers are older than 3.6. */
+  /** Resolves with the paths of this session's ephemeral nodes. Rejects with `UNIMPLEMENTED` on servers before 3.6. */
   getEphemerals(): Promise<readonly string[]> {
     const request = new RequestWriter(codes.getEphemerals).text("/");
     return this.call(query("getEphemerals", request, (answer) => answer.list(() => answer.text())));
@@ -107,7 +107,7 @@ export abstract class NodeClient {
     this.watches.remove(watch);
   }
 
-  /** With a `watch`, the server is to send one event at the next change of what was read. */
+  /** With a `watch`, the server sends one event when the node's data or children next change. */
   #read<Result>(
     name: "getChildren" | "getData",
     path: string,

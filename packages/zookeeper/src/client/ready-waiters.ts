@@ -1,10 +1,10 @@
 import { withDeadline } from "@dlock/core/adapter";
 
-/** The calls that wait until a session is connected. */
+/** The callers that are waiting for a session to connect. */
 export class ReadyWaiters {
   readonly #settlers = new Set<(error?: Error) => void>();
 
-  /** Resolves or rejects with the next `settle`. Rejects with the error of `late` at `until` (monotonic ms). */
+  /** Settles with the next call of `settle`, or rejects with `timeoutError()` at the monotonic time `until`. */
   async wait(until: number, late: () => Error): Promise<void> {
     let settle: ((error?: Error) => void) | undefined;
     const settled = new Promise<void>((resolve, reject) => {
@@ -18,7 +18,7 @@ export class ReadyWaiters {
     }
   }
 
-  /** Resolves every `wait`, or rejects it with the error. */
+  /** Resolves all pending waits, or rejects them if an error is given. */
   settle(error?: Error): void {
     for (const settle of this.#settlers) settle(error);
   }

@@ -3,8 +3,8 @@ import { failedWith } from "./protocol/zookeeper-error.js";
 import type { Session } from "./session.js";
 
 /**
- * Does the work again on the next connection whenever a connection breaks. The work must be safe to repeat. Rejects with
- * `CONNECTION_LOSS` at `until` (monotonic ms; default: never), and with any other error of the work.
+ * Runs `work`, and retries it after each reconnect, so `work` must be idempotent. Errors other than `CONNECTION_LOSS`
+ * are not retried. Rejects with `CONNECTION_LOSS` once the monotonic time `until` has passed.
  */
 export async function retryOnConnectionLoss<Value>(
   session: Session,

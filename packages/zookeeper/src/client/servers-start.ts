@@ -1,28 +1,33 @@
-/** One start of the servers. A process that keeps its session has the same object for as long as nothing shows that they have started again. */
+/**
+ * Identifies the period between two restarts of the servers. A session keeps the same object until it sees evidence of
+ * a restart, so incarnations can be compared by identity.
+ */
 export interface ServersStart {
   /**
-   * The leader's epoch, or the time at which a single server started. `undefined` if the servers have lost transactions: then
-   * they were restored from a backup, and it is not known when they started.
+   * The leader's epoch, or the start time of a standalone server. It is `undefined` if the server has lost
+   * transactions, which means that it was restored from a backup at an unknown time.
    */
   readonly id: bigint | undefined;
 }
 
-/** What a session knows of the servers when one of them begins to serve it. */
+/** What a session knows just after it has connected. */
 interface ServerView {
-  /** The last transaction that this server has seen. */
+  /** The last transaction that the new server has applied. */
   readonly zxid: bigint;
-  /** The same for the server before it; 0 if there was none. */
+  /** The last transaction seen on the previous connection, or 0 on the first connection. */
   readonly lastZxid: bigint;
-  /** The id of the session. */
   readonly session: bigint;
 }
 
-/** `before`: the start that the session knows of; `undefined` for a new session. */
+/**
+ * Returns `previous` if the servers have not restarted, and a new incarnation otherwise. A new session has no
+ * `previous`.
+ */
 export function serversStart(before: ServersStart | undefined, { zxid, lastZxid, session }: ServerView): ServersStart {
-  // The upper half of a transaction's number is the epoch of the ensemble's leader. Each start begins with a new leader.
+  // The upper 32 bits of a zxid are the leader's epoch. Every restart of an ensemble elects a leader with a new epoch.
   const epoch = zxid >> 32n;
   if (before !== undefined && epoch === lastZxid >> 32n && zxid > lastZxid) return before;
   if (epoch > 0n) return { id: epoch };
-  // A single server counts its sessions from the ms at which it started: they are in the 40 bits above the lowest 16.
+  // A standalone server has no epoch, but its session ids contain its start time in the 40 bits above the lowest 16.
   return { id: before === undefined ? BigInt.asUintN(40, session >> 16n) : undefined };
 }

@@ -6,14 +6,17 @@ import type { SharedSession } from "./shared-session.js";
 
 /** Servers accept 60 connections from one address by default (`maxClientCnxns`), and other clients need some of them. */
 const maxSessions = 32;
-/** A further session is closed after it had no nodes and no new claims for this long. */
+/** An overflow session is closed after it has had no nodes and no new claims for this long. */
 const idleMs = 5_000;
 
-/** The sessions of one provider. It uses only the first one, unless that has no room for more ephemeral nodes. */
+/**
+ * The sessions of one provider. Overflow sessions are opened only when the primary session has no room for more
+ * ephemeral nodes.
+ */
 export class SessionPool {
   readonly #create: () => SharedSession;
   readonly #first: SharedSession;
-  /** The further sessions, each with the monotonic time at which it was last chosen. */
+  /** Maps each overflow session to the monotonic time at which it was last chosen. */
   readonly #further = new Map<SharedSession, number>();
   #isClosed = false;
 
@@ -22,19 +25,20 @@ export class SessionPool {
     this.#first = create();
   }
 
-  /** The reason why one of the sessions is not connected; `undefined` if all are. */
+  /** The reason why one of the sessions is disconnected, or `undefined` if all are connected. */
   get lastError(): Error | undefined {
     return this.#all.find(({ lastError }) => lastError !== undefined)?.lastError;
   }
 
-  /** One of the open sessions, connected or not. */
+  /** Any open session, which may be disconnected at the moment. */
   get live(): Session | undefined {
     return this.#first.live ?? this.#all.find(({ live }) => live !== undefined)?.live;
   }
 
   /**
-   * Resolves with a connected session that had room for `bytes` more when it was chosen. Concurrent callers may have used the room
-   * since. Rejects by the deadline (monotonic ms), and immediately if all sessions are full.
+   * Resolves with a connected session that had room for `bytes` when it was chosen. The caller must check again,
+   * because concurrent callers may have used that room. Rejects by the deadline, or immediately if all sessions are
+   * full.
    */
   ready(deadline: number, bytes: number = 0): Promise<Session> {
     if (this.#isClosed) {
@@ -47,7 +51,7 @@ export class SessionPool {
     return shared.ready(deadline);
   }
 
-  /** Refuses further calls, runs `lastWork`, and ends all sessions. */
+  /** Rejects further calls, runs `beforeClose`, and then closes all sessions. */
   async close(lastWork: () => Promise<void>): Promise<void> {
     this.#isClosed = true;
     await lastWork();

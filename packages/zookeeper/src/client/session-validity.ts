@@ -2,9 +2,12 @@ import { driftMargin } from "@dlock/core/adapter";
 
 /** The time just before a request was sent. */
 export interface SendTime {
-  /** Monotonic ms. */
+  /** The monotonic time in milliseconds. */
   readonly at: number;
-  /** True if the machine was suspended since. Its monotonic clock stood still meanwhile; the leader's clock did not. */
+  /**
+   * True if the machine has been suspended since then. The monotonic clock stops during a suspend, but the leader's
+   * clock does not.
+   */
   readonly suspendedSince: boolean;
 }
 
@@ -14,42 +17,50 @@ interface AnsweredRequest {
 }
 
 /**
- * Computes until when a session certainly lives. Only the leader ends sessions. The client's server reports the client's requests
- * to the leader, once in half a tick, and not at all while the two are cut off from each other. So an answer alone proves nothing
- * for the time to come, not even an answer that came from the leader. The proof takes two requests: one that was answered more
- * than half a tick before the other was sent, and the other one through the leader. By then the first had been reported, and the
- * session lives for a timeout from the time at which it was sent.
+ * Computes the time until which a session is guaranteed to be alive.
+ *
+ * Only the leader expires sessions. A follower reports its clients' activity to the leader every half tick, and not at
+ * all during a partition. A single reply therefore does not prove that the session was renewed, even if the request
+ * went through the leader.
+ *
+ * The proof takes two requests, A and B. A's reply arrived more than half a tick before B was sent, and B went through
+ * the leader. The follower must then have reported A, so the session lives for one timeout from when A was sent.
  */
 export class SessionValidity {
   #renewedAt: SendTime | undefined;
   #timeout = 0;
-  #answered: AnsweredRequest[] = [];
+  readonly #answered: AnsweredRequest[] = [];
   readonly #tickTime: number | undefined;
 
-  /** `tickTime`: that of the ensemble in ms. If it is unknown, half the timeout is assumed: the servers' default limits allow no longer tick. */
+  /**
+   * If the ensemble's tick time is unknown, it is assumed to be half the session timeout, which is the longest tick
+   * that the servers' default limits allow.
+   */
   constructor(tickTime: number | undefined) {
     this.#tickTime = tickTime;
   }
 
-  /** True if the machine was suspended since the session was last certain. It is not known how much of its time is left. */
+  /**
+   * True if the machine has been suspended since the last proven renewal, so the session's remaining time is unknown.
+   */
   get isSuspended(): boolean {
     return this.#renewedAt?.suspendedSince === true;
   }
 
-  /** Monotonic ms; `-Infinity` if nothing is certain. */
+  /** The monotonic time until which the session is guaranteed to be alive, or `-Infinity` if there is no guarantee. */
   get until(): number {
     if (this.#renewedAt === undefined || this.isSuspended) return Number.NEGATIVE_INFINITY;
     return this.#renewedAt.at + this.#timeout - driftMargin(this.#timeout);
   }
 
-  /** The leader certainly restarted the session's timeout after this time, as it does at each connect. */
+  /** Records that the leader restarted the session's timeout after `sentAt`, as it does on every connect. */
   renewed(sentAt: SendTime, timeout: number): void {
     if (this.#renewedAt !== undefined && !this.isSuspended && this.#renewedAt.at >= sentAt.at) return;
     this.#renewedAt = sentAt;
     this.#timeout = timeout;
   }
 
-  /** Some server answered a request. */
+  /** Records a reply from any server as a candidate for request A. */
   answered(sentAt: SendTime, answeredAt: number, timeout: number): void {
     const last = this.#answered.at(-1);
     if (last !== undefined && sentAt.at - last.sentAt.at < timeout / 50) return;
@@ -57,9 +68,10 @@ export class SessionValidity {
     while (this.#answered[0] !== undefined && this.#answered[0].sentAt.at < sentAt.at - timeout) this.#answered.shift();
   }
 
-  /** A request that was sent then went through the leader. */
+  /** Records a successful request through the leader (request B), which may prove an earlier renewal. */
   confirmed(sentAt: SendTime, timeout: number): void {
-    // A whole tick although half a tick is enough, as the leader may be late; unless that would leave too little of the timeout.
+    // Half a tick is enough in theory, but the leader may be late. Allow a whole tick unless that would use up too much
+    // of the timeout.
     const gap = Math.min(this.#tickTime ?? Number.POSITIVE_INFINITY, Math.max(timeout / 4, (this.#tickTime ?? 0) / 2));
     const reported = this.#answered.findLastIndex(({ answeredAt }) => answeredAt <= sentAt.at - gap);
     const request = this.#answered[reported];

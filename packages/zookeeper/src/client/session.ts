@@ -14,29 +14,30 @@ import type { Credentials } from "./transport/credentials.js";
 import { describeServerState, findMismatch } from "./transport/server-probe.js";
 import type { Server } from "./transport/server.js";
 
-/** The ensemble to connect to, and the session to ask for. */
+/** The ensemble to connect to, and the settings of the session. */
 export interface SessionOptions {
   readonly servers: readonly Server[];
-  /** The session timeout in ms that is requested. The server may choose another one: see `Session.timeout`. */
+  /** The session timeout to request. The server may negotiate a different value: see `Session.timeoutMs`. */
   readonly timeout: number;
   readonly auth?: readonly Credentials[] | undefined;
   /** See `ConnectionConfig`. */
   readonly sasl?: boolean | undefined;
-  /** Options of `node:tls`. Without them everything is sent in clear. */
+  /** Options for `node:tls`. Without them, the connection is unencrypted. */
   readonly tls?: ConnectionOptions | undefined;
-  /** The ensemble's `tickTime` in ms. If it is known, the session is certain for longer. */
+  /** The ensemble's `tickTime` in milliseconds. Knowing it lets `certainUntil` guarantee the session for longer. */
   readonly tickTime?: number | undefined;
 }
 
-/** ms in which `close` ends the session at the server. */
 const closeTimeout = 1_000;
-/** ms for which `close` waits for a connection that is being made. */
+/** How long `close` waits for a reconnect that is in progress. */
 const reconnectGrace = 300;
 
 /**
- * One session with an ensemble. Every call settles: with its answer, with `CONNECTION_LOSS` (also when a server does not answer
- * for too long), or with the end of the session. No call is queued while the session is disconnected. No call waits for the one
- * before it; they are answered in order.
+ * A session with a ZooKeeper ensemble. Requests are pipelined, and their replies arrive in order. Requests are not
+ * queued while the session is disconnected.
+ *
+ * Every call settles: with the reply, with `CONNECTION_LOSS` (also if the server is unresponsive), or with the reason
+ * why the session ended.
  */
 export class Session extends NodeClient {
   readonly budget: EphemeralBudget = new EphemeralBudget();
@@ -68,13 +69,13 @@ export class Session extends NodeClient {
   }
 
   /**
-   * Resolves with a connected and authenticated session. Rejects by `until` (monotonic ms), earlier when every server was tried
-   * once, and when the signal aborts.
+   * Resolves with a connected and authenticated session. Rejects when every server has been tried once, when the signal
+   * aborts, or at the monotonic time `until`, whichever comes first.
    */
   static async open(options: SessionOptions, until: number, signal?: AbortSignal): Promise<Session> {
     const session = new Session(options);
     const giveUp = () =>
-      session.#connections.stop(new ZooKeeperError("CLOSED", "the session was given up", { noEffect: true }));
+      session.#connections.stop(new ZooKeeperError("CLOSED", "the client closed the session", { noEffect: true }));
     void session.#connections.open();
     const stopListening = signal && onAbort(signal, giveUp);
     try {
@@ -92,78 +93,93 @@ export class Session extends NodeClient {
     return session;
   }
 
-  /** The `ephemeralOwner` of the nodes that end with this session. */
+  /** The session id, which is the `ephemeralOwner` of this session's ephemeral nodes. */
   get id(): bigint {
     return this.#connections.sessionId;
   }
 
-  /** The session timeout in ms, as it was negotiated with the server. */
+  /** The session timeout that was negotiated with the server. */
   get timeout(): number {
     return this.#connections.timeout;
   }
 
   /**
-   * Aborts when the session is over: expired, closed, refused, or without any server for two timeouts. Then every watch is called
-   * and every call rejects.
+   * Aborts when the session expires, is closed, fails to authenticate, or reaches no server for two session timeouts.
+   * All watches then fire, and all calls reject.
    */
   get lost(): AbortSignal {
     return this.#lost.signal;
   }
 
-  /** The start of the servers that it is connected to; `undefined` while it is not connected. */
+  /** The incarnation of the connected servers, or `undefined` while there is no connection. */
   get start(): ServersStart | undefined {
     return this.#connections.start;
   }
 
-  /** False does not mean that the session is lost. */
+  /** The session may still be alive while this is false. */
   get connected(): boolean {
     return this.#connections.connected;
   }
 
-  /** True if `ready` would resolve at once: a call would be sent. */
+  /** True if a request can be sent, in which case `ready` resolves immediately. */
   get isReady(): boolean {
-    // Not `connected`: a caller that asks again at once whenever a call is not sent would keep the broken socket from closing.
+    // `isConnected` stays true until a broken socket emits `close`. A caller that retried immediately on that basis
+    // would starve the event loop, and the event would never arrive.
     return this.#connections.ready && !this.#validity.isSuspended;
   }
 
-  /** The reason why there is no connection; `undefined` while there is one. */
+  /** The reason why the session is disconnected, or `undefined` while it is connected. */
   get lastError(): Error | undefined {
     return this.connected ? undefined : this.#connections.lastError;
   }
 
-  /** Calls the listener at every change of `connected`, until the returned function is called. */
+  /** Calls the listener whenever `isConnected` changes. Returns a function that removes the listener. */
   onConnection(listener: (connected: boolean) => void): () => void {
     this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return () => {
+      this.#listeners.delete(listener);
+    };
   }
 
-  /** Resolves when a call would be sent. Rejects by `until` (monotonic ms), and at once when the session is lost. */
+  /** Resolves when a request can be sent. Rejects at the monotonic time `until`, or as soon as the session is lost. */
   async ready(until: number): Promise<void> {
     if (this.#connections.endReason) throw this.#connections.endReason;
     if (this.isReady) return;
-    // The machine was suspended. Only a new connection makes the session certain again at once.
-    if (this.#connections.ready) this.#connections.drop(new Error("the machine slept"));
+    // The connection works, so the machine must have been suspended. Only a reconnect proves immediately that the
+    // session is still alive.
+    if (this.#connections.ready) this.#connections.drop(new Error("the machine was suspended"));
     await this.#waiters.wait(until, () =>
       unavailable("CONNECTION_LOSS", "no server was ready in time", this.#connections.lastError),
     );
   }
 
-  /** Returns the monotonic ms until which the session certainly lives, also without a connection. Every acknowledged write renews it. */
+  /**
+   * Returns the monotonic time until which the session is guaranteed to be alive, even without a connection.
+   * Acknowledged writes extend it.
+   */
   certainUntil(): number {
     return this.#lost.signal.aborted ? Number.NEGATIVE_INFINITY : this.#validity.until;
   }
 
-  /** Resolves when the leader has said that the node exists. Rejects with `NO_NODE` if it does not. Checks in the same iteration of the event loop share a request. */
+  /**
+   * Resolves when the leader confirms that the node exists, and rejects with `NO_NODE` otherwise. Checks from the same
+   * tick are batched into one request.
+   */
   checkNode(path: string): Promise<void> {
     return this.#checks.check(path);
   }
 
-  /** Checks the node with every heartbeat, until the returned function is called. Calls `gone` once if the node does not exist any more. */
+  /**
+   * Checks the node with every heartbeat until the returned function is called. Calls `onGone` once if the node no
+   * longer exists.
+   */
   keepChecking(path: string, gone: () => void): () => void {
     return this.#checks.repeat(path, gone);
   }
 
-  /** Ends the session at the server if that can be reached. May be called in every state; never rejects. */
+  /**
+   * Closes the session, on the server too if a server is reachable. It is safe to call in any state and never rejects.
+   */
   async close(): Promise<void> {
     await this.ready(monotonicNow() + reconnectGrace).catch(() => {});
     await this.#connections.close(monotonicNow() + closeTimeout);
@@ -181,11 +197,12 @@ export class Session extends NodeClient {
     this.#waiters.settle();
     this.#tellListeners(true);
     this.#beat();
-    // The watches are not set again, as a request for many has limits of its own. Their owners read again instead.
+    // Restoring many watches in one request would run into size limits. Fire them instead, so that their owners read
+    // the nodes and set the watches again.
     this.watches.fireAll();
   }
 
-  /** Keeps the session alive. Checks of nodes go through the leader, and so make it certain too. */
+  /** Keeps the session alive. Node checks go through the leader, so they also extend `certainUntil`. */
   #beat(): void {
     if (this.#checks.idle) this.exists("/").catch(() => {});
     else this.#checks.checkRepeated();
@@ -193,7 +210,7 @@ export class Session extends NodeClient {
 
   #refused(cause: Error | undefined, isFinal: boolean): void {
     this.#waiters.settle(
-      unavailable(isFinal ? "TLS_FAILED" : "CONNECTION_LOSS", "no server had a session to give", cause),
+      unavailable(isFinal ? "TLS_FAILED" : "CONNECTION_LOSS", "could not open a session on any server", cause),
     );
   }
 

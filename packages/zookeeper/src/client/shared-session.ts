@@ -11,19 +11,18 @@ import { failedWith, unavailable, ZooKeeperError } from "./protocol/zookeeper-er
 import { Session, type SessionOptions } from "./session.js";
 import { ClosedInHandshake } from "./transport/connection-error.js";
 
-/** ms for which a session is opened again after servers broke off: they may be starting. */
+/** How long to retry the first connect when servers abort the TLS handshake, because they may still be starting. */
 const startTimeout = 10_000;
-/** ms between two attempts to open a session. */
 const retryDelay = 200;
-/** ms before its deadline at which a call reports its failure. */
+/** See `reportDeadline`. */
 const reportMargin = 20;
 
 /**
- * A session that many claims of a provider use. It is opened when it is first needed, and again after it was lost. Its timeout is the ttl of
- * all of them: another ttl would need another session, and so another connection.
+ * A session that the claims of a provider share. It is opened on first use and reopened after it is lost. Its timeout
+ * acts as the ttl of all those claims, because each different ttl would need its own session and connection.
  */
 export class SharedSession {
-  /** Monotonic ms of the last attempt to open a session; 0 if there was none. `ConnectBackoff` reads it. */
+  /** When the last attempt to open a session began, or 0 before the first attempt. `ConnectBackoff` reads it. */
   triedAt = 0;
   readonly #backoff: ConnectBackoff;
   readonly #options: SessionOptions;
@@ -32,11 +31,11 @@ export class SharedSession {
   #session: Session | undefined;
   #opening: Promise<void> | undefined;
   #attempt: Promise<void> | undefined;
-  /** The reason why there is no session yet. */
+  /** The reason why the last attempt to open a session failed. */
   #openError: Error | undefined;
   readonly #closing = new AbortController();
 
-  /** `reconnected` is called with a session that goes on, before anybody else can use its new connection. */
+  /** `onReconnect` is called when an existing session reconnects, before any claim can use the new connection. */
   constructor(options: SessionOptions, emit: ProviderContext["emit"], reconnected: (session: Session) => void) {
     this.#options = options;
     this.#emit = emit;
@@ -44,12 +43,12 @@ export class SharedSession {
     this.#backoff = ConnectBackoff.to(options.servers.map(({ host, port }) => `${host}:${port}`).join());
   }
 
-  /** The reason why there is no connected session; `undefined` while there is one. */
+  /** The reason why there is no connected session, or `undefined` while there is one. */
   get lastError(): Error | undefined {
     return this.#session?.lost.aborted === false ? this.#session.lastError : this.#openError;
   }
 
-  /** The session, connected or not; `undefined` if none is open. */
+  /** The open session, which may be disconnected at the moment, or `undefined` if no session is open. */
   get live(): Session | undefined {
     return this.#session?.lost.aborted === false ? this.#session : undefined;
   }
@@ -58,11 +57,11 @@ export class SharedSession {
     return this.#opening !== undefined;
   }
 
-  /** Resolves with a connected session. Rejects by the deadline (monotonic ms). */
+  /** Resolves with a connected session, or rejects by the deadline. */
   async ready(deadline: number): Promise<Session> {
     if (this.#session?.isReady && !this.closed) return this.#session;
     const until = Math.max(reportDeadline(deadline), Math.min(deadline, monotonicNow() + 1));
-    const late = () => unavailable("CONNECTION_LOSS", "no session in time", this.lastError);
+    const late = () => unavailable("CONNECTION_LOSS", "timed out waiting for a session", this.lastError);
     for (;;) {
       const session = await withDeadline(() => this.#current(), until, late, { background: true });
       try {
@@ -74,7 +73,7 @@ export class SharedSession {
     }
   }
 
-  /** Ends the session, also one that is being opened. */
+  /** Closes the session, even if it is still being opened. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#attempt?.catch(() => {});
@@ -88,12 +87,14 @@ export class SharedSession {
   async #current(): Promise<Session> {
     if (this.closed) throw new ZooKeeperError("CLOSED", "this provider is closed", { noEffect: true });
     if (this.#session?.lost.aborted === false) return this.#session;
-    this.#opening ??= this.#backoff.connect(this).finally(() => (this.#opening = undefined));
+    this.#opening ??= this.#backoff.connect(this).finally(() => {
+      this.#opening = undefined;
+    });
     await this.#opening;
     return this.#current();
   }
 
-  /** Opens a session at once. `ConnectBackoff` calls it when an attempt is due. */
+  /** Opens a session without any backoff. `ConnectBackoff` calls this when an attempt is due. */
   connect(): Promise<void> {
     this.#attempt = this.#open();
     return this.#attempt;
@@ -107,10 +108,10 @@ export class SharedSession {
     session.onConnection((connected) => {
       if (!connected) return;
       this.#reconnected(session);
-      this.#emit({ code: "RECONNECTED", message: "connected to ZooKeeper again, in the same session" });
+      this.#emit({ code: "RECONNECTED", message: "reconnected to ZooKeeper and resumed the session" });
     });
     onAbort(session.lost, () => {
-      const message = "the ZooKeeper session is over, and every hold and place in a queue with it";
+      const message = "the ZooKeeper session has ended, so all of its locks and queue entries are lost";
       if (!this.closed) this.#emit({ code: "SESSION_LOST", message, error: session.lost.reason });
     });
   }
@@ -118,14 +119,15 @@ export class SharedSession {
   async #openBy(until: number): Promise<Session> {
     for (;;) {
       try {
-        // However long its callers wait: slow servers need that long, and would otherwise begin again and again.
+        // Ignore the callers' deadlines here. With slow servers, a shorter limit would restart the login forever.
         const openUntil = monotonicNow() + Math.max(startTimeout, this.#options.timeout);
         return await Session.open(this.#options, openUntil, this.#closing.signal);
       } catch (error) {
         const { cause } = error as Error;
         const refused = failedWith(error, "AUTH_FAILED") ? (error as Error) : undefined;
         this.#openError = isError(cause) ? cause : refused;
-        // A mistake in the configuration if it is the first session. After an earlier session it is an outage: the configuration has worked.
+        // For the first session, these errors mean a wrong configuration. If an earlier session worked with the same
+        // configuration, treat them as an outage.
         if (this.#session !== undefined && failedWith(error, "TLS_FAILED", "AUTH_FAILED")) {
           throw unavailable("CONNECTION_LOSS", "no session", this.#openError);
         }
@@ -138,8 +140,8 @@ export class SharedSession {
 }
 
 /**
- * Returns the monotonic ms at which a call that ends at the deadline has to report its failure. At the deadline itself its caller
- * gives up, and would not learn the reason any more.
+ * Returns the time at which a call should report its failure, slightly before its deadline. At the deadline itself, the
+ * caller times out and would never see the reason.
  */
 export function reportDeadline(deadline: number): number {
   return deadline - reportMargin;

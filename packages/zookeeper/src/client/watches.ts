@@ -1,7 +1,10 @@
-/** Called once: something happened at the path, or the session is lost. The node has to be read again. Must not throw. */
+/**
+ * Called once when the node changes or the session reconnects or ends. The caller must then read the node again. Must
+ * not throw.
+ */
 export type Watch = () => void;
 
-/** The watches of a session, by path. The server sends one event for a path, however many watches were set there. */
+/** The watches of a session, by path. The server sends one event per path, however many watches were set on it. */
 export class Watches {
   readonly #byPath = new Map<string, Set<Watch>>();
 

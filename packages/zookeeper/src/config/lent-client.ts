@@ -5,7 +5,9 @@ import { type EnsembleAddress, isValidChroot } from "./url.js";
 
 const accepted = "{ url }, or a client from createClient() of node-zookeeper-client";
 
-/** What node-zookeeper-client keeps in `client.connectionManager`. It has no public way to read these settings. */
+/**
+ * The contents of node-zookeeper-client's `client.connectionManager`. The library has no public API for these settings.
+ */
 interface ConnectionManager {
   readonly servers: readonly { readonly host: string; readonly port: string | number }[];
   readonly chrootPath: string | undefined;
@@ -13,7 +15,7 @@ interface ConnectionManager {
   readonly options: { readonly sessionTimeout: unknown };
 }
 
-/** True if the value is a client of any library rather than `{ url }`. */
+/** True if the value looks like a client of any library rather than `{ url }`. */
 export function isClient(where: unknown): boolean {
   return typeof where === "object" && where !== null && "connect" in where && !("url" in where);
 }
@@ -30,11 +32,11 @@ export function readClient(client: object): { readonly address: EnsembleAddress;
   const address = {
     servers: parseAddresses(hosts, 2_181, hosts, "a client with the connection string host[:port],…[/chroot]"),
     chroot,
-    // Not a copy: the next connection also uses credentials that the application adds later.
+    // Share the array, so that later connections also use credentials that the application adds afterwards.
     auth: credentials,
     tls: undefined,
   };
-  // The library also accepts a string, as it comes from an environment variable.
+  // The library also accepts a numeric string, for example from an environment variable.
   return { address, sessionTimeout: Math.trunc(Number(options.sessionTimeout)) };
 }
 

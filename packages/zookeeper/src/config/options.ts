@@ -1,28 +1,36 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapter";
 
-/** The options of `zookeeperProvider`. Those with a name in the URL's query have the same meaning there. */
+/**
+ * The options of `zookeeperProvider`. In dlock's configuration, all except `emit` can also be set in the URL's query.
+ */
 export interface ZooKeeperOptions {
   /**
-   * ms of silence after which the servers end the session of this process, and with it all its locks. The servers limit it to
-   * 2 to 20 of their ticks. Default 30 000. With a client, its session timeout is the default.
+   * How long, in milliseconds, the servers keep this process's session and locks without hearing from it. By default,
+   * the servers clamp the value to between 2 and 20 ticks. Default: 30,000, or the session timeout of the client that
+   * you pass.
    */
   readonly sessionTimeout?: number | undefined;
   /**
-   * The `tickTime` in ms of the servers' configuration. With it, a hold stays certain for longer while the servers are silent: see
-   * docs/zookeeper.md. A value that is too small is unsafe. Default: unknown.
+   * The `tickTime` from the servers' configuration, in milliseconds. Setting it lets a hold stay valid for longer while
+   * the servers are unreachable (see docs/zookeeper.md). A value below the real one is unsafe. Default: unknown.
    */
   readonly tickTime?: number | undefined;
-  /** `fifo` (default): waiters get the lock in the order in which they came. `none`: when the lock is free, the first one to ask gets it. */
+  /**
+   * With `fifo` (the default), waiters get the lock in arrival order. With `none`, they race for the lock when it is
+   * released, and only exclusive locks are available.
+   */
   readonly order?: "fifo" | "none" | undefined;
   /**
-   * The library that uses the same locks: Apache Curator with its `mutex` (default) or its `read-write` lock, or `kazoo` of Python. Each of them
-   * waits only for nodes with its own kind of name, so all processes that share a lock need the same value.
+   * The library with which you share locks: Apache Curator's `mutex` (the default) or `read-write` lock, or Python's
+   * `kazoo`. Each waits only for nodes that follow its own naming scheme, so all processes that share a lock must use
+   * the same value.
    */
   readonly curator?: "mutex" | "read-write" | "kazoo" | undefined;
   /**
-   * `open`: everybody may read and change our nodes. `creator`: only clients with the same credentials in the URL, or the
-   * same certificate in `tls`. Default: `creator` with `sasl`, otherwise `open`.
+   * The ACL of the nodes that dlock creates. With `open`, any client may read and change them. With `creator`, only
+   * clients with the same credentials or the same TLS certificate may. Default: `creator` with `sasl`, otherwise
+   * `open`.
    */
   readonly acl?: "open" | "creator" | undefined;
   /**
@@ -30,11 +38,11 @@ export interface ZooKeeperOptions {
    * supported. Default: no SASL; a password then uses ZooKeeper's `digest` scheme.
    */
   readonly sasl?: "digest-md5" | undefined;
-  /** Called with every notice of the provider, such as `SESSION_LOST`. Must not throw. Default: notices are dropped. */
+  /** Receives the provider's notices, such as `SESSION_LOST`. Must not throw. By default, notices are discarded. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
-/** The options with their defaults, after the check. */
+/** The validated options, with defaults applied. */
 export interface Settings {
   readonly sessionTimeout: number;
   readonly tickTime: number | undefined;
@@ -45,18 +53,20 @@ export interface Settings {
   readonly emit: ProviderContext["emit"];
 }
 
-/** The options that may also stand in the query of a URL. */
+/** The options that can also be set in the query of a URL. */
 export const optionFields: readonly string[] = ["sessionTimeout", "tickTime", "order", "curator", "acl", "sasl"];
-/** ms. The protocol has 32 bits for a time. */
+/** The protocol encodes durations as signed 32-bit integers. */
 const maxTime = 2 ** 31 - 1;
 
-/** The credentials of a session. A type of its own, because that of `EnsembleAddress` would bring the types of Node into the public declarations. */
+/**
+ * The credentials of a session. Reusing `EnsembleAddress` would make the public declarations depend on Node's types.
+ */
 interface Identity {
   readonly auth: readonly { readonly scheme: string }[];
   readonly tls?: { readonly cert?: unknown; readonly pfx?: unknown } | undefined;
 }
 
-/** Returns the options with their defaults. Throws a `LockConfigError` for an invalid one. */
+/** Validates the options and applies the defaults. Throws a `LockConfigError` if an option is invalid. */
 export function checkOptions(
   options: ZooKeeperOptions,
   { auth, tls }: Identity,
@@ -82,7 +92,7 @@ export function checkOptions(
   if (sasl !== undefined) checkSasl(sasl, auth);
   checkOneOf("acl", acl, ["open", "creator"] as const);
   if (acl === "creator" && auth.length === 0 && tls?.cert === undefined && tls?.pfx === undefined) {
-    throw new LockConfigError("acl", acl, `"open", as the URL has no user:password@, and there is no tls.cert`);
+    throw new LockConfigError("acl", acl, `"open", because "creator" needs user:password@ in the URL or tls.cert`);
   }
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   return { sessionTimeout, tickTime, order, curator, acl, sasl: sasl !== undefined, emit };

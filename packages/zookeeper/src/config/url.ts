@@ -16,13 +16,13 @@ import type { Server } from "../client/transport/server.js";
 const accepted = "zookeeper://[user:password@]host[:port],…[/chroot]";
 const defaultPort = 2_181;
 
-/** The ensemble and the chroot that a URL names, and the way to connect. */
+/** The servers, the chroot and the connection settings from a URL. */
 export interface EnsembleAddress {
   readonly servers: readonly Server[];
-  /** The path of the node below which all our nodes are; `""` for the root. */
+  /** The path under which dlock creates all its nodes, or `""` for the root. */
   readonly chroot: string;
   readonly auth: readonly Credentials[];
-  /** Options of `node:tls`. Without them everything is sent in clear. */
+  /** Options for `node:tls`. Without them, the connection is unencrypted. */
   readonly tls: ConnectionOptions | undefined;
 }
 
@@ -31,7 +31,7 @@ interface ServerEntry extends Password {
   readonly tls?: object | undefined;
 }
 
-/** Splits a URL into the address and the options of its query. Throws a `LockConfigError` if it is invalid. */
+/** Parses a URL into the address and the query options. Throws a `LockConfigError` if the URL is invalid. */
 export function parseUrl({ tls, ...entry }: ServerEntry): {
   readonly address: EnsembleAddress;
   readonly query: Record<string, string>;
@@ -44,7 +44,7 @@ export function parseUrl({ tls, ...entry }: ServerEntry): {
   const at = authority.lastIndexOf("@");
   const servers = parseAddresses(authority.slice(at + 1), defaultPort, url, accepted);
   const user = authority.slice(0, Math.max(at, 0));
-  // All but the last server would be taken for the name of the user.
+  // If each server had its own credentials, all but the last server would be parsed as part of the first credentials.
   if (/@.*,/.test(user)) {
     return refuseUrl(url, `${accepted}: the user once, before the first server, with @ written as %40`);
   }
@@ -60,22 +60,26 @@ export function parseUrl({ tls, ...entry }: ServerEntry): {
 }
 
 /**
- * For ZooKeeper the user's name ends at the first colon, so a colon in it would make another user. `read`: reads the password if it is
- * not in the URL.
+ * Returns `user:password`, or a function that resolves with it if `readPassword` supplies the password. A colon in the
+ * user name is rejected, because ZooKeeper splits at the first colon and would see a different user.
  */
 function credentialsOf(url: unknown, userinfo: string, read: ReadSecret | undefined): string | ReadSecret {
   const [user = "", ...password] = userinfo.split(":");
   const name = decodeUrlPart(url, user);
   if (name === "" || name.includes(":") || (password.length === 0 && read === undefined)) {
-    return refuseUrl(url, read ? "the user of the password before the host: user@" : "user:password before the @");
+    return refuseUrl(
+      url,
+      read ? "user@ before the host, to name the user for the password" : "user:password before the @",
+    );
   }
   return read ? async () => `${name}:${await read()}` : `${name}:${decodeUrlPart(url, password.join(":"))}`;
 }
 
 function chrootOf(url: unknown, path: string): string {
-  // The rest of a password, or more servers. Taken for a chroot, it would lead to other nodes, and locks there exclude nobody.
+  // These characters suggest the rest of a password, or more servers. Treating that as a chroot would put the locks
+  // under the wrong path, where they would not exclude other processes.
   if (/[@,]/.test(path)) {
-    return refuseUrl(url, "one chroot, behind the last server, with @ written as %40 and , as %2C");
+    return refuseUrl(url, "one chroot, after the last server, with @ written as %40 and , as %2C");
   }
   const names = path
     .replace(/\/$/, "")
@@ -86,7 +90,7 @@ function chrootOf(url: unknown, path: string): string {
   return names.map((name) => `/${name}`).join("");
 }
 
-/** True if locks can be kept below the path with these node names. */
+/** True if the path with these segments is a valid chroot for locks. */
 export function isValidChroot(names: readonly string[]): boolean {
   const isInvalid = names.some((name) => /^\.{0,2}$/.test(name) || Array.from(name).some(isForbiddenInName));
   return !isInvalid && names[0] !== "zookeeper";

@@ -10,14 +10,14 @@ import type { ClaimLife } from "./claim-life.js";
 import type { ClaimNode } from "./claim-node.js";
 import { lookAgain, type QueuePosition } from "./queue-position.js";
 
-/** The attempts of one claim to get its lock. `ClaimSteps` runs them one after the other. */
+/** Makes the attempts of one claim to acquire its lock. `ClaimSteps` ensures that they never overlap. */
 export class Acquisition {
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
   readonly #node: ClaimNode;
   readonly #position: QueuePosition;
   readonly #life: ClaimLife;
-  /** True if the last attempt began without a node. */
+  /** True if the claim had no node when the last attempt began. */
   #wasNew = false;
 
   constructor(
@@ -32,13 +32,17 @@ export class Acquisition {
     this.#life = life;
   }
 
-  /** Resolves with the token, or with `undefined` if the claim has to wait. Begins no request after the deadline (monotonic ms). */
+  /**
+   * Resolves with the fencing token, or with `undefined` if the lock is taken. Starts no new try after the deadline.
+   */
   async attempt(deadline: number): Promise<FencingToken | undefined> {
     const life = this.#life;
-    this.#wasNew = life.canChangeSession = this.#node.location === undefined;
+    this.#wasNew = this.#node.location === undefined;
+    life.canChangeSession = this.#wasNew;
     try {
       const token = await this.#ask(deadline);
-      // It has left nothing, and need not be released: nothing else would end its interest in the session.
+      // A claim that does not join the queue has no node now, and core need not release it. Detach it here, or it would
+      // stay registered with the session.
       if (token === undefined && !this.#request.join && !life.isReleased) this.#leaveSession();
       return token;
     } catch (error) {
@@ -49,32 +53,35 @@ export class Acquisition {
     }
   }
 
-  /** Removes the node that the last attempt has made: it would become a hold of which nobody knows. A node that waited before keeps its place. */
+  /**
+   * Removes the node that the last attempt created, which would otherwise become a hold without an owner. A node from
+   * an earlier attempt keeps its position in the queue.
+   */
   async withdraw(): Promise<void> {
     const { session, isReleased, isLost } = this.#life;
     if (!this.#wasNew || isReleased || isLost || session === undefined) return;
     this.#node.stopChecking();
     this.#life.token = undefined;
     await this.#position.leave(session);
-    // After an error with `noEffect` the claim need not be released, and would keep its bytes of the session's budget.
+    // Core need not release a claim after a `noEffect` error, so return its bytes to the session's budget now.
     this.#leaveSession();
   }
 
-  /** Returns the error for an attempt that has come to its deadline. */
+  /** Creates the error for an attempt that has reached its deadline. */
   lateError(what = "did not answer in time"): LockBackendError {
     const cause = this.#life.session?.lastError ?? this.#deployment.sessions.lastError;
     return claimError(this.#request.key, what, { noEffect: this.#life.session === undefined, cause });
   }
 
   /**
-   * Asks until there is an answer, over as many connections as that takes. If the attempt began without a node, also over as many
-   * sessions.
+   * Retries across reconnects until the outcome is known. If the attempt began without a node, it also retries in a new
+   * session when the session is lost.
    */
   async #ask(deadline: number): Promise<FencingToken | undefined> {
     const life = this.#life;
     const { key } = this.#request;
     while (!life.isReleased) {
-      if (life.isLost) throw claimError(key, "has taken the node of a claim away", { noEffect: true });
+      if (life.isLost) throw claimError(key, "removed the claim's node", { noEffect: true });
       if (monotonicNow() >= deadline) throw this.lateError("answered too late");
       try {
         const session = life.session ?? (await this.#deployment.sessions.ready(deadline, this.#node.maxBytes));
@@ -88,14 +95,18 @@ export class Acquisition {
         const answer = await this.#look(session);
         if (answer !== lookAgain) return answer;
       } catch (error) {
-        // The claim is refused for good. Its node must not keep others waiting.
+        // A `LockError` here is permanent. Remove the node, so that it does not block other claims.
         if (error instanceof LockError) await this.#leaveQueue();
         if (failedWith(error, "NO_NODE")) life.lose(error);
-        if (life.canChangeSession && life.session?.lost.aborted) this.#leaveSession();
-        else if (!failedWith(error, "CONNECTION_LOSS") || life.session === undefined) throw error;
-        // An outage, as the configuration has worked before. An earlier request may have arrived, so its effect is not known.
-        else if (isSetupMismatch(error)) throw claimError(key, "cannot be reached", { cause: error });
-        else if (monotonicNow() >= reportDeadline(deadline)) throw this.lateError();
+        if (life.canChangeSession && life.session?.lost.aborted) {
+          this.#leaveSession();
+          continue;
+        }
+        if (!failedWith(error, "CONNECTION_LOSS") || life.session === undefined) throw error;
+        // The configuration has worked before, so treat a mismatch as an outage. An earlier request may have arrived,
+        // so the outcome is unknown.
+        if (isSetupMismatch(error)) throw claimError(key, "cannot be reached", { cause: error });
+        if (monotonicNow() >= reportDeadline(deadline)) throw this.lateError();
       }
     }
     return undefined;
@@ -117,15 +128,16 @@ export class Acquisition {
     const token = await tokenOffset.tokenFor(session, snapshot.offset, node);
     if (life.isReleased || life.isLost) return undefined;
     this.#node.keepChecking(session);
-    return (life.token = token);
+    life.token = token;
+    return token;
   }
 
   #begin(session: Session): void {
     this.#life.begin(session, this.#node);
     const { key, ttl } = this.#request;
     if (ttl >= session.timeout) return;
-    const message = `a dead holder keeps its locks for ${session.timeout} ms, which its session lasts, not for ${ttl} ms`;
-    this.#deployment.notice("TTL_RAISED", `${message}; sessionTimeout sets it, within what the server allows`, key);
+    const message = `a crashed holder keeps its locks for the session timeout of ${session.timeout} ms, not for the ttl of ${ttl} ms`;
+    this.#deployment.notice("TTL_RAISED", `${message}. Lower sessionTimeout, within the server's limits`, key);
   }
 
   #leaveSession(): void {
@@ -139,7 +151,8 @@ export class Acquisition {
     } catch (error) {
       const isForeign = this.#deployment.namespace.ownership !== undefined && failedWith(error, "NO_AUTH");
       if (!isForeign) throw toLockError(error, this.#request.key);
-      // Whoever made the lock node keeps ours in it. That keeps nobody out, since all refuse such a lock node, until somebody gives us the right.
+      // Another user created the lock node, and its ACL forbids deleting this claim's node. That blocks no other claim,
+      // because all of them reject such a lock node until its ACL is fixed.
       if (this.#life.session) this.#node.abandon(this.#life.session);
     }
   }

@@ -7,8 +7,8 @@ interface ClaimErrorOptions {
   readonly cause?: Error | undefined;
 }
 
-/** A `LockBackendError` that may pass. `what`: the end of a sentence about the servers. */
+/** Creates a retryable `LockBackendError`. `problem` completes a sentence that starts with "zookeeper". */
 export function claimError(key: string, what: string, options: ClaimErrorOptions = {}): LockBackendError {
   const why = options.cause ? `: ${messageOf(options.cause)}` : "";
-  return new LockBackendError(`zookeeper ${what} about "${key}"${why}`, { ...options, key, retryable: true });
+  return new LockBackendError(`zookeeper ${what} for "${key}"${why}`, { ...options, key, retryable: true });
 }

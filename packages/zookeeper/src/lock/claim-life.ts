@@ -3,13 +3,16 @@ import type { FencingToken, Signal } from "@dlock/core";
 import type { Session } from "../client/session.js";
 import { type RememberedNode, rememberNode } from "./own-nodes.js";
 
-/** The life of a claim: the session that its node belongs to, its token once it holds, and its end by a release or a loss. */
+/** The state that the parts of a claim share: its session, its fencing token, and whether it was released or lost. */
 export class ClaimLife {
-  /** Set when the lock was granted. */
+  /** Set when the lock is granted. */
   token: FencingToken | undefined;
-  /** True while the claim has nothing to lose with its session: it is about to begin again in another one. */
+  /**
+   * True during an attempt that began without a node. Losing the session then does not lose the claim, because the
+   * attempt starts over in a new session.
+   */
   canChangeSession = false;
-  /** Tells the claim that it has to ask again. */
+  /** Wakes the waiting claim for another attempt. */
   readonly wakeUp: WakeUp = new WakeUp();
   readonly #lost = new PlainSignal();
   #session: Session | undefined;
@@ -21,17 +24,19 @@ export class ClaimLife {
     this.#released = released;
   }
 
-  /** True when the claim is to end. Nothing is granted or lost after that. */
+  /** True once a release has begun. After that, the claim can be neither granted nor lost. */
   get isReleased(): boolean {
     return this.#released.aborted;
   }
 
-  /** Aborts when the node is gone, or will be gone as soon as the servers learn of the end of its session. Not after a release. */
+  /**
+   * Aborts when the node is gone, or will be deleted as soon as the servers end its session. Never aborts after a
+   * release.
+   */
   get lost(): Signal {
     return this.#lost.signal;
   }
 
-  /** True if `lost` has aborted. */
   get isLost(): boolean {
     return this.#lost.aborted;
   }
@@ -40,20 +45,23 @@ export class ClaimLife {
     return this.token !== undefined && !this.isReleased && !this.isLost;
   }
 
-  /** `undefined` until a request was about to be sent that could make the node. */
+  /** `undefined` until the claim is about to send its first create request. */
   get session(): Session | undefined {
     return this.#session;
   }
 
-  /** Binds the claim to the session, and reserves the node's bytes there. Must be called before the first request for the node. */
+  /** Binds the claim to the session and reserves the node's bytes there. Must be called before the node is created. */
   begin(session: Session, node: RememberedNode & { readonly maxBytes: number }): void {
     this.#session = session;
     this.#freeBytes = session.budget.reserve(node.maxBytes);
     const forgetNode = rememberNode(session, node);
     const stopListening = session.onConnection((connected) => {
-      if (session.lost.aborted) this.sessionLost();
-      // A waiting claim sends nothing. It has to ask now, or it would not learn that no server can be reached.
-      else if (!connected) this.wakeUp.now();
+      if (session.lost.aborted) {
+        this.sessionLost();
+      } else if (!connected) {
+        // A waiting claim sends no requests. Without a new attempt, it would not notice that the servers are unreachable.
+        this.wakeUp.now();
+      }
     });
     const stopBoth = (): void => {
       forgetNode();
@@ -62,7 +70,7 @@ export class ClaimLife {
     this.#stopListening = stopBoth;
   }
 
-  /** Forgets a session that is over, or in which the claim has no node. */
+  /** Detaches the claim from a session that has ended, or in which the claim has no node. */
   leaveSession(): void {
     this.#stopListening();
     this.#freeBytes();
@@ -79,7 +87,7 @@ export class ClaimLife {
     this.wakeUp.now();
   }
 
-  /** Stops listening to the session. A node that a failed release has left keeps its bytes. */
+  /** Stops listening to the session. If a failed release may have left the node behind, its bytes stay reserved. */
   end(node: { readonly mayExist: boolean }): void {
     this.#stopListening();
     if (!node.mayExist) this.#freeBytes();

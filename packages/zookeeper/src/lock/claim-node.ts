@@ -9,23 +9,22 @@ import { NodeIdentity, type NodeLocation, type NodeSpec } from "./node-identity.
 import type { RememberedNode } from "./own-nodes.js";
 import { removeWhenAllowed } from "./stuck-nodes.js";
 
-/** The ephemeral node of one claim, from before it is created until it is certainly gone. Only this class knows where it is. */
+/** Manages the ephemeral node of one claim, from the create request until the node is confirmed to be gone. */
 export class ClaimNode implements RememberedNode {
-  /** True once `verify` has seen the mark of a revocation. */
-  isRevoked = false;
-  /** What the node takes from the budget of its session, under any name that it may get. */
+  /** The bytes that the node reserves in its session's budget, which are enough for any name that it may get. */
   readonly maxBytes: number;
   readonly #lockPath: string;
   readonly #spec: NodeSpec;
   readonly #life: ClaimLife;
   #identity: NodeIdentity;
   #location: NodeLocation | undefined;
-  /** A request for the node was sent, and its outcome is not known. */
+  #isRevoked = false;
+  /** True if a request that changes the node has an unknown outcome. */
   #isUncertain = false;
-  /** Monotonic ms, just before the node was asked for. */
+  /** The monotonic time just before the create request was sent. */
   #madeAt = 0;
   #stopChecking: () => void = () => {};
-  /** The downgrade that runs: until it ends, the node has its old name or its new one. */
+  /** The downgrade in progress. Until it settles, the node may have either its old or its new name. */
   #downgrading: Promise<void> | undefined;
 
   constructor(lockPath: string, spec: NodeSpec, life: ClaimLife) {
@@ -34,6 +33,11 @@ export class ClaimNode implements RememberedNode {
     this.#spec = spec;
     this.#life = life;
     this.#identity = new NodeIdentity(lockPath, spec);
+  }
+
+  /** True once `verify` has seen the revocation mark in the node's data. */
+  get isRevoked(): boolean {
+    return this.#isRevoked;
   }
 
   /** The node's last location that the server has confirmed. */
@@ -50,22 +54,25 @@ export class ClaimNode implements RememberedNode {
   }
 
   get pathPrefix(): string | undefined {
-    // All claims of a lock would have this one.
+    // All claims on a lock share the sole node's path, so this claim must not report it unless it may own the node.
     if (this.isSole && !this.mayExist) return undefined;
     return `${this.#lockPath}/${this.isSole ? this.#identity.name : `_c_${this.#identity.guid}`}`;
   }
 
-  /** True if `find` has to ask the server whether the node exists. */
+  /** True if a request has an unknown outcome, so `find` must determine whether the node exists. */
   get isUncertain(): boolean {
     return this.#isUncertain;
   }
 
-  /** True with `order: "none"`: the node is the only one of its lock, and the claim has the lock if it could make the node. */
+  /** True with `order: "none"`. All claims then race to create one node with a fixed name, called the sole node. */
   get isSole(): boolean {
     return this.#spec.isSole;
   }
 
-  /** Rejects with `NO_NODE` if the lock node is missing, and with `NODE_EXISTS` if another claim has made the sole node. */
+  /**
+   * Rejects with `NO_NODE` if the parent lock node is missing, and with `NODE_EXISTS` if another claim owns the sole
+   * node.
+   */
   async create(session: Session): Promise<void> {
     const { name, data } = this.#identity;
     this.#madeAt = monotonicNow();
@@ -74,22 +81,30 @@ export class ClaimNode implements RememberedNode {
     this.#location = { name: made.path.slice(this.#lockPath.length + 1), czxid: made.czxid };
   }
 
-  /** Asks the server where the node is. Call it on a new connection: then a request of the old one can no longer take effect. */
+  /**
+   * Looks up the node on the server. Call this after a reconnect, when requests from the old connection can no longer
+   * take effect.
+   */
   async find(session: Session): Promise<void> {
-    // The client's server may be behind the leader.
+    // Sync first, because the connected server may lag behind the leader.
     const synced = session.sync(this.#lockPath);
     [this.#location] = await Promise.all([this.#identity.find(session, this.#location), synced]);
     this.#isUncertain = false;
   }
 
-  /** Resolves with the time by the leader's clock, in ms since 1970. Rejects with `NO_NODE` if the node is gone. */
+  /**
+   * Estimates the leader's current Unix time in milliseconds from the node's `ctime`. Rejects with `NO_NODE` if the
+   * node is gone.
+   */
   async clock(session: Session): Promise<number> {
     const stat = await session.exists(this.path);
     if (stat === undefined) throw new ZooKeeperError("NO_NODE", `${this.path} is gone`, { noEffect: true });
     return stat.ctime + (monotonicNow() - this.#madeAt);
   }
 
-  /** Resolves when the node is certainly gone, over as many connections as that takes. Rejects when the session ends before. */
+  /**
+   * Deletes the node, retrying across reconnects until it is confirmed to be gone. Rejects if the session ends first.
+   */
   async remove(session: Session): Promise<void> {
     if (!this.mayExist) return;
     await retryOnConnectionLoss(session, async () => {
@@ -99,7 +114,7 @@ export class ClaimNode implements RememberedNode {
         await session.delete(this.path, -1);
       } catch (error) {
         if (!failedWith(error, "NO_NODE")) {
-          // By the next attempt another claim may have made a node with that name.
+          // Before the retry, another claim may create a sole node with the same name, so check the ownership again.
           this.#isUncertain = this.isSole;
           throw error;
         }
@@ -108,15 +123,16 @@ export class ClaimNode implements RememberedNode {
     });
   }
 
-  /** Forgets a node that the claim may not remove, and removes it when that is allowed. */
+  /** Hands a node that the claim has no permission to delete over to a background task, which keeps trying. */
   abandon(session: Session): void {
     removeWhenAllowed(session, this.path);
     this.forget();
   }
 
   /**
-   * Resolves when the leader has said that the node exists, and it is ours: whoever may remove it may also make another one with
-   * its name. Rejects with `NO_NODE` otherwise. During a downgrade either name is right.
+   * Resolves when the leader confirms that the node exists and it still belongs to this claim, and rejects with
+   * `NO_NODE` otherwise. Ownership matters because a client that may delete the node may also recreate it under the
+   * same name. If a downgrade renames the node meanwhile, the check is repeated with the new name.
    */
   async verify(session: Session): Promise<void> {
     for (;;) {
@@ -131,19 +147,28 @@ export class ClaimNode implements RememberedNode {
     }
   }
 
-  /** Writes the data again, which calls the watches of the claim behind this one. If that claim misses it, it learns of the end of this node. */
+  /**
+   * Rewrites the node's data to fire the watch of the next claim in the queue. If that claim misses the event, its
+   * watch still fires when this node is deleted.
+   */
   async touch(session: Session): Promise<void> {
     await retryOnConnectionLoss(session, () => session.setData(this.path, this.#identity.data, -1));
   }
 
-  /** Call this when the session is over. The next node gets a new guid, so that it cannot be confused with what the server still has of this one. */
+  /**
+   * Resets the state after the claim has left its session. The next node gets a new guid, so that it cannot be confused
+   * with an old node that is still on the server.
+   */
   forget(): void {
     this.#identity = new NodeIdentity(this.#lockPath, this.#spec);
     this.#location = undefined;
     this.#isUncertain = false;
   }
 
-  /** Checks the node with every heartbeat, which also keeps the session certain, until the claim is lost or `stopChecking` is called. */
+  /**
+   * Checks the node with every heartbeat until the claim is lost or `stopChecking` is called. The checks also extend
+   * the session's `certainUntil`.
+   */
   keepChecking(session: Session): void {
     const gone = (): void => this.#life.lose(new Error("the node of the claim is gone"));
     const stop = session.keepChecking(this.path, gone);
@@ -161,22 +186,25 @@ export class ClaimNode implements RememberedNode {
   }
 
   /**
-   * Replaces the exclusive node by a reader's, in one transaction. Settles when the outcome is certain, over as many connections
-   * as that takes. Rejects with `NO_NODE` if the node is gone. Later calls join the first. Goes on checking the node if the claim holds then.
+   * Atomically replaces the exclusive node with a reader node, retrying across reconnects until the outcome is known.
+   * Concurrent calls share one downgrade (single-flight). The heartbeat checks resume afterwards if the claim still
+   * holds the lock. Rejects with `NO_NODE` if the node is gone.
    */
   downgrade(session: Session): Promise<void> {
-    this.#downgrading ??= this.#downgrade(session).finally(() => (this.#downgrading = undefined));
+    this.#downgrading ??= this.#downgrade(session).finally(() => {
+      this.#downgrading = undefined;
+    });
     return this.#downgrading;
   }
 
-  /** Resolves when no downgrade runs. */
+  /** Resolves when no downgrade is in progress. */
   async settled(): Promise<void> {
-    // Its error goes to the caller of `downgrade`.
+    // The caller of `downgrade` handles the error.
     await this.#downgrading?.catch(() => {});
   }
 
   async #downgrade(session: Session): Promise<void> {
-    // The node that is checked is about to go.
+    // The old node is about to be deleted, which a heartbeat check would report as a lost lock.
     this.stopChecking();
     try {
       await retryOnConnectionLoss(session, () => this.#becomeReader(session));
@@ -198,7 +226,7 @@ export class ClaimNode implements RememberedNode {
     this.#location = { ...location, name };
   }
 
-  /** Remembers if the outcome of a request is not known. */
+  /** Awaits a write, and marks the node as uncertain if the write fails with an unknown outcome. */
   async #change<Value>(request: Promise<Value>): Promise<Value> {
     try {
       return await request;
@@ -210,26 +238,32 @@ export class ClaimNode implements RememberedNode {
 
   async #verifyPath(session: Session, path: string): Promise<void> {
     const exists = session.checkNode(path);
-    // Sent after the check, so that this answer is at least as new as the leader's.
+    // Send the read after the batched check, so that its result is at least as recent as the leader's confirmation.
     const read = Promise.resolve().then(() => session.exists(path));
     const [stat] = await Promise.all([read, exists]);
     const isOurs = stat?.ephemeralOwner === session.id && (!this.isSole || stat.czxid === this.#location?.czxid);
-    if (!isOurs) throw new ZooKeeperError("NO_NODE", `${path} is somebody else's`, { noEffect: true });
-    // Its length costs no further request, but others may have written anything.
+    if (!isOurs) throw new ZooKeeperError("NO_NODE", `${path} belongs to another claim`, { noEffect: true });
+    // The data length reveals a possible revocation for free. Read the data to confirm it, because another client may
+    // have written anything.
     if (stat.dataLength !== this.#identity.data.length + revokedMark.length) return;
-    this.isRevoked ||= Buffer.from((await session.getData(path)).data).includes(revokedMark);
+    this.#isRevoked ||= Buffer.from((await session.getData(path)).data).includes(revokedMark);
   }
 
-  /** The checks go by the name, and would take another claim's sole node for ours. So this watches ours in addition. */
+  /**
+   * Watches the sole node. Heartbeat checks compare only the path, so they would mistake another claim's sole node for
+   * this claim's node.
+   */
   #watchSole(session: Session, gone: () => void, stopChecks: () => void): () => void {
     let isWatched = true;
     const look = async (): Promise<void> => {
-      // The watch may be on another claim's node, if ours was gone when it was set.
+      // If this claim's node was already gone when the watch was set, the watch may be on another claim's node.
       if (!isWatched) return;
       const find = () => this.#identity.findSole(session, this.#location, changed);
       if ((await retryOnConnectionLoss(session, find)) === undefined) gone();
     };
-    const changed = (): void => void look().catch(() => {});
+    const changed = (): void => {
+      look().catch(() => {});
+    };
     changed();
     return () => {
       isWatched = false;

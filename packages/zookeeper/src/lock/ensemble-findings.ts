@@ -2,19 +2,19 @@ import type { Finding, LockStatus } from "@dlock/core";
 import type { EnsembleAddress } from "../config/url.js";
 import { askForStatus } from "../client/transport/server-probe.js";
 
-/** Resolves with what the servers say about themselves, and with the locks that no session ends. */
+/** Reports each server's version and mode, and each lock that is held by a non-ephemeral node and so never expires. */
 export async function diagnoseEnsemble(
   { servers, tls }: EnsembleAddress,
   locks: AsyncIterable<LockStatus>,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
-  // The question is sent in clear text.
+  // The status command is sent in plaintext, so skip it if the servers use TLS.
   for (const server of tls === undefined ? servers : []) {
     const answer = String((await askForStatus(server)) ?? "");
     const name = `${server.host}:${server.port}`;
     const [, version] = /^Zookeeper version: ([\d.]+)/.exec(answer) ?? [];
     const [, mode] = /^Mode: ([\w-]+)/m.exec(answer) ?? [];
-    const unknown = `${name} does not tell its state: start it, or add srvr to its 4lw.commands.whitelist`;
+    const unknown = `${name} does not report its status. Start the server, or add srvr to its 4lw.commands.whitelist`;
     findings.push(
       version === undefined
         ? { check: "version", level: "warn", message: unknown }
@@ -23,7 +23,7 @@ export async function diagnoseEnsemble(
   }
   for await (const { key, holders } of locks) {
     if (!holders.some(({ expiresIn }) => expiresIn === Number.POSITIVE_INFINITY)) continue;
-    const message = `"${key}" is held by a node without a session, which stays for ever: release it by force`;
+    const message = `"${key}" is held by a node without a session, so the lock never expires. Release it by force`;
     findings.push({ check: "nodes", level: "fail", message });
   }
   return findings;

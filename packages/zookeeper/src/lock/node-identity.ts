@@ -5,27 +5,27 @@ import { ignoring } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 import type { Watch } from "../client/watches.js";
 
-/** The node that a claim makes. */
+/** Describes the node that a claim creates. */
 export interface NodeSpec extends LockKind {
   /** The label of the claim's owner. */
   readonly owner: string;
   readonly acl: readonly Acl[];
   readonly markers: Markers;
-  /** True with `order: "none"`: every claim of a lock then makes a node of the same name, and only one can. */
+  /** True with `order: "none"`. All claims then race to create one node with a fixed name, called the sole node. */
   readonly isSole: boolean;
 }
 
 /** A node that the server has confirmed. */
 export interface NodeLocation {
   readonly name: string;
-  /** After a downgrade, the czxid of the exclusive node: the token is counted from it. */
+  /** After a downgrade, this remains the czxid of the exclusive node, because the token is derived from it. */
   readonly czxid: bigint;
 }
 
-/** The name and the data by which a claim recognises its own node. */
+/** The name and data by which a claim recognises its own node, for example after the reply to `create` was lost. */
 export class NodeIdentity {
   readonly guid: string = crypto.randomUUID();
-  /** The name without the number that the server adds. */
+  /** The name without the sequence number that the server appends. */
   readonly name: string;
   readonly data: Uint8Array;
   readonly #lockPath: string;
@@ -36,16 +36,16 @@ export class NodeIdentity {
     this.#lockPath = lockPath;
     this.#isSole = isSole;
     this.name = isSole ? soleNodeName : unnumberedName(this.guid, spec, markers);
-    // All sole nodes have one name. So the guid is in the data.
+    // All sole nodes have the same name, so the guid goes into the data instead.
     this.data = Buffer.from(isSole ? `${this.guid} ${owner}` : owner);
   }
 
-  /** Resolves with `undefined` if the node does not exist. `known`: its location, if the server has confirmed it before. */
+  /** Resolves with the node's location, or `undefined` if it does not exist. `known` is the last confirmed location. */
   find(session: Session, known: NodeLocation | undefined): Promise<NodeLocation | undefined> {
     return this.#isSole ? this.findSole(session, known) : this.#findSequential(session);
   }
 
-  /** Finds the sole node. Sets the watch if any sole node exists, also another claim's. */
+  /** Finds this claim's sole node. Sets the watch if any sole node exists, even one that belongs to another claim. */
   async findSole(
     session: Session,
     known: NodeLocation | undefined,
@@ -54,7 +54,7 @@ export class NodeIdentity {
     const node = await session.getData(`${this.#lockPath}/${soleNodeName}`, changed).catch(ignoring("NO_NODE"));
     if (node?.stat.ephemeralOwner !== session.id) return undefined;
     const { czxid } = node.stat;
-    // Others may have changed the data. So the czxid counts as soon as it is known.
+    // Prefer the czxid once it is known, because other clients may have changed the data.
     const isOurs = known ? czxid === known.czxid : Buffer.from(node.data).equals(this.data);
     return isOurs ? { name: soleNodeName, czxid } : undefined;
   }
@@ -62,7 +62,7 @@ export class NodeIdentity {
   async #findSequential(session: Session): Promise<NodeLocation | undefined> {
     const listed = await session.getChildren(this.#lockPath).catch(ignoring("NO_NODE"));
     const names = listed?.children.filter((child) => child.startsWith(`_c_${this.guid}-`)) ?? [];
-    // Everybody can see our guid once the node exists, and make nodes with it. So the session counts too.
+    // Any client can see the guid and create nodes with it, so the owning session must match too.
     const stats = await Promise.all(names.map((name) => session.exists(`${this.#lockPath}/${name}`)));
     for (const [index, name] of names.entries()) {
       const stat = stats[index];

@@ -1,27 +1,34 @@
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 
-/** The node that a claim may have. */
+/** A node that a claim may own. */
 export interface RememberedNode {
-  /** Its path without the end that the server adds and a downgrade changes; `undefined` if the claim certainly has no node. */
+  /**
+   * The path without the suffix that the server appends and a downgrade changes, or `undefined` if the claim certainly
+   * has no node.
+   */
   readonly pathPrefix: string | undefined;
 }
 
 const nodesOf = new WeakMap<Session, Set<RememberedNode>>();
-/** Sessions with servers that cannot tell which nodes a session has. */
+/** Sessions whose servers do not support `getEphemerals`. */
 const unaware = new WeakSet<Session>();
 
-/** Remembers that the session may have this node, until the returned function is called. */
+/** Protects the node from `removeOrphanedNodes` until the returned function is called. */
 export function rememberNode(session: Session, node: RememberedNode): () => void {
   const nodes = nodesOf.get(session) ?? new Set();
   nodesOf.set(session, nodes.add(node));
-  return () => void nodes.delete(node);
+  return () => {
+    nodes.delete(node);
+  };
 }
 
 /**
- * Removes all nodes of the session that no claim has. Servers that were restored from a backup bring back nodes that were given up long
- * ago, and those would keep their locks taken for as long as the session lasts. Done after each reconnect, since nothing certain tells of a
- * restore: elections make the numbers of transactions larger than those that were lost. Never rejects.
+ * Deletes the session's ephemeral nodes that belong to no claim. A restore from a backup brings back nodes that were
+ * released long ago, and they would block their locks for as long as the session lives.
+ *
+ * This runs after every reconnect, because a restore cannot be detected reliably: a leader election raises the zxid
+ * above those of the lost transactions. Never rejects.
  */
 export async function removeGhosts(session: Session): Promise<void> {
   if (unaware.has(session)) return;
@@ -31,7 +38,8 @@ export async function removeGhosts(session: Session): Promise<void> {
     const ghosts = paths.filter((path) => !own.has(path) && !own.has(path.replace(/(_c_[\da-f-]{36})-[^/]*$/, "$1")));
     await Promise.allSettled(ghosts.map((path) => session.delete(path, -1)));
   } catch (error) {
-    // Servers before 3.6 do not know the question, and hang up. After any other failure there is another chance.
+    // Servers before 3.6 reject the request and disconnect, so do not send it again. Any other failure is retried after
+    // the next reconnect.
     if (failedWith(error, "UNIMPLEMENTED")) unaware.add(session);
   }
 }

@@ -11,11 +11,14 @@ import type { Session } from "../client/session.js";
 import type { ClaimNode } from "./claim-node.js";
 import { QueueWatch } from "./queue-watch.js";
 
-/** The queue changed while it was read: the claim has to look again. */
-export const lookAgain: unique symbol = Symbol("look again");
+/** Signals that the queue changed during the read, so the claim must read it again. */
+export const lookAgain: unique symbol = Symbol("read again");
 const lockNodeMissing = Symbol("the lock node is missing");
 
-/** The position of one claim in the queue of its lock: enters the queue, finds out if the claim holds, and watches the node that it waits for. */
+/**
+ * A claim's entry in the queue of its lock. It joins the queue, determines whether the claim holds the lock, and
+ * otherwise watches the node that blocks it.
+ */
 export class QueuePosition {
   readonly #deployment: Deployment;
   readonly #wakeUp: WakeUp;
@@ -24,7 +27,7 @@ export class QueuePosition {
   readonly #request: ClaimRequest;
   readonly #node: ClaimNode;
   readonly #watch: QueueWatch;
-  /** The czxid of the claim's node whose lock node nobody else may change. */
+  /** The czxid of the claim's node for which the lock node's ACL has passed the check. */
   #checkedFor: bigint | undefined;
 
   constructor(deployment: Deployment, lockPath: string, request: ClaimRequest, node: ClaimNode, wakeUp: WakeUp) {
@@ -37,21 +40,22 @@ export class QueuePosition {
     this.#node = node;
     this.#wakeUp = wakeUp;
     this.#watch = new QueueWatch(lockPath, this.#wakeUp, (path) => {
-      const message = `"${key}" waits for ${path}, which belongs to no session, so it stays until somebody removes it: forceRelease does that where it holds the lock, or "delete ${path}" in ZooKeeper's shell`;
+      const message = `"${key}" waits for ${path}, which belongs to no session and never expires. Use forceRelease if that node holds the lock, or run "delete ${path}" in ZooKeeper's shell`;
       deployment.notice("NODE_WITHOUT_SESSION", message, key, path);
     });
   }
 
   /**
-   * Resolves with the queue if the claim holds the lock. Resolves with `undefined` if it has to wait; `wakeUp` then says when to look
-   * again. Rejects with `NO_NODE` if the claim's node is gone, and with a `LockConfigError` if another limit is in use.
+   * Joins or rereads the queue. Resolves with the snapshot if the claim holds the lock, or with `undefined` if it must
+   * wait until `wakeUp` fires. Rejects with `NO_NODE` if the claim's node is gone, and with a `LockConfigError` if the
+   * lock is in use with a different limit.
    */
   async look(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
     this.#wakeUp.asking();
     const { isSole } = this.#node;
     const snapshot = await (this.#node.location === undefined ? this.#enter(session) : this.#read(session));
     if (snapshot === lookAgain) return lookAgain;
-    // Another claim has made the sole node.
+    // Another claim owns the sole node.
     if (snapshot === undefined) return this.#waitFor(session, soleNodeName);
     const standing = await findStanding(session, this.#lockPath, snapshot.nodes, {
       ...this.#request,
@@ -63,10 +67,10 @@ export class QueuePosition {
     }
     const { before, behind, blocker } = standing;
     const { join, limit } = this.#request;
-    // The neighbours are enough: where the queue has two kinds of names, two such nodes stand side by side.
+    // Checking the neighbours is enough: if a queue mixes naming schemes, two adjacent nodes differ somewhere.
     for (const neighbour of [before.at(-1), behind[0]]) if (neighbour?.limit === 1) this.#warnOfMix(neighbour.name);
     if (blocker === undefined) {
-      // The next one in the queue may now be the first that waits for a permit.
+      // Wake the next claim, which may now be the first waiter for a permit and must then watch all holders.
       if (limit > 1 && behind.length > 0) this.#node.touch(session).catch(() => {});
       return snapshot;
     }
@@ -75,7 +79,7 @@ export class QueuePosition {
     return this.#waitFor(session, blocker.node?.name, limit > 1 ? before : undefined);
   }
 
-  /** Resolves with a czxid that is not larger than that of any claim that may hold the lock beside this one. */
+  /** Resolves with a lower bound for the czxids of all claims that may hold the lock together with this claim. */
   async oldestCzxid(session: Session): Promise<bigint> {
     const { mode, limit } = this.#request;
     const own = this.#node.location?.czxid ?? 0n;
@@ -83,7 +87,7 @@ export class QueuePosition {
     return (await session.exists(this.#lockPath))?.czxid ?? own;
   }
 
-  /** Resolves when the claim's node and its watch are gone. */
+  /** Removes the claim's node and its watch. */
   async leave(session: Session): Promise<void> {
     this.#watch.remove(session);
     await this.#node.remove(session);
@@ -95,7 +99,10 @@ export class QueuePosition {
     this.#deployment.sweeper.vacated(this.#lockPath);
   }
 
-  /** Enters the queue. Empty lock nodes count towards a quota, so a refusal sweeps them immediately, and then tries once more. */
+  /**
+   * Joins the queue. Empty lock nodes count towards a quota, so after `QUOTA_EXCEEDED` this sweeps them and retries
+   * once.
+   */
   async #enter(session: Session, mayRetry = true): Promise<QueueSnapshot | undefined | typeof lookAgain> {
     try {
       return await this.#createNodes(session);
@@ -108,11 +115,11 @@ export class QueuePosition {
   }
 
   /**
-   * Makes the claim's node and reads the queue, in one round trip if the lock node exists. Makes the lock node if it is missing.
-   * Resolves with `undefined` if another claim has made the sole node.
+   * Creates the claim's node and reads the queue, in one round trip if the lock node exists. Creates the lock node if
+   * it is missing. Resolves with `undefined` if another claim owns the sole node.
    *
-   * Does so also for a claim that will not wait. To read the queue first would make two round trips of a free lock, and a server that is
-   * behind would show it as taken.
+   * Even a claim that will not wait creates its node first. Reading first would cost an uncontended lock two round
+   * trips, and a lagging server could show a free lock as taken.
    */
   async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
     const first = await this.#createNode(session);
@@ -123,7 +130,7 @@ export class QueuePosition {
       const second = await this.#createNode(session);
       if (second !== lockNodeMissing) return second;
     } finally {
-      // Without a node the claim may never call `leave`.
+      // A claim without a node may never call `leave`, so notify the sweeper here.
       if (this.#node.location === undefined) this.vacate();
     }
     await created;
@@ -148,8 +155,8 @@ export class QueuePosition {
   }
 
   /**
-   * Reads the queue again, and verifies the claim's node. The client's server may be behind the leader, and the session over. So the
-   * leader is asked about the node after everything else was sent.
+   * Rereads the queue and verifies the claim's node. The connected server may lag behind the leader, and the session
+   * may have expired, so the check through the leader is sent after the reads.
    */
   async #read(session: Session): Promise<QueueSnapshot> {
     const [acl, snapshot] = await Promise.all([
@@ -161,7 +168,7 @@ export class QueuePosition {
     return snapshot;
   }
 
-  /** Reads the ACL of the lock node if `acl: "creator"` needs a check. Sends the request before it returns. */
+  /** Reads the lock node's ACL if `acl: "creator"` requires a check. The request is sent synchronously. */
   async #readAcl(session: Session): Promise<NodeAcl | undefined> {
     const isKnown = this.#checkedFor !== undefined && this.#checkedFor === this.#node.location?.czxid;
     return this.#namespace.ownership === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
@@ -174,26 +181,30 @@ export class QueuePosition {
     this.#checkedFor = location.czxid;
   }
 
-  /** This claim waits for every node. The library that made the other node may not wait for ours. */
+  /**
+   * Warns if a node follows another library's naming scheme. dlock waits for all nodes, but that library may not wait
+   * for this claim's node.
+   */
   #warnOfMix(name: string): void {
     const { curator } = this.#deployment.settings;
     const other = otherLibraryOf(name, curator);
     if (other === undefined) return;
-    // A lock object of kazoo fails once its lock node is gone, so dlock does not hasten that.
+    // A kazoo lock object fails once its lock node is gone, so the sweeper must not delete that node.
     if (other === "kazoo") this.#deployment.sweeper.forget(this.#lockPath);
     const { key } = this.#request;
-    const message = `"${key}" is also used with the node names of curator: "${other}" (${name}), and this process has "${curator}". Curator and kazoo wait only for their own names, so two may hold this lock: give all processes the value that suits the other library`;
+    const message = `"${key}" is also used with the node names of curator: "${other}" (${name}), but this process uses "${curator}". Curator and kazoo wait only for their own node names, so mutual exclusion may be violated. Set curator in all processes to the value that matches the other library`;
     this.#deployment.notice("MIXED_NODE_NAMES", message, key);
   }
 
-  /** Watches the node, or all nodes if there is none. `before`: the nodes before ours, if the claim waits for a permit. */
+  /** Watches `node`, or all children if it is `undefined`. A semaphore claim also passes the nodes `before` its own. */
   async #waitFor(
     session: Session,
     node: string | undefined,
     before?: readonly QueueNode[],
   ): Promise<undefined | typeof lookAgain> {
     if (!this.#request.join) return undefined;
-    // One that waits for a permit is woken by the one before it, which may be dead: it looks by itself too, the later the more are before it.
+    // A semaphore waiter relies on its predecessor to wake it, but that process may have crashed. As a fallback, the
+    // waiter also polls, less often the further back it is in the queue.
     const waiters = before && node !== undefined ? Math.max(1, before.length - this.#request.limit) : 0;
     if (waiters > 0) this.#wakeUp.in(((waiters * session.timeout) / 6) * (0.5 + Math.random() / 2));
     const isSet = await (before ? this.#watch.setForPermit(session, node, before) : this.#watch.set(session, node));

@@ -3,20 +3,20 @@ import { queueNodesIn, type QueueNode } from "./queue/queue-node.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 
-/** Stands for all children of the lock node. No node has this name. */
+/** A sentinel for watching all children of the lock node. No real node has an empty name. */
 const anyNode = "";
 
-/** The watch by which a waiting claim learns that it has to look at the queue again. */
+/** The watch that wakes a waiting claim when it should read the queue again. */
 export class QueueWatch {
   readonly #lockPath: string;
   readonly #wakeUp: WakeUp;
   readonly #sessionless: (path: string) => void;
-  /** The name of the node that is watched; or `anyNode`. */
+  /** The name of the watched node, or `anyNode`. */
   #watched: string | undefined;
-  /** True if a watch may be left in the session. */
+  /** True if the session may still have this watch registered. */
   #wasSet = false;
 
-  /** `sessionless` is called with the path of a watched node that no session ends: it stays until somebody removes it. */
+  /** `onPersistentNode` is called with the path of a watched node that is not ephemeral and so never expires. */
   constructor(lockPath: string, wakeUp: WakeUp, sessionless: (path: string) => void) {
     this.#lockPath = lockPath;
     this.#wakeUp = wakeUp;
@@ -24,8 +24,8 @@ export class QueueWatch {
   }
 
   /**
-   * Watches the node; without one, all children of the lock node. Resolves with false if the node is gone. Reads the node instead of
-   * asking if it exists: then the server sets no watch on a missing node, which would stay for ever.
+   * Watches `node`, or all children of the lock node if it is `undefined`. Resolves with false if the node is gone.
+   * This uses `getData`, because `exists` would also set a watch on a missing node, and that watch would leak.
    */
   async set(session: Session, node: string | undefined): Promise<boolean> {
     const name = node ?? anyNode;
@@ -48,9 +48,11 @@ export class QueueWatch {
   }
 
   /**
-   * Does the same for a claim that waits for a permit. Resolves with false also if one of the nodes `before` it is gone. The first
-   * waiter watches all children; every other one watches the node before its own, whose claim writes its data again when it gets a
-   * permit. That may have happened before the watch was set, but then a node before it is gone.
+   * Like `set`, but for a semaphore claim. It also resolves with false if any node `before` the claim is gone.
+   *
+   * The first waiter watches all children. Every other waiter watches its predecessor, which rewrites its data when it
+   * gets a permit. If that write happened before the watch was set, an earlier node must be gone, and the listing
+   * detects that.
    */
   async setForPermit(session: Session, node: string | undefined, before: readonly QueueNode[]): Promise<boolean> {
     const watched = this.set(session, node);
@@ -61,7 +63,7 @@ export class QueueWatch {
   }
 
   remove(session: Session): void {
-    // It costs the more, the more claims wait.
+    // `unwatch` scans all watches of the session, so skip it when possible.
     if (this.#wasSet) session.unwatch(this.#fired);
     this.#watched = undefined;
   }

@@ -20,23 +20,22 @@ import { diagnoseEnsemble } from "./ensemble-findings.js";
 import { removeGhosts } from "./own-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
-/** Returns the provider of the locks below the chroot of an address. Throws a `LockConfigError` if an option is invalid. */
+/**
+ * Creates the provider for the locks under the address's chroot. Throws a `LockConfigError` if an option is invalid.
+ */
 export function openProvider(
   address: EnsembleAddress,
   options: ZooKeeperOptions,
   defaultSessionTimeoutMs?: number,
 ): SessionProvider {
-  return new SessionProvider(
-    address,
-    new Deployment(
-      address,
-      checkOptions(options, address, defaultSessionTimeoutMs),
-      (session) => void removeGhosts(session),
-    ),
-  );
+  const settings = checkOptions(options, address, defaultSessionTimeoutMs);
+  const deployment = new Deployment(address, settings, (session) => {
+    void removeGhosts(session);
+  });
+  return new SessionProvider(address, deployment);
 }
 
-/** The locks below one chroot, which share their sessions. */
+/** Provides the locks under one chroot. All its claims share a pool of sessions. */
 class SessionProvider implements LockProvider {
   readonly guarantees: Guarantees;
   readonly #address: EnsembleAddress;
@@ -54,7 +53,7 @@ class SessionProvider implements LockProvider {
       alive: "session",
       order: deployment.settings.order,
       waiting: "push",
-      // Without an order there is one node for all claims of a lock, and only one of them can make it.
+      // With `order: "none"`, all claims race to create the same node, so a lock can have only one holder.
       modes: deployment.settings.order === "none" ? ["exclusive"] : ["exclusive", "shared", "semaphore"],
     };
   }
@@ -99,7 +98,7 @@ class SessionProvider implements LockProvider {
     return keepProcessAlive(this.#deployment.close());
   }
 
-  /** ZooKeeper tells the names of all nodes at once. */
+  /** Yields a single page, because ZooKeeper lists all children in one reply. */
   async *#keys(): AsyncGenerator<readonly string[], void> {
     yield await this.#withSession((session) => this.#deployment.namespace.keys(session));
   }

@@ -3,16 +3,18 @@ import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 
-/** ms between two attempts, at most. */
 const longestPause = 60_000;
 
-/** The paths of nodes below one lock node, each with the function that returns its bytes to the session's budget. */
+/** Maps the paths under one lock node to the functions that return their bytes to the session's budget. */
 type Siblings = Map<string, () => void>;
 
-/** The nodes of each session that it may not remove, by their lock node. */
+/** The nodes that each session has no permission to delete, grouped by lock node. */
 const stuckNodes = new WeakMap<Session, Map<string, Siblings>>();
 
-/** Removes a node as soon as that is allowed. It ends with its session in any case. */
+/**
+ * Retries deleting a node with exponential backoff until the ACL allows it. At the latest, the node goes with its
+ * session.
+ */
 export function removeWhenAllowed(session: Session, path: string): void {
   const known = stuckNodes.get(session);
   const nodes = known ?? new Map<string, Siblings>();
@@ -27,12 +29,15 @@ export function removeWhenAllowed(session: Session, path: string): void {
 async function removeAll(session: Session, nodes: Map<string, Siblings>): Promise<void> {
   for (let pause = 1_000; nodes.size > 0 && !session.lost.aborted; pause = Math.min(2 * pause, longestPause)) {
     await delay(pause, { background: true, signal: session.lost });
-    for (const [lockPath, paths] of nodes) if (await removeThese(session, paths)) nodes.delete(lockPath);
+    for (const [lockPath, paths] of nodes) {
+      const areAllRemoved = await removeThese(session, paths);
+      if (areAllRemoved) nodes.delete(lockPath);
+    }
   }
   stuckNodes.delete(session);
 }
 
-/** Resolves with false at the first one that may not be removed: the right is that of the lock node, and so the same for all. */
+/** Stops and resolves with false at the first failure, because the lock node's ACL applies to all its children. */
 async function removeThese(session: Session, paths: Siblings): Promise<boolean> {
   for (const [path, freeBytes] of paths) {
     try {

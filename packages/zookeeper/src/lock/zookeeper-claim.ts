@@ -21,11 +21,12 @@ import { markersOf } from "./queue/markers.js";
 import { QueuePosition } from "./queue-position.js";
 
 /**
- * One claim on one lock: an ephemeral node in the queue of the lock. Its members do what `SessionClaim` says. It makes its four parts, each of
- * which calls only those before it: life, node, position, acquisition.
+ * A claim on a lock, represented by an ephemeral node in the lock's queue. `SessionClaim` documents its members. It
+ * consists of four parts, each of which depends only on the earlier ones: `ClaimState`, `ClaimNode`, `QueueEntry` and
+ * `Acquisition`.
  */
 export class ZooKeeperClaim implements SessionClaim {
-  /** Only where shared holds are possible, and not for a semaphore. */
+  /** Defined only if the provider supports shared holds and the claim is not for a semaphore. */
   readonly downgrade?: () => Promise<boolean>;
   readonly #namespace: Namespace;
   readonly #request: ClaimRequest;
@@ -100,16 +101,20 @@ export class ZooKeeperClaim implements SessionClaim {
     const left = this.#steps.release(() => this.#leave());
     this.#node.stopChecking();
     this.#life.wakeUp.now();
-    // Without a session nothing was sent, and nothing will be: an attempt that waits for one holds nobody up.
+    // A claim without a session has sent nothing and now never will, so do not wait for an attempt that is still
+    // connecting.
     return this.#life.session === undefined ? Promise.resolve() : left;
   }
 
-  /** Does the work over as many connections as its time allows. The work has to begin with `ClaimNode.verify`. */
+  /**
+   * Runs `work` while the lock is held, retrying across reconnects until `callDeadline`. `work` must start with
+   * `ClaimNode.verify`.
+   */
   #verified(ttl: number, work: (session: Session) => Promise<void>): Promise<boolean> {
     return this.#whileHeld((session) => retryOnConnectionLoss(session, () => work(session), callDeadline(ttl)));
   }
 
-  /** The downgrade itself goes on until its outcome is certain, also after the caller has given up. */
+  /** If the call times out, the downgrade continues in the background until its outcome is known. */
   #downgrade(): Promise<boolean> {
     const { key, ttl } = this.#request;
     const late = () => claimError(key, "did not answer in time");
@@ -118,7 +123,7 @@ export class ZooKeeperClaim implements SessionClaim {
     );
   }
 
-  /** Resolves with true if the claim still holds after the work. */
+  /** Runs `work` if the claim holds the lock. Resolves with true if it still holds the lock afterwards. */
   async #whileHeld(work: (session: Session) => Promise<void>): Promise<boolean> {
     const life = this.#life;
     const { session } = life;
@@ -132,12 +137,16 @@ export class ZooKeeperClaim implements SessionClaim {
     return life.holds;
   }
 
-  /** Leaves a node that the server does not let us remove. */
+  /** Handles a node that the server does not allow this session to delete. */
   async #leaveBehind(session: Session): Promise<void> {
-    // Others have made the lock node. Our other holds must not end because of it. A name that others may use next cannot be removed later.
-    if (this.#namespace.ownership === undefined && !this.#node.isSole) this.#node.abandon(session);
-    // Since its password changed, this session is somebody else at the server. Only its end removes the node.
-    else await session.close();
+    if (this.#namespace.ownership === undefined && !this.#node.isSole) {
+      // Another user created the lock node. Retry in the background, because closing the session would end its other holds
+      // too. That is not safe for a sole node, whose name another claim may reuse.
+      this.#node.abandon(session);
+    } else {
+      // After a password rotation, the server sees this session as a different user. Only closing it removes the node.
+      await session.close();
+    }
   }
 
   async #leave(): Promise<void> {
@@ -145,7 +154,7 @@ export class ZooKeeperClaim implements SessionClaim {
     await this.#node.settled();
     const { session } = life;
     try {
-      // Otherwise the servers have removed the node, or will.
+      // If the session or the claim is lost, the servers have deleted the node or soon will.
       if (session?.lost.aborted === false && !life.isLost) await this.#position.leave(session);
       else this.#position.vacate();
     } catch (error) {
@@ -158,7 +167,7 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 }
 
-/** Returns the monotonic ms at which a call about a hold gives up: a third of its ttl leaves time for another one. */
+/** Returns the deadline for an operation on a hold. A third of the ttl leaves time for a retry. */
 function callDeadline(ttl: number): number {
   return monotonicNow() + Math.max(ttl / 3, 5);
 }

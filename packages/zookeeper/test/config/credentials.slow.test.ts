@@ -25,7 +25,7 @@ describe.runIf(isSelected("zookeeper")).each([
   const error = {
     code: "LOCK_BACKEND",
     retryable: false,
-    message: expect.stringMatching(/AUTH_FAILED: the server demands credentials(?!.*hunter2)/),
+    message: expect.stringMatching(/AUTH_FAILED: the server requires credentials(?!.*hunter2)/),
   };
 
   test("says so at once, to every call", async () => {
@@ -92,8 +92,8 @@ describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user a
 
     door.to = strict.port;
     door.cut();
-    await until(() => told.join().includes("demands credentials"));
-    const message = expect.stringContaining("demands credentials") as string;
+    await until(() => told.join().includes("requires credentials"));
+    const message = expect.stringContaining("requires credentials") as string;
     const refused = { code: "LOCK_BACKEND", retryable: true, message };
     await expect(locks.tryAcquire(name())).rejects.toMatchObject(refused);
 

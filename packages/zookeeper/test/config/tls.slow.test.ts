@@ -203,7 +203,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       [
         "TLS to a port without",
         () => ({ url: right.zookeeper.url, tls: { ca: authority.ca } }),
-        /a port without TLS.*secureClientPort.*answers in clear/,
+        /a port without TLS.*secureClientPort.*replies in plaintext/,
       ],
       [
         "TLS to two ports without",
@@ -211,7 +211,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
           const hosts = [right, expired].map(({ zookeeper: { port } }) => `127.0.0.1:${port}`);
           return { url: `zookeeper://${hosts.join(",")}`, tls: { ca: authority.ca } };
         },
-        /a port without TLS.*secureClientPort.*answers in clear/,
+        /a port without TLS.*secureClientPort.*replies in plaintext/,
       ],
       [
         "TLS to a server of another kind, without it",
@@ -224,7 +224,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       [
         "no TLS to a port with",
         () => ({ url: right.url }),
-        /a connection without TLS.*tls=true in the URL.*speaks nothing but TLS/,
+        /a connection without TLS.*tls=true in the URL.*accepts only TLS connections/,
       ],
       ["no TLS to a port that demands certificates", () => ({ url: demanding.url }), /a connection without TLS/],
       [
@@ -280,7 +280,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       door.refuse = refuse;
       const where = { url: `zookeeper://127.0.0.1:${door.port}`, tls: { ca: authority.ca } };
       const locks = await locksAt(where);
-      const message = expect.stringMatching(/broke off the TLS handshake: it is not ready yet, or that port does not/);
+      const message = expect.stringMatching(/aborted the TLS handshake: it is not ready yet, or that port does not/);
       const options = { backendTimeout: 1_000 };
       const error = { code: "LOCK_BACKEND", retryable: true, message };
       await Promise.all([

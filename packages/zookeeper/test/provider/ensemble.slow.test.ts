@@ -84,7 +84,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     await expect(locks.acquire(name())).rejects.toMatchObject({
       code: "LOCK_BACKEND",
       retryable: true,
-      message: expect.stringContaining("it has no quorum at present"),
+      message: expect.stringContaining("the server has no quorum at present"),
     });
   });
 

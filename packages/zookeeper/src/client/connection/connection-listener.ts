@@ -1,19 +1,22 @@
 import type { Instant } from "@dlock/core/adapter";
 import type { ZooKeeperError } from "../protocol/zookeeper-error.js";
 
-/** Hears what happens to the connection of a session. Its methods must not throw. */
+/** Receives the connection events of a session. Its methods must not throw. */
 export interface ConnectionListener {
-  /** The session is connected and authenticated. `sentAt`: the time just before the session was asked for. */
+  /** The session is connected and authenticated. `sentAt` is the time just before the connect request was sent. */
   connected(sentAt: Instant): void;
   disconnected(): void;
-  /** The server answered a request that was sent then, so it has seen the request. */
+  /** The server replied to the request that was sent at `sentAt`, which proves that the request reached it. */
   answered(sentAt: Instant): void;
-  /** Every server was tried, and none gave a session. `isFinal`: all of them are configured such that a retry cannot help. */
+  /**
+   * Every server was tried, and none accepted the session. `isFinal` means that all of them failed because of a
+   * configuration mismatch, so a retry cannot help.
+   */
   refused(fault: Error | undefined, isFinal: boolean): void;
   /** A watch on the path fired. */
   watchFired(path: string): void;
-  /** It is time to send something, so that the session stays alive. */
+  /** The client must send a request now to keep the session alive. */
   heartbeatDue(): void;
-  /** The session is over for this process. May be called twice. */
+  /** This process can no longer use the session. May be called twice. */
   ended(reason: ZooKeeperError): void;
 }

@@ -11,57 +11,52 @@ import { Wire } from "../transport/wire.js";
 import { PendingCalls } from "./pending-calls.js";
 import { logInWithSasl } from "./sasl-login.js";
 
-/** The server's code for a request that needs credentials (`enforce.auth.enabled`, `sessionRequireClientSASLAuth`). */
+/** The error code for a request that needs credentials (`enforce.auth.enabled`, `sessionRequireClientSASLAuth`). */
 const unauthenticated = -124;
-/** The message for an answer with that code. */
 const credentialsDemanded =
-  "the server demands credentials that it was not given; there are user:password@ in the URL (digest), the same with sasl=digest-md5 (SASL), and tls: { cert, key } (x509), but no Kerberos";
-/** ms */
+  "the server requires credentials. Put user:password@ in the URL (digest), add sasl=digest-md5 to that (SASL), or set tls: { cert, key } (x509). Kerberos is not supported";
 const secondLook = 20;
 
-/** Hears what a server says without being asked, and of every answer. */
+/** Receives a server's watch events, and the send time of each request that the server replies to. */
 export interface ServerListener {
   /** A watch on the path fired. */
   watchFired(path: string): void;
-  /** The server answered a request that was sent then, so it has seen the request. */
+  /** The server replied to the request that was sent at `sentAt`, which proves that the request reached it. */
   answered(sentAt: Instant): void;
 }
 
-/** One connection to one server, from the login until it closes. */
+/** A connection to one server, from the login until the socket closes. */
 export class Connection {
   readonly server: Server;
-  /** Resolves when the server serves the session. Rejects with the reason if the connection closes before. */
+  /** Resolves when the login is complete. Rejects with the reason if the connection closes first. */
   readonly serving: Promise<Connection>;
-  /** Resolves with the reason when the connection is closed. If that is `SESSION_LOST` or `AUTH_FAILED`, the session is over as well. */
+  /** Resolves with the reason when the connection closes. `SESSION_LOST` and `AUTH_FAILED` also end the session. */
   readonly closed: Promise<Error>;
-  /** The session, as the server knows it. */
-  session: SessionTicket;
-  /** The time just before the session was asked for. */
-  askedAt: Instant = new Instant();
-  /** ms of the longest step of the login. */
-  slowestStep = 0;
+  #session: SessionTicket;
+  #askedAt: Instant = new Instant();
+  #slowestStep = 0;
   readonly #listener: ServerListener;
   readonly #calls: PendingCalls;
   #wire: Wire | undefined;
-  #stage: "connecting" | "asked" | "greeted" | "closed" = "connecting";
+  #stage: "connecting" | "requested" | "accepted" | "closed" = "connecting";
   #settleClosed: (reason: Error) => void = () => {};
-  /** Takes the answer to the current step of the login. */
+  /** Receives the reply to the current login step. */
   #takeAnswer: ((frame: Buffer) => void) | undefined;
-  /** Monotonic ms at which that step began. */
   #steppedAt: number = monotonicNow();
-  /** ms */
   #silenceLimit = 0;
 
-  /** Begins to connect, and asks for the session. */
+  /** Starts to connect and log in. */
   constructor(server: Server, config: ConnectionConfig, session: SessionTicket, listener: ServerListener) {
     this.server = server;
     this.#listener = listener;
-    this.session = session;
+    this.#session = session;
     this.#calls = new PendingCalls(
       (request) => this.#wire?.send(request),
       (sentAt) => listener.answered(sentAt),
     );
-    this.closed = new Promise((resolve) => (this.#settleClosed = resolve));
+    this.closed = new Promise((resolve) => {
+      this.#settleClosed = resolve;
+    });
     const refused = this.closed.then((reason) => Promise.reject(reason));
     const loggedIn = this.#logIn(config).catch((error: unknown) => {
       this.drop(isError(error) ? error : new Error(String(error)));
@@ -71,17 +66,32 @@ export class Connection {
     this.serving.catch(() => {});
   }
 
-  /** True if a call would be sent. */
-  get isOpen(): boolean {
-    return this.#stage === "greeted" && this.#wire?.isOpen === true;
+  /** The requested session or, once the server has accepted it, the session that the server granted. */
+  get session(): SessionTicket {
+    return this.#session;
   }
 
-  /** True if the session was asked for. A server that is only slow will give it. */
+  /** The time just before the connect request was sent. */
+  get askedAt(): Instant {
+    return this.#askedAt;
+  }
+
+  /** The duration of the slowest login step, which indicates how slow the server is. */
+  get slowestStep(): number {
+    return this.#slowestStep;
+  }
+
+  /** True if the connection can send requests. */
+  get isOpen(): boolean {
+    return this.#stage === "accepted" && this.#wire?.isOpen === true;
+  }
+
+  /** True once the connect request is sent. From then on, even a slow server may still grant the session. */
   get isAsked(): boolean {
     return this.#stage !== "connecting";
   }
 
-  /** The last transaction that the server had seen when it answered last. */
+  /** The zxid (transaction id) in the server's most recent reply. */
   get lastZxid(): bigint {
     return this.#calls.lastZxid;
   }
@@ -91,7 +101,7 @@ export class Connection {
     return this.#calls.send(operation, succeeded);
   }
 
-  /** Closes the connection. The server keeps the session until its timeout. */
+  /** Closes the connection. The server keeps the session until it times out. */
   drop(reason: Error): void {
     if (this.#stage === "closed") return;
     this.#stage = "closed";
@@ -100,18 +110,19 @@ export class Connection {
     this.#settleClosed(reason);
   }
 
-  /** Ends the session at the server, also one that it is still to give, and closes the connection. */
+  /** Closes the session on the server, even if the server has not granted it yet, and then closes the connection. */
   async end(): Promise<void> {
-    const over = new Error("the session was given up");
-    if (this.#stage === "greeted") await this.#calls.send(closeSession()).catch(() => {});
-    // A server reads this when it has given the session, however long that takes.
-    if (this.#stage === "asked") this.#wire?.finish(closeSession().request);
+    const over = new Error("the client closed the session");
+    if (this.#stage === "accepted") await this.#calls.send(closeSession()).catch(() => {});
+    // The server reads this request after it has granted the session, however long that takes.
+    if (this.#stage === "requested") this.#wire?.finish(closeSession().request);
     this.drop(over);
   }
 
-  /** Resolves when the server has owed an answer for so many ms, or the connection is closed. */
+  /** Resolves when the client has waited `ms` without any reply from the server, or when the connection is closed. */
   async silence(ms: number): Promise<void> {
-    // It takes two looks in a row: after the process stood still, the first one comes before the answers that arrived meanwhile are read.
+    // Two consecutive checks must agree. After an event loop stall, the first timer fires before Node has read the
+    // replies that arrived during the stall.
     for (let wasSilent = false; this.#stage !== "closed";) {
       const left = this.#owedSince + ms - monotonicNow();
       if (left <= 0 && wasSilent) return;
@@ -120,29 +131,33 @@ export class Connection {
     }
   }
 
-  /** Closes the connection when the server has owed an answer for so many ms. Replaces an earlier limit. */
+  /** Drops the connection when the server has been unresponsive for `ms`. Replaces any earlier timeout. */
   async limitSilence(ms: number): Promise<void> {
     this.#silenceLimit = ms;
     await this.silence(ms);
     if (this.#silenceLimit !== ms) return;
-    // It reads this when it has given a new session, which nobody would use.
-    if (this.#stage === "asked" && this.session.id === 0n) this.#wire?.finish(closeSession().request);
+    // The server may still create the new session. Close that too, because this client would never use it.
+    if (this.#stage === "requested" && this.#session.id === 0n) this.#wire?.finish(closeSession().request);
     this.drop(new Error(`no answer for ${Math.round(ms)} ms`));
   }
 
-  /** Monotonic ms. On a slow link there is always an old call without an answer, but answers to others arrive. */
+  /** Every reply restarts the wait, because a slow but working link always has some old request pending. */
   get #owedSince(): number {
     const { oldestSentAt, lastAnswerAt } = this.#calls;
-    if (this.#takeAnswer !== undefined || this.#stage !== "greeted") return this.#steppedAt;
+    if (this.#takeAnswer !== undefined || this.#stage !== "accepted") return this.#steppedAt;
     return Math.max(oldestSentAt ?? monotonicNow(), lastAnswerAt);
   }
 
   /**
-   * A server greets everybody, also while it is cut off from the others, or about to refuse the first request. So it serves us when it
-   * has answered one request that was sent alone: with more behind it, the server would close the connection before it has read
-   * them, and its answer would be lost. For a session that exists, that request is a transaction. Its answer proves that a quorum is
-   * behind the server, that its leader has just renewed the session, and that the server has seen every earlier transaction. A `sync`
-   * proves nothing: a leader without open proposals answers it by itself.
+   * Connects, authenticates, and verifies that the server processes requests.
+   *
+   * A server accepts connect requests even when it is partitioned from the ensemble or is about to reject the first
+   * request. The login therefore ends with one real request. That request is sent alone: if others followed it, a
+   * rejecting server would close the socket with unread data, and its reply would be lost.
+   *
+   * For an existing session, the request is a transaction. Its reply proves that the server is part of a quorum, that
+   * the leader has just renewed the session, and that the server has applied every earlier transaction. A `sync` would
+   * not prove this, because a leader without pending proposals replies to it without contacting the quorum.
    */
   async #logIn({ auth, sasl, tls }: ConnectionConfig): Promise<void> {
     const identities = await Promise.all(auth.map(readCredentials));
@@ -153,24 +168,31 @@ export class Connection {
     this.#wire = new Wire(this.server, options, {
       received: (frame) => this.#received(frame),
       closed: (error) =>
-        this.drop(this.#stage === "greeted" ? (error ?? new Error("the server hung up")) : ungreeted(error)),
+        this.drop(
+          this.#stage === "accepted" ? (error ?? new Error("the server closed the connection")) : ungreeted(error),
+        ),
     });
     await this.#wire.opened;
-    this.askedAt = new Instant();
-    this.#stage = "asked";
-    const { id } = this.session;
-    this.session = readGreeting(await this.#ask(loginRequest(this.session)));
-    if (this.session.timeout <= 0) throw unavailable("SESSION_LOST", "the session expired");
-    if (id !== 0n && this.session.id !== id) throw new RangeError("a greeting to another session");
-    this.#stage = "greeted";
+    this.#askedAt = new Instant();
+    this.#stage = "requested";
+    const { id } = this.#session;
+    this.#session = readGreeting(await this.#ask(loginRequest(this.#session)));
+    if (this.#session.timeout <= 0) throw unavailable("SESSION_LOST", "the session expired");
+    if (id !== 0n && this.#session.id !== id) throw new RangeError("the server replied with a different session id");
+    this.#stage = "accepted";
     for (const identity of identities) {
       if (sasl && identity.scheme === "digest") await this.#logInWithSasl(identity, id === 0n);
       else await this.#addAuth(identity);
     }
     const since = monotonicNow();
-    if (id !== 0n) await this.#calls.send(check(["/"]));
-    // A refusal is an answer too; a broken connection is none.
-    else await this.#calls.send(exists("/")).catch((error: ZooKeeperError) => error.noEffect || Promise.reject(error));
+    if (id !== 0n) {
+      await this.#calls.send(check(["/"]));
+    } else {
+      await this.#calls.send(exists("/")).catch((error: ZooKeeperError) => {
+        // An error reply also shows that the server processes requests. A broken connection does not.
+        if (!error.noEffect) throw error;
+      });
+    }
     this.#stepped(since);
   }
 
@@ -182,12 +204,14 @@ export class Connection {
   async #logInWithSasl(identity: Identity, isNewSession: boolean): Promise<void> {
     const failure = await logInWithSasl(identity, (request) => this.#ask(request));
     if (failure === undefined) return;
-    // An existing session outlives the refusal. While a password is being rotated, another server or the next attempt may succeed.
+    // An existing session survives the failure. During a password rotation, another server or the next attempt may
+    // succeed.
     throw isNewSession ? unavailable("AUTH_FAILED", failure) : new Error(failure);
   }
 
   async #ask(request: Buffer): Promise<Buffer> {
-    const since = (this.#steppedAt = monotonicNow());
+    const since = monotonicNow();
+    this.#steppedAt = since;
     const answer = await new Promise<Buffer>((resolve) => {
       this.#takeAnswer = resolve;
       this.#wire?.send(request);
@@ -197,18 +221,22 @@ export class Connection {
   }
 
   #stepped(since: number): void {
-    this.slowestStep = Math.max(this.slowestStep, monotonicNow() - since);
+    this.#slowestStep = Math.max(this.#slowestStep, monotonicNow() - since);
   }
 
-  /** Throws at an answer that nobody waits for, or that cannot be read. */
+  /** Throws if the reply is malformed or matches no pending request. */
   #received(frame: Buffer): void {
     const take = this.#takeAnswer;
     this.#takeAnswer = undefined;
     if (take) return take(frame);
     const answer = readAnswer(frame);
-    if (answer.xid === watchXid) this.#listener.watchFired(readWatchedPath(answer));
-    // The server is about to end the session, and would end a new one too.
-    else if (answer.code === unauthenticated) this.drop(unavailable("AUTH_FAILED", credentialsDemanded));
-    else this.#calls.settle(answer);
+    if (answer.xid === watchXid) {
+      this.#listener.watchFired(readWatchedPath(answer));
+    } else if (answer.code === unauthenticated) {
+      // The server is about to close the session, and it would close a new session for the same reason.
+      this.drop(unavailable("AUTH_FAILED", credentialsDemanded));
+    } else {
+      this.#calls.settle(answer);
+    }
   }
 }

@@ -10,79 +10,77 @@ import type { ConnectionListener } from "./connection-listener.js";
 import { patienceWith } from "./patience.js";
 import { ServerSearch } from "./server-search.js";
 
-/** The number of heartbeats in one session timeout. */
 const heartbeatsPerTimeout = 12;
-/** ms for which a server may owe an answer, if nothing else is known: callers wait for 10 seconds by default, and another server may take over. */
+/** Callers wait 10 seconds by default, so this timeout leaves time to fail over to another server. */
 const answerPatience = 4_000;
 
 /**
- * The connections of one session, one after the other: a new one is made whenever one breaks, and when a server does not answer. A
- * call is sent at once or never, and is over when the connection on which it was sent closes.
+ * Keeps one session connected. It reconnects whenever the connection breaks or the server becomes unresponsive.
+ * Requests are never queued or resent: each is sent immediately or rejected, and it fails if its connection closes.
  */
 export class Connections {
   readonly #search: ServerSearch;
   readonly #listener: ConnectionListener;
   #session: SessionTicket;
-  /** The one that serves us. */
   #current: Connection | undefined;
   #start: ServersStart | undefined;
-  /** The last transaction that a server had seen when it served us. */
+  /** The last zxid that the previous connection received. */
   #lastZxid = 0n;
   #end: ZooKeeperError | undefined;
   #closing: ZooKeeperError | undefined;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
-  /** `timeout`: the session timeout in ms that is requested. The server chooses another one where this is beyond its limits. */
+  /** `timeoutMs` is the session timeout to request. The server adjusts a value that is outside of its limits. */
   constructor(servers: readonly Server[], timeout: number, config: ConnectionConfig, listener: ConnectionListener) {
     this.#session = newSession(timeout);
     this.#listener = listener;
     this.#search = new ServerSearch(servers, config, {
       watchFired: (path) => listener.watchFired(path),
       answered: (sentAt) => listener.answered(sentAt),
-      // A session that exists waits for absent servers in silence: they come back by themselves.
+      // An existing session does not report unreachable servers, because it can resume when they come back.
       refused: (fault, isFinal) => {
         if (this.#session.id === 0n || isFinal) listener.refused(fault, isFinal && this.#session.id === 0n);
       },
     });
   }
 
-  /** The reason why the last connection ended, or could not be made. */
+  /** The reason why the last connection closed or could not be opened. */
   get lastError(): Error | undefined {
     return this.#search.lastError;
   }
 
-  /** False does not mean that the session is lost. */
+  /** The session may still be alive while this is false. */
   get connected(): boolean {
     return this.#current !== undefined && this.#end === undefined;
   }
 
-  /** True if a call would be sent. A broken connection counts as connected for a moment longer. */
+  /** True if a request can be sent. This turns false as soon as the socket breaks, slightly before `isConnected`. */
   get ready(): boolean {
     return this.endReason === undefined && this.#current?.isOpen === true;
   }
 
-  /** The reason why no other connection will be made. */
+  /** The reason why the manager no longer reconnects, or `undefined` while it still does. */
   get endReason(): ZooKeeperError | undefined {
     return this.#end ?? this.#closing;
   }
 
-  /** The session timeout in ms, as it was negotiated with the server. */
+  /** The session timeout that was negotiated with the server. */
   get timeout(): number {
     return this.#session.timeout;
   }
 
-  /** 0 until a server has given a session. */
+  /** 0 until a server has granted a session. */
   get sessionId(): bigint {
     return this.#session.id;
   }
 
-  /** `undefined` while there is no connection. */
+  /** The incarnation of the connected servers, or `undefined` while there is no connection. */
   get start(): ServersStart | undefined {
     return this.#current && this.#start;
   }
 
-  /** Rejects with `CONNECTION_LOSS` when it is not connected. See `PendingCalls.send`. */
+  /** Rejects with `CONNECTION_LOSS` if there is no connection. See `PendingCalls.send`. */
   call<Result>(operation: Operation<Result>, succeeded: (sentAt: Instant) => void): Promise<Result> {
     if (!this.ready || this.#current === undefined) {
       return Promise.reject(this.endReason ?? unavailable("CONNECTION_LOSS", `${operation.name} was not sent`));
@@ -90,19 +88,22 @@ export class Connections {
     return this.#current.call(operation, succeeded);
   }
 
-  /** Keeps the session connected until it is over. The listener hears how that goes. */
+  /** Keeps the session connected until it ends, and reports each change to the listener. */
   async open(): Promise<void> {
     try {
       while (this.endReason === undefined) {
         const connection = await this.#search.find(this.#session);
         if (connection === undefined) return;
-        if (this.endReason) return void connection.end();
+        if (this.endReason) {
+          void connection.end();
+          return;
+        }
         const since = monotonicNow();
         this.#up(connection);
         const reason = await connection.closed;
         this.#lastZxid = connection.lastZxid;
         this.#down(reason);
-        // A server that hangs up at once is not asked again at once.
+        // Back off after a short-lived connection, or a server that keeps closing it would cause a busy loop.
         if (monotonicNow() - since < this.timeout / heartbeatsPerTimeout) await this.#search.pause(this.#session);
       }
     } catch (error) {
@@ -110,22 +111,23 @@ export class Connections {
     }
   }
 
-  /** Closes the connection, in whose place another one is made. */
+  /** Drops the current connection, which triggers a reconnect. */
   drop(reason: Error): void {
     this.#current?.drop(reason);
   }
 
-  /** Ends the session at the server if it is connected. Resolves by `until` (monotonic ms) in any case; never rejects. */
+  /** Closes the session on the server if it is connected. Always resolves by the monotonic time `until`. */
   async close(until: number): Promise<void> {
-    const reason = (this.#closing ??= new ZooKeeperError("CLOSED", "the session was closed", { noEffect: true }));
-    // Before the servers learn of it: they give the locks to others at once.
+    this.#closing ??= new ZooKeeperError("CLOSED", "the session was closed", { noEffect: true });
+    const reason = this.#closing;
+    // Notify the holders first, because the servers grant their locks to other clients as soon as the session closes.
     this.#listener.ended(reason);
     const end = async () => this.#current?.end();
     await withDeadline(end, until, () => reason, { background: false }).catch(() => {});
     this.stop(reason);
   }
 
-  /** Closes all connections. A server that is still to give the session is told to end it. */
+  /** Closes all connections. A server that has not yet granted the session receives a request to close it. */
   stop(reason: ZooKeeperError): void {
     if (this.#end) return;
     this.#end = reason;
@@ -138,7 +140,7 @@ export class Connections {
   #up(connection: Connection): void {
     const { timeout } = this.#session;
     const { session, askedAt } = connection;
-    // What was promised for a longer timeout does not hold for a shorter one.
+    // A server may negotiate another timeout on a reconnect. Only the shortest timeout is safe to rely on.
     this.#session = this.#session.id === 0n ? session : { ...session, timeout: Math.min(timeout, session.timeout) };
     this.#current = connection;
     const view = { zxid: connection.lastZxid, lastZxid: this.#lastZxid, session: session.id };

@@ -3,48 +3,54 @@ import type { Answer } from "../protocol/answer.js";
 import type { Operation } from "../protocol/operation.js";
 import { refusal, ZooKeeperError } from "../protocol/zookeeper-error.js";
 
-/** Bytes. Servers close the connection at a request of 1 MiB. */
+/** Servers close the connection when a request reaches 1 MiB. */
 const maxRequestSize = 1_000_000;
-/** The server's code for a request that it does not know. */
+/** The error code for an operation that the server does not support. */
 const unimplemented = -6;
 
 interface Call {
-  /** The number of its request. */
+  /** The request id. */
   readonly xid: number;
   readonly sentAt: Instant;
-  /** Settles the call. Throws if the answer cannot be read; the call then has none yet. */
+  /** Settles the call. Throws if the reply is malformed, and the call then stays pending. */
   readonly settle: (answer: Answer) => void;
   readonly reject: (error: ZooKeeperError) => void;
 }
 
-/** The calls that were sent on one connection and have no answer yet. */
+/** The requests that were sent on one connection and are waiting for their replies. */
 export class PendingCalls {
-  /** Monotonic ms of the last answer. */
-  lastAnswerAt: number = Number.NEGATIVE_INFINITY;
-  /** The last transaction that the server had seen when it answered last. */
-  lastZxid = 0n;
+  #lastAnswerAt: number = Number.NEGATIVE_INFINITY;
+  #lastZxid = 0n;
   readonly #sendRequest: (request: Buffer) => void;
   readonly #answered: (sentAt: Instant) => void;
-  /** In the order in which they were sent. */
+  /** Oldest first. */
   readonly #calls: Call[] = [];
-  /** The number of the next request. */
   #xid: number;
 
-  /** `answered` is called for every answer, also for a refusal. */
+  /** `onReply` is called for every reply, including error replies. */
   constructor(send: (request: Buffer) => void, answered: (sentAt: Instant) => void, firstXid: number = 1) {
     this.#sendRequest = send;
     this.#answered = answered;
     this.#xid = firstXid;
   }
 
-  /** Monotonic ms at which the oldest call was sent; `undefined` if there is none. */
+  get lastAnswerAt(): number {
+    return this.#lastAnswerAt;
+  }
+
+  /** The zxid (transaction id) in the most recent reply. */
+  get lastZxid(): bigint {
+    return this.#lastZxid;
+  }
+
+  /** The send time of the oldest pending request, or `undefined` if no request is pending. */
   get oldestSentAt(): number | undefined {
     return this.#calls[0]?.sentAt.at;
   }
 
   /**
-   * Sends the request without waiting for the calls before it: the server answers in order. `succeeded` is called, and the
-   * answer read, before anything is handled that the server sent later. Rejects with `BAD_ARGUMENTS` if the request is too long.
+   * Sends the request immediately. Pipelining is safe because the server replies in order. The reply is parsed and
+   * `onSuccess` is called before any later frame is handled. Rejects with `BAD_ARGUMENTS` if the request is too large.
    */
   send<Result>(
     { name, request, read }: Operation<Result>,
@@ -61,7 +67,7 @@ export class PendingCalls {
         succeeded(sentAt);
       };
       const xid = this.#xid;
-      // Negative numbers have meanings of their own.
+      // Wrap around to 0, because the protocol reserves negative ids.
       this.#xid = (xid + 1) & 0x7fffffff;
       request.writeInt32BE(xid, 4);
       this.#calls.push({ xid, sentAt, settle, reject });
@@ -69,33 +75,32 @@ export class PendingCalls {
     });
   }
 
-  /** Gives the answer to the oldest call. Throws if it is another call's, or cannot be read. */
+  /** Settles the oldest call with the reply. Throws if the reply is malformed or belongs to another call. */
   settle(answer: Answer): void {
-    // Servers before 3.5 say that they do not know a request before they have answered those that came earlier. Then they hang up.
+    // Servers before 3.5 reject an unknown operation ahead of their replies to earlier requests, and then disconnect.
     const place = answer.code === unimplemented ? this.#calls.findIndex(({ xid }) => xid === answer.xid) : 0;
     const call = this.#calls[place];
-    if (call?.xid !== answer.xid) throw new RangeError("an answer that nobody waits for");
+    if (call?.xid !== answer.xid) throw new RangeError("the server sent a reply that matches no pending request");
     call.settle(answer);
     this.#calls.splice(place, 1);
-    this.lastAnswerAt = monotonicNow();
-    this.lastZxid = answer.zxid;
+    this.#lastAnswerAt = monotonicNow();
+    this.#lastZxid = answer.zxid;
     this.#answered(call.sentAt);
   }
 
-  /** Call this when the connection has closed for that reason. Nobody knows if the calls arrived. */
+  /** Rejects the pending calls after the connection has closed. Their outcome is unknown. */
   rejectAll(reason: Error): void {
     const error = unanswered(reason);
     for (const { reject } of this.#calls.splice(0)) reject(error);
   }
 }
 
-/** The error for calls that get no answer. */
 function unanswered(reason: Error): ZooKeeperError {
   const options = { cause: reason };
   if (!(reason instanceof ZooKeeperError)) {
-    return new ZooKeeperError("CONNECTION_LOSS", "the connection broke before the answer", options);
+    return new ZooKeeperError("CONNECTION_LOSS", "the connection closed before the reply arrived", options);
   }
-  // Its message begins with its reason, which would stand there twice.
+  // The constructor prefixes the message with the reason, so strip the existing prefix.
   const what = reason.message.slice(`${reason.reason}: `.length);
-  return new ZooKeeperError(reason.reason, `${what}, before the answer`, options);
+  return new ZooKeeperError(reason.reason, `${what}, before the reply arrived`, options);
 }

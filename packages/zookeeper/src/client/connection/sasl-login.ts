@@ -5,10 +5,10 @@ import { type Identity, saslRequest } from "../protocol/login.js";
 /** Sends a request, and resolves with the frame of its reply. */
 type Send = (request: Buffer) => Promise<Buffer>;
 
-/** Logs in with SASL DIGEST-MD5 as `user:password`. Resolves with the reason if that fails, and with `undefined` if it succeeds. */
+/** Logs in with SASL DIGEST-MD5 as `user:password`. Resolves with an error message, or with `undefined` on success. */
 export async function logInWithSasl({ auth }: Identity, send: Send): Promise<string | undefined> {
   const [user = "", ...password] = Buffer.from(auth).toString().split(":");
-  // ZooKeeper does not negotiate a mechanism. A server with Kerberos rejects the empty token with which DIGEST-MD5 begins.
+  // ZooKeeper does not negotiate a mechanism. A Kerberos server rejects the empty token that starts DIGEST-MD5.
   const challenge = await exchange(new Uint8Array(), send);
   if (challenge === undefined) {
     return "the server does not accept SASL DIGEST-MD5, so it probably expects Kerberos (GSSAPI), which dlock does not support";
@@ -23,7 +23,7 @@ export async function logInWithSasl({ auth }: Identity, send: Send): Promise<str
   return proof === response.serverProof ? undefined : "the server could not prove that it knows the SASL password";
 }
 
-/** Resolves with the server's token; with `undefined` if the server reports an error. */
+/** Sends a token and resolves with the server's token, or with `undefined` if the server reports an error. */
 async function exchange(token: Uint8Array, send: Send): Promise<string | undefined> {
   const { code, body } = readAnswer(await send(saslRequest(token)));
   return code === 0 ? body.text() : undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads the values of one frame from a server, one after the other. Throws a `RangeError` at a value that ends beyond the frame, and at
- * an impossible length: no length is trusted before its bytes are there.
+ * Reads the values of one frame in order. Lengths from the server are not trusted: a negative length, or a value that
+ * extends past the end of the frame, throws a `RangeError`.
  */
 export class FrameReader {
   readonly #frame: Buffer;
@@ -8,7 +8,7 @@ export class FrameReader {
 
   constructor(frame: Buffer) {
     this.#frame = frame;
-    // The length of the frame comes first.
+    // Skip the frame's length prefix.
     this.#at = 4;
   }
 
@@ -34,7 +34,7 @@ export class FrameReader {
     return this.#frame.toString("utf8", start, start + length);
   }
 
-  /** Returns a view of the frame. */
+  /** Returns a view into the frame, without copying. */
   data(): Uint8Array {
     const length = this.#length();
     const start = this.#skip(length);
@@ -47,23 +47,22 @@ export class FrameReader {
     return items;
   }
 
-  /** Passes over so many bytes. */
   skip(size: number): this {
     this.#skip(size);
     return this;
   }
 
-  /** Returns the offset at which the bytes begin. */
+  /** Advances by `size` bytes and returns the previous offset. */
   #skip(size: number): number {
     const start = this.#at;
-    if (start + size > this.#frame.length) throw new RangeError("a value that ends beyond its frame");
+    if (start + size > this.#frame.length) throw new RangeError("a value extends past the end of its frame");
     this.#at += size;
     return start;
   }
 
   #length(): number {
     const length = this.int();
-    if (length < -1) throw new RangeError("a negative length");
+    if (length < -1) throw new RangeError("a value has a negative length");
     // -1 means null.
     return Math.max(length, 0);
   }

@@ -1,30 +1,30 @@
 import { FrameReader } from "../frames/frame-reader.js";
 
-/** The number of a frame that tells of a change, and answers no request. */
+/** The xid that marks a frame as a watch event instead of a reply. */
 export const watchXid = -1;
 
-/** A frame of a connection that was greeted. */
+/** A frame that arrives after the connect response: a reply or a watch event. */
 export interface Answer {
-  /** The number of the request that it answers, or `watchXid`. */
+  /** The id of the matching request, or `watchXid`. */
   readonly xid: number;
   /**
-   * The last transaction that the server had applied. For a write that is its own: the server builds the reply in the thread that
-   * applies all writes, before it applies the next one.
+   * The last transaction that the server had applied. For a write, this is the write's own transaction, because a
+   * single thread applies each write and builds its reply before it applies the next.
    */
   readonly zxid: bigint;
-  /** 0 means no error. */
+  /** The error code, or 0 on success. */
   readonly code: number;
-  /** Reads what follows. */
+  /** A reader positioned after the header. */
   readonly body: FrameReader;
 }
 
-/** Throws if the frame is too short. */
+/** Parses the reply header. Throws if the frame is too short. */
 export function readAnswer(frame: Buffer): Answer {
   const body = new FrameReader(frame);
   return { xid: body.int(), zxid: body.long(), code: body.int(), body };
 }
 
-/** Reads the path of a watch event. Throws if the frame is no such event. */
+/** Reads the path of a watch event. Throws if the event is malformed. */
 export function readWatchedPath({ body }: Answer): string {
   return body.skip(8).text();
 }

@@ -7,11 +7,11 @@ const nonceCount = "00000001";
 /** The client's part of a DIGEST-MD5 exchange (RFC 2831). */
 export interface DigestResponse {
   readonly token: Buffer;
-  /** The last token of a server that knows the password too. */
+  /** The final token that the server must send to prove that it also knows the password. */
   readonly serverProof: string;
 }
 
-/** Returns `undefined` if the challenge is not one of DIGEST-MD5. */
+/** Computes the response to a challenge. Returns `undefined` if it is not a DIGEST-MD5 challenge. */
 export function respondTo(challenge: string, user: string, password: string): DigestResponse | undefined {
   const nonce = directive(challenge, "nonce");
   if (nonce === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The characters that ZooKeeper refuses in the name of a node, as first and last code points: control characters, and those that
- * are outside of the BMP or have no meaning there.
+ * The ranges of code points that ZooKeeper rejects in node names: control characters, surrogates, private-use and
+ * special characters, and everything outside the Basic Multilingual Plane.
  */
 const forbidden = [
   [0, 0x1f],
@@ -9,7 +9,7 @@ const forbidden = [
   [0xfff0, 0x10ffff],
 ] as const;
 
-/** True if the name of a node must not contain the character. */
+/** True if ZooKeeper does not allow the character in a node name. */
 export function isForbiddenInName(character: string): boolean {
   const point = character.codePointAt(0) ?? 0;
   return character === "/" || forbidden.some(([first, last]) => point >= first && point <= last);

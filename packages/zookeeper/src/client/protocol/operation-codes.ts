@@ -1,4 +1,4 @@
-/** The numbers by which ZooKeeper's protocol knows its operations. */
+/** The opcodes of ZooKeeper's protocol. */
 export const codes = {
   closeSession: -11,
   create: 1,
@@ -16,5 +16,8 @@ export const codes = {
   getEphemerals: 103,
 } as const;
 
-/** A container needs its own code: made by `create`, it would never be cleaned up and would corrupt the digest of the log. */
+/**
+ * Containers need their own opcode. If `create` were used, the server would never clean the container up, and the
+ * digest of its transaction log would be corrupted.
+ */
 export const createContainer = 19;

@@ -4,31 +4,39 @@ import { codes } from "./operation-codes.js";
 import { RequestWriter } from "./request-writer.js";
 import { readStat, type Stat } from "./stat.js";
 
-/** One request to the server, and how its answer is read. It serves for one call only. */
+/** An encoded request with the parser for its reply. An operation can be sent only once. */
 export interface Operation<Result> {
   readonly name: string;
   readonly request: Buffer;
-  /** True if the leader takes part in it, so that an answer proves that the leader still has the session. */
+  /**
+   * True if the leader processes the request. A successful reply then proves that the leader still knows the session.
+   */
   readonly throughLeader: boolean;
-  /** `zxid`: the last transaction that the server had seen; for a write, its own. */
+  /**
+   * Parses the reply. `zxid` is the last transaction that the server had applied, which for a write is the write
+   * itself.
+   */
   readonly read: (answer: FrameReader, zxid: bigint) => Result;
 }
 
-/** Ephemeral nodes end with their session. The server adds a number to the name of a sequential node, and removes an empty container. */
+/**
+ * The server deletes an ephemeral node when its session ends, appends a sequence number to the name of a sequential
+ * node, and deletes a container when it becomes empty.
+ */
 export type NodeKind = "persistent" | "sequential" | "ephemeral" | "ephemeral-sequential" | "container";
 
-/** A node that was made, with the transaction that made it. */
+/** A new node, with the id of the transaction that created it (`czxid`). */
 export interface CreatedNode {
-  /** A sequential node's path ends in the number that the server gave it. */
+  /** The path of a sequential node includes the sequence number that the server assigned. */
   readonly path: string;
   readonly czxid: bigint;
 }
 
 const flags = { persistent: 0, ephemeral: 1, sequential: 2, "ephemeral-sequential": 3, container: 4 } as const;
-/** The type of a transaction's result that is an error. */
+/** The result type that marks an error in the reply to a transaction. */
 const failed = -1;
 
-/** Returns the operation for a request that the leader takes part in. */
+/** Builds an operation that goes through the leader. */
 export function write<Result>(
   name: string,
   request: RequestWriter,
@@ -37,7 +45,7 @@ export function write<Result>(
   return { name, request: request.end(), throughLeader: true, read };
 }
 
-/** Returns the operation for a request that any server answers by itself. */
+/** Builds an operation whose reply proves nothing about the leader, such as a read. */
 export function query<Result>(
   name: string,
   request: RequestWriter,
@@ -46,7 +54,7 @@ export function query<Result>(
   return { name, request: request.end(), throughLeader: false, read };
 }
 
-/** Writes what a node is made of. */
+/** Encodes the fields of a create request. */
 export function writeNode(
   request: RequestWriter,
   path: string,
@@ -57,24 +65,27 @@ export function writeNode(
   return writeAcl(request.text(path).data(data), acl).int(flags[kind]);
 }
 
-/** Reads the state of a node. The server answers with `NO_NODE` if there is none. */
+/** Reads a node's `Stat`. The server replies with `NO_NODE` if the node does not exist. */
 export function exists(path: string): Operation<Stat> {
   return query(`exists ${path}`, new RequestWriter(codes.exists).text(path).flag(false), readStat);
 }
 
-/** Ends the session. The server closes the connection after its answer. */
+/** Closes the session. The server disconnects after it has replied. */
 export function closeSession(): Operation<void> {
   return write("closeSession", new RequestWriter(codes.closeSession), () => {});
 }
 
-/** Checks in one transaction that all nodes exist. Reads one error code for each; 0 means no error. */
+/** Checks in one transaction that all nodes exist. The result has an error code for each node, or 0 on success. */
 export function check(paths: readonly string[]): Operation<readonly number[]> {
   const request = new RequestWriter(codes.multi);
   for (const path of paths) beginStep(request, codes.check).text(path).int(-1);
   return transaction("multi", request);
 }
 
-/** Deletes one node and makes another, ephemeral one, in one transaction. Reads one error code for each; 0 means no error. */
+/**
+ * Deletes a node and creates an ephemeral node in one transaction. The result has an error code for each step, or 0 on
+ * success.
+ */
 export function replace(
   path: string,
   by: string,
@@ -104,7 +115,7 @@ function readErrorCodes(answer: FrameReader): readonly number[] {
     results.push(type === failed ? answer.int() : 0);
     if (type === codes.create) answer.text();
     else if (type !== failed && type !== codes.check && type !== codes.delete) {
-      throw new RangeError(`a result of type ${type}`);
+      throw new RangeError(`a transaction result has the unexpected type ${type}`);
     }
   }
 }

@@ -1,16 +1,16 @@
-/** Bytes of the longest character in UTF-8, for each unit of a string. */
+/** One UTF-16 code unit of a string takes at most three bytes in UTF-8. */
 const longestUnit = 3;
-/** Bytes of most requests. */
+/** Most requests fit into this many bytes. */
 const usualSize = 256;
 
-/** Writes one request as the servers read it: the length of the rest, the number of the request, its code, and its values. */
+/** Encodes one request in ZooKeeper's wire format: length prefix, xid, opcode, and then the fields. */
 export class RequestWriter {
   #bytes = Buffer.allocUnsafe(usualSize);
   #size = 0;
 
-  /** Without a `code` the request has neither code nor number. */
+  /** Without an opcode, the request has no xid either. Only the connect request has that form. */
   constructor(code?: number) {
-    // The length is written at the end, and the number of the request when it is sent.
+    // These zeros are placeholders. `end` fills in the length, and the xid is filled in when the request is sent.
     this.int(0);
     if (code !== undefined) this.int(0).int(code);
   }
@@ -47,7 +47,7 @@ export class RequestWriter {
     return this;
   }
 
-  /** Returns the request. Nothing can be written after that. */
+  /** Returns the encoded request. The writer must not be used afterwards. */
   end(): Buffer {
     this.#bytes.writeInt32BE(this.#size - 4, 0);
     return this.#bytes.subarray(0, this.#size);

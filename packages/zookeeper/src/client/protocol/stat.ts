@@ -1,30 +1,29 @@
 import type { FrameReader } from "../frames/frame-reader.js";
 
-/** The state of a node, as far as it matters to us. */
+/** The fields of a node's metadata that dlock uses. */
 export interface Stat {
-  /** The transaction that made the node. */
+  /** The id of the transaction that created the node. */
   readonly czxid: bigint;
-  /** The time at which it was made, by the leader's clock: ms since 1970. */
+  /** When the node was created, in Unix milliseconds on the leader's clock. */
   readonly ctime: number;
-  /** The same for the last change of its data. */
+  /** When the node's data last changed, on the same clock. */
   readonly mtime: number;
-  /** The number of changes of its data. */
+  /** How often the node's data has changed. */
   readonly version: number;
-  /** The number of changes of its ACL. */
+  /** How often the node's ACL has changed. */
   readonly aversion: number;
-  /** The id of the session that the node ends with; 0 if it is not ephemeral. */
+  /** The id of the session that owns the node, or 0 if the node is not ephemeral. */
   readonly ephemeralOwner: bigint;
   readonly dataLength: number;
   readonly numChildren: number;
 }
 
-/** Reads the state of a node from an answer. */
 export function readStat(answer: FrameReader): Stat {
   const czxid = answer.long();
-  // The last change of its data.
+  // Skip `mzxid`.
   const [ctime, mtime] = [Number(answer.skip(8).long()), Number(answer.long())];
   const version = answer.int();
-  // The number of changes of its children.
+  // Skip `cversion`.
   const aversion = answer.skip(4).int();
   const stat = {
     czxid,
@@ -36,7 +35,7 @@ export function readStat(answer: FrameReader): Stat {
     dataLength: answer.int(),
     numChildren: answer.int(),
   };
-  // The last change of its children.
+  // Skip `pzxid`.
   answer.skip(8);
   return stat;
 }

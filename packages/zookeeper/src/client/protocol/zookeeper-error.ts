@@ -1,6 +1,6 @@
 import { messageOf } from "@dlock/core/adapter";
 
-/** The failures that ZooKeeper knows by number. Any other number is `OTHER`, and stands in the message. */
+/** ZooKeeper's error codes. Any other code is reported as `OTHER`, with the number in the message. */
 const failures = {
   [-1]: "SYSTEM_ERROR",
   [-2]: "RUNTIME_INCONSISTENCY",
@@ -37,7 +37,6 @@ const failures = {
 /** The reason why a call failed. */
 export type Failure = (typeof failures)[keyof typeof failures] | "TLS_FAILED" | "TOO_MANY_NODES" | "CLOSED" | "OTHER";
 
-/** Failures that a retry cannot change. */
 const final: readonly Failure[] = [
   "NO_AUTH",
   "AUTH_FAILED",
@@ -50,7 +49,7 @@ const final: readonly Failure[] = [
   "TOO_MANY_NODES",
   "CLOSED",
 ];
-/** Answers that a server may also give after it has made the change. */
+/** A server may return these errors even though it has applied the change. */
 const doubtful: readonly Failure[] = [
   "SYSTEM_ERROR",
   "RUNTIME_INCONSISTENCY",
@@ -61,13 +60,13 @@ const doubtful: readonly Failure[] = [
   "REQUEST_TIMEOUT",
 ];
 
-/** The error that every call of a session rejects with. */
+/** The error with which a session's requests reject. */
 export class ZooKeeperError extends Error {
   static {
     this.prototype.name = "ZooKeeperError";
   }
   readonly reason: Failure;
-  /** True if the call certainly changed nothing: it was not sent, or the server refused it. */
+  /** True if the request certainly changed nothing, because it was never sent or the server rejected it. */
   readonly noEffect: boolean;
 
   constructor(
@@ -90,21 +89,21 @@ export function failedWith(error: unknown, ...reasons: readonly Failure[]): bool
   return error instanceof ZooKeeperError && reasons.includes(error.reason);
 }
 
-/** Returns a function for `catch`. It returns `undefined` for an error with one of the reasons, and throws any other one. */
+/** Returns a `catch` handler that turns errors with the given reasons into `undefined` and rethrows all others. */
 export function ignoring(...reasons: readonly Failure[]): (error: unknown) => undefined {
   return (error) => {
     if (!failedWith(error, ...reasons)) throw error;
   };
 }
 
-/** The error for an answer with an error code. `what`: the operation and its path. */
+/** Creates the error for an error reply. `description` names the operation and its path. */
 export function refusal(code: number, what: string): ZooKeeperError {
   const reason = Object.hasOwn(failures, code) ? failures[code as keyof typeof failures] : "OTHER";
   const noEffect = !doubtful.includes(reason);
   return new ZooKeeperError(reason, reason === "OTHER" ? `${what} (${code})` : what, { noEffect });
 }
 
-/** The error for a session that cannot be reached, or is over. Its message ends with that of the cause. */
+/** Creates the error for a session that is unreachable or has ended. The cause's message is appended. */
 export function unavailable(reason: Failure, message: string, cause?: Error): ZooKeeperError {
   return new ZooKeeperError(reason, cause ? `${message}: ${messageOf(cause)}` : message, { noEffect: true, cause });
 }

@@ -2,35 +2,38 @@ import { formatAddress } from "@dlock/core/adapter";
 import { leadingText, tlsFailure } from "@dlock/core/tls";
 import type { Server } from "./server.js";
 
-/** The server accepted the connection and closed it without a greeting: it serves nobody at present, or speaks another protocol. */
+/**
+ * The server accepted the socket but closed it without a connect response. Either it is not serving clients at the
+ * moment, or it uses another protocol.
+ */
 export class ClosedBeforeGreeting extends Error {
   readonly server: Server;
 
   constructor(server: Server, options?: ErrorOptions) {
-    super(`${formatAddress(server)} hung up before it greeted`, options);
+    super(`${formatAddress(server)} closed the connection before the login`, options);
     this.server = server;
   }
 }
 
 /**
- * The server closed the connection during the TLS handshake, without an alert. A port without TLS does this, and so does a
- * server that is still starting, or a proxy with no server behind it.
+ * The server closed the connection during the TLS handshake without sending an alert. Possible causes are a port
+ * without TLS, a server that is still starting, and a proxy with no server behind it.
  */
 export class ClosedInHandshake extends Error {
   readonly server: Server;
 
   constructor(server: Server, options?: ErrorOptions) {
     const title = formatAddress(server);
-    super(`${title} broke off the TLS handshake: it is not ready yet, or that port does not speak TLS`, options);
+    super(`${title} aborted the TLS handshake: it is not ready yet, or that port does not use TLS`, options);
     this.server = server;
   }
 }
 
 type Mismatch = readonly [actual: string, expected: string];
 
-/** The two sides cannot connect as they are configured. A retry does not help until one side is changed. */
+/** The client's and the server's configurations do not match. Retrying cannot help until one of them changes. */
 export class SetupMismatch extends Error {
-  /** The option that has to change, here or at the server. */
+  /** The option that must change, on the client or on the server. */
   readonly field: string = "tls";
   /** The configuration that was found. */
   readonly actual: string;
@@ -47,12 +50,12 @@ export class SetupMismatch extends Error {
   }
 }
 
-/** Another service than ZooKeeper listens on that port. */
+/** A service other than ZooKeeper listens on the port. */
 export class NotZooKeeper extends SetupMismatch {
   override readonly field = "server";
 }
 
-const otherTls = { kind: "other", seen: "the TLS of one side", wanted: "options of node:tls that suit the server" };
+const otherTls = { kind: "other", seen: "incompatible TLS settings", wanted: "node:tls options that match the server" };
 
 const portWithoutTls: Mismatch = [
   "a port without TLS",
@@ -61,8 +64,8 @@ const portWithoutTls: Mismatch = [
 const portWithTls: Mismatch = ["a connection without TLS", "tls=true in the URL, or tls: {…} beside it"];
 
 /**
- * Explains an error that came before the end of the handshake. Returns `undefined` if the error is not about TLS: such errors,
- * for example a server that is not there, may pass.
+ * Classifies an error from the TLS handshake. Returns `undefined` for errors unrelated to TLS, such as an unreachable
+ * server, which may be temporary.
  */
 export function handshakeError(error: Error, server: Server): SetupMismatch | ClosedInHandshake | undefined {
   const { code = "" } = error as { readonly code?: string };
@@ -76,28 +79,32 @@ export function handshakeError(error: Error, server: Server): SetupMismatch | Cl
   });
 }
 
-/** Returns the reason why a server closed a connection before it has greeted. `isAsked`: it was asked for a session. */
+/** Returns the error for a connection that closed before the connect response arrived. */
 export function explainHangUp(
   server: Server,
   error: Error | undefined,
   { isAsked, usesTls }: { readonly isAsked: boolean; readonly usesTls: boolean },
 ): Error {
-  // Also after the session was asked for: an alert about our certificate comes later than the handshake.
+  // Check for TLS errors even after the connect request was sent, because an alert about the client certificate arrives
+  // after the handshake.
   const fault = (usesTls && error && handshakeError(error, server)) || error;
   if (fault instanceof SetupMismatch || !(isAsked || isBrokenSocket(fault))) {
-    return fault ?? new Error(`${formatAddress(server)} hung up`);
+    return fault ?? new Error(`${formatAddress(server)} closed the connection`);
   }
   return new ClosedBeforeGreeting(server, { cause: fault });
 }
 
-/** True if the server closed the socket before we could send. A fast server does so before the connection is known to stand. */
+/**
+ * True if the server closed the socket before the client could send. A fast server can do that before Node emits
+ * `connect`.
+ */
 function isBrokenSocket(error: Error | undefined): boolean {
   return ["EPIPE", "ECONNRESET"].includes(String((error as { readonly code?: unknown } | undefined)?.code));
 }
 
 /**
- * Returns an error if the first bytes of an answer are text. ZooKeeper begins with the length of its message, and no greeting
- * is as long as the number that text makes.
+ * Returns an error if the server's first bytes are text. A ZooKeeper frame starts with its length, and four printable
+ * bytes would be a length far greater than that of any connect response.
  */
 export function findOtherProtocol(answer: Buffer, server: Server): NotZooKeeper | undefined {
   const text = leadingText(answer);
@@ -106,12 +113,12 @@ export function findOtherProtocol(answer: Buffer, server: Server): NotZooKeeper 
   return new NotZooKeeper(mismatch, `${formatAddress(server)} answered ${JSON.stringify(text)}`);
 }
 
-/** The error for a server that answers in clear where we want TLS. */
+/** Creates the error for a plaintext server when the client is configured for TLS. */
 export function serverWithoutTls(server: Server, options: ErrorOptions): SetupMismatch {
-  return new SetupMismatch(portWithoutTls, `no TLS with ${formatAddress(server)}: it answers in clear`, options);
+  return new SetupMismatch(portWithoutTls, `no TLS with ${formatAddress(server)}: it replies in plaintext`, options);
 }
 
-/** The error for a server that answers to TLS only, where we connect in clear. */
+/** Creates the error for a TLS-only server when the client is configured for plaintext. */
 export function serverWithTlsOnly(server: Server, options: ErrorOptions): SetupMismatch {
-  return new SetupMismatch(portWithTls, `${formatAddress(server)} speaks nothing but TLS`, options);
+  return new SetupMismatch(portWithTls, `${formatAddress(server)} accepts only TLS connections`, options);
 }

@@ -2,19 +2,19 @@ import type { ConnectionOptions } from "node:tls";
 import type { ReadSecret } from "@dlock/core/adapter";
 import type { Identity } from "../protocol/login.js";
 
-/** One identity of the client, as for `addauth` in ZooKeeper's shell: `digest` and `user:password`. */
+/** A client identity as for `addauth` in ZooKeeper's shell, for example the scheme `digest` with `user:password`. */
 export interface Credentials {
   readonly scheme: string;
-  /** A function is called before each connect, so that a changed password is used. */
+  /** If this is a function, it is called before each connect, so that a rotated password takes effect. */
   readonly auth: string | Uint8Array | ReadSecret;
 }
 
-/** How the client proves who it is, and how it connects. */
+/** The authentication and encryption settings of a connection. */
 export interface ConnectionConfig {
   readonly auth: readonly Credentials[];
   /** True if the `digest` credentials log in through SASL DIGEST-MD5, which does not send the password. */
   readonly sasl?: boolean | undefined;
-  /** Options of `node:tls`. Without them everything is sent in clear. */
+  /** Options for `node:tls`. Without them, the connection is unencrypted. */
   readonly tls?: ConnectionOptions | undefined;
 }
 

@@ -12,14 +12,13 @@ import {
 import type { Server } from "./server.js";
 import { openTlsSocket } from "./tls-socket.js";
 
-/** ms */
 const probeTimeout = 1_000;
-/** The smallest byte of printable text. A TLS record begins with a smaller one. */
+/** The lowest printable ASCII code. The first byte of a TLS record is always lower. */
 const firstPrintable = 0x20;
 
 /**
- * Finds out why servers close connections without a word. Resolves with an error only if it is certain that a retry cannot help.
- * Opens connections of its own, and sends no secret on them.
+ * Diagnoses why servers close connections without an error message. Resolves with an error only if a retry certainly
+ * cannot help. The probes use separate connections and send no secrets.
  */
 export async function findMismatch(
   fault: unknown,
@@ -29,7 +28,8 @@ export async function findMismatch(
   const options = { cause: fault };
   if (fault instanceof ClosedBeforeGreeting) {
     const { server } = fault;
-    // The server's alert is lost if the server had not read everything that we sent. So the handshake is tried alone.
+    // A TLS alert is lost if the server closes the socket with unread data, so repeat the handshake without sending
+    // any.
     if (tls !== undefined) return findTlsMismatch(server, tls);
     const { host, port, address = host } = server;
     const isTls = await speaksTls({ host: address, port }, probeTimeout, tlsOptionsFor(host, {}));
@@ -40,13 +40,13 @@ export async function findMismatch(
   return inClear.every(Boolean) ? serverWithoutTls(fault.server, options) : undefined;
 }
 
-/** Says why a server without TLS closed our connection: it serves nobody, or it does not serve us. */
+/** Describes why a plaintext server closed the connection: it serves no clients at all, or it rejected this client. */
 export async function describeServerState(server: Server): Promise<string> {
   const answer = String(await askForStatus(server));
-  if (/not currently serving requests/.test(answer)) return "it has no quorum at present";
-  if (/^Mode: read-only/m.test(answer)) return "it is cut off from the others and serves reads only";
-  if (/^Mode: /m.test(answer)) return "it serves others";
-  return "it takes no more connections from this address (maxClientCnxns), or is about to start";
+  if (/not currently serving requests/.test(answer)) return "the server has no quorum at present";
+  if (/^Mode: read-only/m.test(answer)) return "the server is partitioned from the ensemble and is in read-only mode";
+  if (/^Mode: /m.test(answer)) return "the server is running but rejected this client";
+  return "the server accepts no more connections from this address (maxClientCnxns), or is still starting";
 }
 
 async function answersInClear(server: Server): Promise<boolean> {
@@ -54,7 +54,9 @@ async function answersInClear(server: Server): Promise<boolean> {
   return (answer?.[0] ?? 0) >= firstPrintable;
 }
 
-/** Sends the four-letter command `srvr`. A server without TLS always answers, if only that the command is not allowed. */
+/**
+ * Sends the four-letter command `srvr`. A plaintext server always replies, if only to say that the command is disabled.
+ */
 export function askForStatus({ host, port, address = host }: Server): Promise<Buffer | undefined> {
   return askInClear({ host: address, port }, "srvr", { timeout: probeTimeout });
 }

@@ -4,17 +4,19 @@ import { monotonicNow, withDeadline } from "@dlock/core/adapter";
 
 /** A ZooKeeper server. */
 export interface Server {
-  /** A name or an IP address. An IPv6 address may have brackets. */
+  /** A host name or an IP address. An IPv6 address may be in brackets. */
   readonly host: string;
   readonly port: number;
-  /** One of the IP addresses of `host`. Without it, Node chooses one. */
+  /** One of the IP addresses of `host`. If it is missing, Node resolves the host. */
   readonly address?: string;
 }
 
-/** ms in which a name has to be resolved. */
 const lookupTimeout = 1_000;
 
-/** Resolves with every address of every server, in random order, so that clients spread over an ensemble. Never rejects. */
+/**
+ * Resolves all servers to their IP addresses and shuffles them, so that clients spread over the ensemble. Never
+ * rejects.
+ */
 export async function addressesOf(servers: readonly Server[]): Promise<Server[]> {
   const addresses = (await Promise.all(servers.map(resolve))).flat();
   return addresses
@@ -30,7 +32,7 @@ async function resolve({ host: named, port }: Server): Promise<Server[]> {
   const found = withDeadline(() => lookup(host, { all: true }), monotonicNow() + lookupTimeout, late, {
     background: true,
   });
-  // If the name is wrong, the attempt to connect says so.
+  // If the lookup fails, keep the host name, so that the connection attempt reports the DNS error.
   return found.then(
     (all) => all.map(({ address }) => ({ host, port, address })),
     () => [{ host, port }],

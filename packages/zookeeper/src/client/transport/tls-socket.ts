@@ -5,8 +5,8 @@ import { tlsOptionsFor } from "@dlock/core/tls";
 import type { Server } from "./server.js";
 
 /**
- * Opens a TLS connection that sends nothing before the server has shown a certificate for its host.
- * Never throws: a wrong option is an `error` event of the socket, like every other failure.
+ * Opens a TLS connection that sends no data until the server has presented a certificate for its host name. Never
+ * throws: like any other failure, an invalid option is reported as an `error` event on the socket.
  */
 export function openTlsSocket({ host, port, address = host }: Server, tls: ConnectionOptions): Socket {
   try {
@@ -16,11 +16,11 @@ export function openTlsSocket({ host, port, address = host }: Server, tls: Conne
       ...options,
       host: address,
       port,
-      // Without a `servername`, Node would look for the address in the certificate.
+      // Without a `servername`, Node would match the certificate against the IP address instead of the host name.
       checkServerIdentity: (_, certificate) => check(servername || host, certificate),
     });
   } catch (error) {
-    // Node checks some options only now.
+    // Node validates some options synchronously in `connect`.
     return new Socket().destroy(isError(error) ? error : new Error(String(error)));
   }
 }

@@ -6,25 +6,27 @@ import { findOtherProtocol } from "./connection-error.js";
 import type { Server } from "./server.js";
 import { openTlsSocket } from "./tls-socket.js";
 
-/** Bytes. More requests than that do not wait for the end of the turn, so that the server begins while we go on. */
+/** A batch larger than this is flushed early, so that the server can start on it while the client encodes more. */
 const batchSize = 2_048;
-/** ms for which a closing socket waits for the server. */
+/** How long a half-closed socket waits for the server to close its side. */
 const longestFarewell = 30_000;
 
-// Bound at load: fake timers replace it, and CommonJS looks for it at each call.
+// Capture `nextTick` at load time. Fake timers replace it, and the CommonJS build would look it up on every call.
 const afterStep = nextTick;
 
-/** Hears what happens to a wire. */
 interface WireListener {
-  /** A frame arrived, with its length in front. If this throws, the wire closes. */
+  /** Receives each frame, including its length prefix. If this throws, the socket closes. */
   received(frame: Buffer): void;
-  /** Not called after `close`. `error`: `undefined` if the server hung up. */
+  /** `error` is `undefined` if the server closed the connection cleanly. This is not called after `close`. */
   closed(error: Error | undefined): void;
 }
 
-/** The socket of one connection. It does not keep the process alive: the calls that wait for an answer do that. */
+/**
+ * A socket that batches writes and splits incoming data into frames. The socket is unref'd, so only calls that wait for
+ * a reply keep the process alive.
+ */
 export class Wire {
-  /** Resolves when requests can be sent; over TLS, not before the server has shown its certificate. */
+  /** Resolves when requests can be sent. With TLS, that is after the server has presented its certificate. */
   readonly opened: Promise<void>;
   readonly #socket: Socket;
   readonly #frames = new FrameSplitter();
@@ -34,7 +36,7 @@ export class Wire {
     const { host, port, address = host } = server;
     const socket = tls ? openTlsSocket(server, tls) : connect({ host: address, port });
     this.#socket = socket;
-    // Again once it is connected: where the first address of a host failed, Node has given the socket another handle.
+    // Unref again after connecting, because Node replaces the socket's handle if the host's first address fails.
     socket.setNoDelay().unref();
     socket.once("connect", () => socket.unref());
     this.opened = new Promise((resolve) => socket.once(tls ? "secureConnect" : "connect", resolve));
@@ -44,17 +46,21 @@ export class Wire {
     });
     socket.on("data", (chunk: Buffer) => this.#read(chunk, listener));
     let reason: Error | undefined;
-    // The listener stays: an error without a listener would end the process.
-    socket.on("error", (error: Error) => (reason ??= error));
-    socket.once("close", () => this.#isClosed || listener.closed(reason));
+    // Keep this listener for the socket's lifetime, because an unhandled `error` event would crash the process.
+    socket.on("error", (error: Error) => {
+      reason ??= error;
+    });
+    socket.once("close", () => {
+      if (!this.#isClosed) listener.closed(reason);
+    });
   }
 
-  /** True if a request would be sent. */
+  /** True if a request can be sent. */
   get isOpen(): boolean {
     return this.#socket.writable && !this.#isClosed;
   }
 
-  /** Sends a request, together with the others of this turn: a write costs more than a request. */
+  /** Sends the request in one write with the other requests of this tick, because the system call is the main cost. */
   send(request: Buffer): void {
     const socket = this.#socket;
     if (socket.writableCorked === 0) {
@@ -66,12 +72,12 @@ export class Wire {
   }
 
   close(): void {
-    // After `finish`, the socket closes by itself.
+    // After `finish`, the socket must stay open until the server has read the last request.
     if (!this.#isClosed) this.#socket.destroy();
     this.#isClosed = true;
   }
 
-  /** Sends a last request, whose answer does not matter, and closes when the server has read it. */
+  /** Sends a final request, ignores its reply, and closes the socket once the server has read it. */
   finish(request: Buffer): void {
     this.#isClosed = true;
     this.#socket.setTimeout(longestFarewell, () => this.#socket.destroy());

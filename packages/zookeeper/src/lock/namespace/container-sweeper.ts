@@ -5,7 +5,9 @@ import type { Session } from "../../client/session.js";
 /** A key that is locked again within this time keeps its container, which saves the claim a round trip. */
 const idleMs = 1_000;
 const maxBackoffMs = 60_000;
-/** Until its first claim leaves, a container is almost surely in use, and a process may hold 100,000 of them for hours. */
+/**
+ * Until its first claim leaves, a container is almost certainly in use, and a process may hold 100,000 locks for hours.
+ */
 const maxHeldBackoffMs = 3_600_000;
 const sweepIntervalMs = 250;
 const closeTimeoutMs = 500;
@@ -19,16 +21,20 @@ interface Container {
   wasVacated: boolean;
   backoffMs: number;
   dueAt: number;
-  /** The attempt to delete it that is running or has succeeded. Sweeps share it, because every call that a quota refuses starts one. */
+  /**
+   * The deletion that is in progress or has succeeded. Concurrent sweeps share it, because every request that exceeds a
+   * quota starts a sweep.
+   */
   attempt?: Promise<void> | undefined;
 }
 
 /**
- * Deletes empty lock nodes in the background, because the servers remove only 10,000 containers a minute, and before 3.10 none that
- * never had a child.
+ * Deletes empty lock nodes in the background. The servers remove only 10,000 containers a minute, and before 3.10 they
+ * never remove a container that has not had a child.
  *
- * A client cannot tell a container from a persistent node, which kazoo or the application may rely on. So the sweeper deletes only
- * containers that this provider created, and stays responsible for them while other processes use them.
+ * A client cannot distinguish a container from a persistent node, which kazoo or the application may rely on. The
+ * sweeper therefore deletes only containers that this provider created, and keeps tracking them while other processes
+ * use them.
  */
 export class ContainerSweeper {
   readonly #liveSession: () => Session | undefined;
@@ -40,14 +46,14 @@ export class ContainerSweeper {
     this.#liveSession = liveSession;
   }
 
-  /** Takes responsibility for a container that this provider has just created. */
+  /** Starts to track a container that this provider has just created. */
   add(path: string, czxid: bigint): void {
     const dueAt = monotonicNow() + maxBackoffMs;
     this.#containers.set(path, { path, czxid, wasVacated: false, backoffMs: maxBackoffMs, dueAt });
     this.#start();
   }
 
-  /** Notes that a claim has left the lock node, which may be empty now. */
+  /** Records that a claim has left the lock node, which may be empty now. */
   vacated(path: string): void {
     const container = this.#containers.get(path);
     if (container === undefined) return;
@@ -57,7 +63,7 @@ export class ContainerSweeper {
     this.#start();
   }
 
-  /** Leaves the container to the servers. */
+  /** Stops tracking the container, and leaves its removal to the servers. */
   forget(path: string): void {
     this.#containers.delete(path);
   }
@@ -69,7 +75,7 @@ export class ContainerSweeper {
     return vacated.map(({ path }) => path);
   }
 
-  /** Sweeps once more, briefly, and leaves the rest to the servers. Never rejects. */
+  /** Runs a final sweep with a short timeout, and leaves the remaining containers to the servers. Never rejects. */
   async close(): Promise<void> {
     if (this.#containers.size === 0) return;
     const late = (): Error => new Error("the last sweep timed out");
@@ -96,21 +102,22 @@ export class ContainerSweeper {
     return Array.from(this.#containers.values()).filter(matches);
   }
 
-  /** Works in batches, because the requests of callers queue behind those of the sweeper. */
+  /** Works in batches, because lock requests queue behind the sweeper's requests on the same connection. */
   async #sweep(containers: readonly Container[]): Promise<void> {
     const batchSize = Math.max(minBatchSize, Math.ceil(containers.length / maxBatches));
     for (let from = 0; from < containers.length; from += batchSize) {
       const session = this.#liveSession();
       if (!session?.isReady) return;
       const batch = containers.slice(from, from + batchSize);
-      await Promise.all(batch.map((one) => (one.attempt ??= this.#sweepOne(session, one))));
+      for (const container of batch) container.attempt ??= this.#sweepOne(session, container);
+      await Promise.all(batch.flatMap(({ attempt }) => attempt ?? []));
     }
   }
 
   async #sweepOne(session: Session, container: Container): Promise<void> {
     const { dueAt } = container;
     if (await deleteIfEmpty(session, container)) {
-      // A claim may have created the next container at this path meanwhile.
+      // Meanwhile, a claim may have created a new container at the same path.
       if (this.#containers.get(container.path) === container) this.#containers.delete(container.path);
       return;
     }
@@ -125,7 +132,7 @@ export class ContainerSweeper {
 async function deleteIfEmpty(session: Session, { path, czxid }: Container): Promise<boolean> {
   try {
     const stat = await session.exists(path);
-    // The servers have removed the container. A node that has its path now may be persistent.
+    // The servers have already removed the container. A new node at the same path may be persistent, so leave it.
     if (stat?.czxid !== czxid) return true;
     if (stat.numChildren > 0) return false;
     // The server refuses this if a claim has arrived since the read.

@@ -6,7 +6,7 @@ import { SharedSession } from "../../client/shared-session.js";
 import { ContainerSweeper } from "./container-sweeper.js";
 import { Namespace } from "./namespace.js";
 
-/** One ensemble, as one provider uses it: the sessions, the namespace of the locks, and the settings. */
+/** Everything that the claims of one provider share: the sessions, the namespace, the sweeper and the settings. */
 export class Deployment {
   readonly namespace: Namespace;
   readonly sessions: SessionPool;
@@ -14,7 +14,7 @@ export class Deployment {
   readonly sweeper: ContainerSweeper;
   readonly #reported = new Set<string>();
 
-  /** `reconnected`: see `SharedSession`. */
+  /** `onReconnect` is passed to each `SharedSession`. */
   constructor(
     { servers, chroot, auth, tls }: EnsembleAddress,
     settings: Settings,
@@ -28,12 +28,12 @@ export class Deployment {
     this.sessions = new SessionPool(() => new SharedSession(options, emit, reconnected));
   }
 
-  /** Ends the sessions. Never rejects. */
+  /** Closes the sessions. Never rejects. */
   close(): Promise<void> {
     return this.sessions.close(() => this.sweeper.close());
   }
 
-  /** Reports a notice, only once for each `subject`. */
+  /** Emits a notice, at most once for each `subject`. */
   notice(code: string, message: string, key?: string, subject: string = code): void {
     if (this.#reported.has(subject)) return;
     this.#reported.add(subject);

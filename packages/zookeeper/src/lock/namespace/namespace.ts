@@ -8,22 +8,24 @@ import { keyOf, nodeName, offsetName } from "./node-name.js";
 import { Ownership } from "./ownership.js";
 import { TokenOffset } from "./token-offset.js";
 
-/** The scheme `auth` stands for every identity of the session that makes the node. */
+/** The server replaces the scheme `auth` with every identity of the session that creates the node. */
 const creatorAcl: readonly Acl[] = [{ perms: 31, scheme: "auth", id: "" }];
 const noData = new Uint8Array();
 
-/** The nodes of all locks below one chroot. */
+/** The nodes of all locks under one chroot. */
 export class Namespace {
-  /** The ACL of every node that we make. */
+  /** The ACL of every node that dlock creates. */
   readonly acl: readonly Acl[];
   readonly tokenOffset: TokenOffset;
-  /** Only with `acl: "creator"`, where nobody else may change our nodes. */
+  /** Set only with `acl: "creator"`, where other users must not be able to change the nodes. */
   readonly ownership: Ownership | undefined;
   readonly #chroot: string;
   readonly #sweeper: ContainerSweeper;
-  /** Servers before 3.5 have no containers. */
+  /** Falls back to `persistent` on servers before 3.5, which have no containers. */
   #lockNodeKind: NodeKind;
-  /** Even a refused `create` is a transaction on the servers' disks, so the chroot is not created again for each new key. */
+  /**
+   * Avoids creating the chroot for each new key. Even a rejected `create` writes a transaction to the servers' disks.
+   */
   #hasChroot = false;
 
   constructor(
@@ -37,26 +39,27 @@ export class Namespace {
     this.tokenOffset = new TokenOffset(`${chroot}/${offsetName}`, this.acl, this.ownership);
     this.#chroot = chroot;
     this.#sweeper = sweeper;
-    // A lock of kazoo makes its node once. If the server removes that node later, every further acquire fails.
+    // A kazoo lock object creates its lock node only once. If the server removes that node, every later acquire fails.
     this.#lockNodeKind = curator === "kazoo" ? "persistent" : "container";
   }
 
-  /** Returns the path of the key's lock node. The claims of the lock are its children. */
+  /** Returns the path of the key's lock node, whose children are the claims on the lock. */
   lockPath(key: string): string {
     return `${this.#chroot}/${nodeName(key)}`;
   }
 
-  /** Resolves with the keys that have a node. Others than dlock may have made some of them. */
+  /** Resolves with the keys that have a lock node, including nodes that other applications created. */
   async keys(session: Session): Promise<readonly string[]> {
     const path = this.#chroot === "" ? "/" : this.#chroot;
-    // The server of this session may be behind those on which other sessions have taken locks.
+    // Sync first, because this session's server may lag behind the servers on which other sessions acquired locks.
     const [, listed] = await Promise.all([session.sync(path), session.getChildren(path).catch(ignoring("NO_NODE"))]);
     return listed?.children.map(keyOf).filter((key) => key !== undefined) ?? [];
   }
 
   /**
-   * Makes a lock node, and the nodes above it that are missing. Sends all requests before it returns, so that later ones find the nodes.
-   * If the chroot was deleted since the last call, it resolves without a lock node, and the next call creates both.
+   * Creates a lock node and any missing ancestors. The requests are sent synchronously, so requests that are pipelined
+   * after them find the nodes. If the chroot was deleted since the last call, this resolves without creating the lock
+   * node, and the next call creates both.
    */
   async createLockNode(session: Session, path: string): Promise<void> {
     const hadChroot = this.#hasChroot;
@@ -64,12 +67,13 @@ export class Namespace {
     const parents = names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
     const made = parents.map((parent) => this.#create(session, parent, "persistent"));
     const outcomes = await Promise.allSettled([...made, this.#create(session, path, this.#lockNodeKind)]);
-    // A refusal for a node above does not matter if the node exists: we may still have the right to make one below it.
+    // An error for an ancestor does not matter if the ancestor exists, because the client may still have permission to
+    // create nodes under it.
     const last = outcomes.at(-1);
     this.#hasChroot = last?.status === "fulfilled";
     if (last?.status !== "rejected") return;
     if (hadChroot && failedWith(last.reason, "NO_NODE")) return;
-    // The parent is missing. The reason is the first node that could not be made.
+    // If the parent is missing, the root cause is the error of the first ancestor that could not be created.
     const first = outcomes.find(({ status }) => status === "rejected") ?? last;
     if (failedWith(last.reason, "NO_NODE") && first.status === "rejected") throw first.reason;
     if (!failedWith(last.reason, "UNIMPLEMENTED")) throw last.reason;

@@ -1,17 +1,19 @@
 import { isForbiddenInName } from "../../client/protocol/name-characters.js";
 
-/** Names with a meaning: in paths, and in the root, where ZooKeeper has a node of its own. */
+/** `.` and `..` are not valid path segments, and `/zookeeper` is the server's own node. */
 const reserved = /^(?:\.{1,2}|zookeeper)$/;
 
-/** Most keys. ZooKeeper accepts all of these characters. */
+/** A fast path for typical keys, which need no encoding. */
 const plain = /^[\w:.-]+$/;
 
-/** The name of the node that holds the offset of the fencing tokens. No key has this name, as its `%` begins no encoded byte. */
+/**
+ * The name of the node that stores the fencing token offset. No key maps to it, because `%of` is not a valid escape.
+ */
 export const offsetName = "%offset";
 
 /**
- * Returns the name of a key's node. Every key has a name of its own: each character that ZooKeeper refuses, and `%`, is
- * percent-encoded in UTF-8. `decodeURIComponent` gives the key back.
+ * Maps a key to a unique node name by percent-encoding `%` and every character that ZooKeeper rejects, as UTF-8.
+ * `decodeURIComponent` reverses the mapping.
  */
 export function nodeName(key: string): string {
   if (reserved.test(key)) return percentEncode(key.slice(0, 1)) + nodeName(key.slice(1));
@@ -21,7 +23,7 @@ export function nodeName(key: string): string {
   ).join("");
 }
 
-/** Returns the key whose node has this name, if there is one. */
+/** Returns the key that maps to this node name, or `undefined` if no key does. */
 export function keyOf(name: string): string | undefined {
   try {
     const key = decodeURIComponent(name);
@@ -31,7 +33,7 @@ export function keyOf(name: string): string | undefined {
   }
 }
 
-/** Encodes every character, also those of ASCII that `encodeURIComponent` leaves as they are. */
+/** Encodes every character, including the ASCII characters that `encodeURIComponent` leaves unchanged. */
 function percentEncode(text: string): string {
   return Buffer.from(text).toString("hex").toUpperCase().replaceAll(/../g, "%$&");
 }

@@ -1,23 +1,26 @@
-/** Marks are the last digits of an offset: a 1, and four digits that name a start of the servers. */
+/**
+ * The last five decimal digits of a token offset are its mark: a 1, followed by the last four digits of a server
+ * incarnation's id. The mark shows that the offset has already been raised since the servers last restarted.
+ */
 const [first, starts, digits] = [10_000n, 10_000n, 100_000n];
 
-/** Returns the start of the servers for which the offset was made; `undefined` if it was made without a mark. */
+/** Returns the incarnation digits in the offset's mark, or `undefined` if the offset has no mark. */
 export function startIn(offset: bigint): bigint | undefined {
   const mark = modulo(offset, digits) - first;
   return mark >= 0n && mark < starts ? mark : undefined;
 }
 
-/** Returns the smallest offset of at least `least` that is marked with the start. */
+/** Returns the smallest offset that is at least `min` and carries the incarnation's mark. */
 export function markedOffset(least: bigint, start: bigint): bigint {
   return least + modulo(first + markOf(start) - least, digits);
 }
 
-/** Returns what an offset can tell of a start: 1 of 10 000 other starts looks the same. */
+/** Returns the four digits that represent the incarnation in a mark. One in 10,000 incarnations has the same digits. */
 export function markOf(start: bigint): bigint {
   return modulo(start, starts);
 }
 
-/** Never negative, other than `%`. */
+/** Unlike `%`, this never returns a negative number. */
 function modulo(value: bigint, by: bigint): bigint {
   return ((value % by) + by) % by;
 }

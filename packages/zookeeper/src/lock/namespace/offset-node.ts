@@ -6,38 +6,38 @@ import { ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { Ownership } from "./ownership.js";
 
-/** ms after which the offset is read again without a change: servers do not tell of a new ACL. */
+/** The cached offset expires after this long, because watches do not fire when an ACL changes. */
 const longestUnread = 10_000;
 
-/** The offset as it was read, with what tells if the node was replaced or changed since. */
+/** An offset with the node metadata that reveals whether the node was later changed or recreated. */
 export interface StoredOffset extends Pick<Stat, "czxid" | "version" | "aversion" | "mtime"> {
   readonly value: bigint;
 }
 
-/** The node that keeps the offset of the fencing tokens. */
+/** Reads, caches and writes the node that stores the fencing token offset. */
 export class OffsetNode {
   readonly path: string;
   readonly #acl: readonly Acl[];
   readonly #ownership: Ownership | undefined;
-  /** The offset as a session has read it, until its server tells of a change. */
+  /** The offset that a session last read. A watch invalidates it. */
   #watched: { readonly session: Session; readonly offset: StoredOffset; readonly until: number } | undefined;
-  /** The number of changes that servers have told of. */
+  /** Counts watch events, so that a read that overlaps a change is not cached. */
   #changes = 0;
 
-  /** With an `ownership`, an offset that others may change is refused. */
+  /** With an `aclChecker`, an offset that other users may change is rejected. */
   constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
     this.path = path;
     this.#acl = acl;
     this.#ownership = ownership;
   }
 
-  /** Returns the offset if the session has read it, and its server has told of no change since. */
+  /** Returns the cached offset if this session read it and it is still valid. */
   known(session: Session): StoredOffset | undefined {
     const known = this.#watched;
     return known?.session === session && monotonicNow() < known.until ? known.offset : undefined;
   }
 
-  /** Reads the offset, whoever made it. Resolves with `undefined` if there is none yet. */
+  /** Reads the offset without checking its ACL. Resolves with `undefined` if the node does not exist. */
   async read(session: Session): Promise<StoredOffset | undefined> {
     const changes = this.#changes;
     const node = await session.getData(this.path, this.#changed).catch(ignoring("NO_NODE"));
@@ -49,7 +49,7 @@ export class OffsetNode {
     return offset;
   }
 
-  /** Resolves with `undefined` if somebody else was faster. */
+  /** Creates the node. Resolves with `undefined` if another client created it first. */
   async create(session: Session, value: bigint): Promise<StoredOffset | undefined> {
     const made = await session
       .create(this.path, Buffer.from(String(value)), { kind: "persistent", acl: this.#acl })
@@ -57,7 +57,10 @@ export class OffsetNode {
     return made && { value, version: 0, czxid: made.czxid, aversion: 0, mtime: Date.now() };
   }
 
-  /** Replaces the offset that was read. Resolves with `undefined` if somebody else has changed or removed it since. */
+  /**
+   * Replaces the offset by compare-and-set. Resolves with `undefined` if the node was changed or deleted since it was
+   * read.
+   */
   async replace(session: Session, { version }: StoredOffset, value: bigint): Promise<StoredOffset | undefined> {
     const stat = await session
       .setData(this.path, Buffer.from(String(value)), version)
@@ -66,8 +69,9 @@ export class OffsetNode {
   }
 
   /**
-   * Rejects with a `LockConfigError` if others may change the offset, for example because they made it. Resolves with false if the node was
-   * replaced or changed meanwhile. `checked`: an offset that has passed this before.
+   * Checks the offset's ACL, and rejects with a `LockConfigError` if other users may change the offset. Resolves with
+   * false if the node was recreated or its ACL changed since the offset was read. `checked` is an offset that passed
+   * this check earlier, which saves the request if the node and its ACL are the same.
    */
   async isOurs(session: Session, { czxid, aversion }: StoredOffset, checked?: StoredOffset): Promise<boolean> {
     const isKnown = checked?.czxid === czxid && checked.aversion === aversion;
@@ -78,12 +82,15 @@ export class OffsetNode {
     return true;
   }
 
-  /** Returns the error for an offset that gives no tokens. We do not repair it: only somebody who knows how large the tokens were can set it. */
+  /**
+   * Creates the error for an unusable offset. dlock does not repair it, because only an operator can know how large the
+   * earlier tokens were.
+   */
   invalid(what: string): LockBackendError {
     return new LockBackendError(
-      `the offset of the fencing tokens in ${this.path} is ${what}; nobody is granted a lock below it, and it stays as it is. ` +
-        `To repair it, set it to the largest token that any resource has seen; ` +
-        `where none has seen a larger one than the clock in microseconds, delete it`,
+      `the offset of the fencing tokens in ${this.path} is ${what}, so no lock under this chroot can be acquired. ` +
+        `To repair it, set it to the largest token that any resource has seen. ` +
+        `If no resource has seen a token above the current time in microseconds, you can delete the node instead`,
       { retryable: false, noEffect: true },
     );
   }

@@ -5,7 +5,7 @@ import type { CreatedNode } from "../../client/protocol/operation.js";
 import { ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 
-/** The rights that change something, by their bits in `perms`. To read changes nothing. */
+/** The permissions that allow changes, with their bits in `perms`. This is every permission except `read`. */
 const changes = [
   [2, "write"],
   [4, "create"],
@@ -13,38 +13,43 @@ const changes = [
   [16, "admin"],
 ] as const;
 
-/** The rights that an ACL gives to others than us. */
+/** The permissions that an ACL gives to other users. */
 interface ForeignRights {
   /** One entry for each identity, such as `world:anyone (create, delete)`. */
   readonly others: readonly string[];
-  /** True if an entry may be ours or another user's of our name: the server hid the hash of its password. */
+  /**
+   * True if the server hid the password hash of an entry with this client's user name. The entry may then belong to
+   * this client or to another user with the same name.
+   */
   readonly isHidden: boolean;
 }
 
-/** Reports a notice, each code only once. */
+/** Emits a notice, at most once for each code. */
 type Notice = (code: string, message: string) => void;
 
 /**
- * Checks that nobody but the creator may change a node, as `acl: "creator"` promises. A node that existed before us has the ACL
- * that it was made with, which may be an open one.
+ * Verifies that only the creator may change a node, as `acl: "creator"` guarantees. The check is needed because a node
+ * that already existed keeps its original ACL, which may be open.
  */
 export class Ownership {
-  /** The paths of the chroot and of the nodes above it. */
+  /** The paths of the chroot and its ancestors. */
   readonly #above: readonly string[];
   readonly #notice: Notice;
-  /** Our identities, as the servers write them. */
+  /** This client's identities, as they appear in ACLs. */
   #own: readonly string[] | undefined;
 
   constructor(chroot: string, notice: Notice) {
     const names = chroot.split("/").slice(1);
-    // A new ensemble gives everybody all rights to its root. That matters only without a chroot: nobody can delete a chroot that has children.
+    // The root of a new ensemble is open to all clients. That matters only without a chroot, because a chroot that has
+    // children cannot be deleted.
     this.#above = chroot === "" ? ["/"] : names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
     this.#notice = notice;
   }
 
   /**
-   * Rejects with a `LockConfigError` if others may change the lock node that our node is in. Rejects with `NO_NODE` if the ACL is that of a later
-   * lock node, made after the one that ours was in. It cannot be that of an earlier one, as it has to be read after our node was made.
+   * Rejects with a `LockConfigError` if other users may change the lock node that contains the claim's node. Rejects
+   * with `NO_NODE` if the lock node is newer than the claim's node, which means that it was recreated. The caller must
+   * read the ACL after creating the claim's node, so that it cannot belong to an earlier lock node.
    */
   async checkLockNode(session: Session, own: CreatedNode, { acl, stat }: NodeAcl, key: string): Promise<void> {
     await this.#learnIdentities(session, own, acl);
@@ -53,9 +58,10 @@ export class Ownership {
   }
 
   /**
-   * Reads our identities from the ACL of a node that we made, before the first check, and again when `acl` has others in it: they
-   * may be ours since our password was changed. In the same round trip it looks at the nodes above the locks, and warns if others
-   * may change them. Rejects with `NO_NODE` if another node has that path now.
+   * Learns this client's identities from the ACL of a node that it created. This happens before the first check, and
+   * again whenever `acl` contains unknown identities, which may be this client's after a password rotation. The same
+   * round trip reads the ancestors' ACLs, and warns if other users may change them. Rejects with `NO_NODE` if the node
+   * was replaced.
    */
   async #learnIdentities(session: Session, { path, czxid }: CreatedNode, acl: readonly Acl[]): Promise<void> {
     if (this.#own !== undefined && this.#foreignRights(acl).others.length === 0) return;
@@ -64,19 +70,20 @@ export class Ownership {
       Promise.all(this.#above.map((each) => session.getAcl(each).catch(ignoring("NO_AUTH", "NO_NODE")))),
     ]);
     if (made.stat.czxid !== czxid) throw new ZooKeeperError("NO_NODE", `${path} is gone`, { noEffect: true });
-    // What we made before a change of our password stays ours.
+    // Keep the old identities, because nodes from before a password rotation still belong to this client.
     this.#own = [...new Set([...(this.#own ?? []), ...made.acl.map(nameOf)])];
     this.#warn(above.map((each) => each && this.#foreignRights(each.acl)));
   }
 
-  /** Throws a `LockConfigError` if others than us may change a node with this ACL. */
+  /** Throws a `LockConfigError` if the ACL lets other users change the node. */
   check(path: string, acl: readonly Acl[], key?: string): void {
     const { others, isHidden } = this.#foreignRights(acl);
-    // The server shows the hashes to whoever has the right `admin`, which we have for each node that we made. So this one is another's.
-    const hidden = isHidden ? ["a user of our name, with a password that we may not read"] : [];
+    // The server shows hashes to clients with the `admin` permission, which the creator always has. A hidden hash
+    // therefore means that another user created the node.
+    const hidden = isHidden ? ["a user with the same name whose password hash is hidden"] : [];
     const strangers = [...others, ...hidden];
     if (strangers.length === 0) return;
-    const accepted = `"open", or a node ${path} that nobody else may change: there is one, with rights for ${strangers.join(" and ")}. Take them away with setAcl ${path} auth::cdrwa, or delete it: it is made anew`;
+    const accepted = `"open", or a node ${path} that only its creator may change. The existing node grants permissions to ${strangers.join(" and ")}. Revoke them with setAcl ${path} auth::cdrwa, or delete the node so that dlock recreates it`;
     throw new LockConfigError("acl", "creator", accepted, key);
   }
 
@@ -86,23 +93,23 @@ export class Ownership {
     );
     const unread = this.#above.filter((_, index) => above[index]?.isHidden !== false);
     if (open.length > 0) {
-      const message = `others may change what locks stand in (${open.join("; ")}): they can remove nodes, and make some before us, whose locks are refused then; setAcl … auth::cdrwa takes that away`;
+      const message = `other users may change the parent nodes of the locks (${open.join("; ")}). They can delete nodes, or create lock nodes first, which dlock then refuses to use. Revoke their permissions with setAcl … auth::cdrwa`;
       this.#notice("ACL_OPEN", message);
     }
     if (unread.length > 0) {
-      this.#notice("ACL_UNREADABLE", `we may not read who else may change ${unread.join(", ")}`);
+      this.#notice("ACL_UNREADABLE", `dlock may not read who else may change ${unread.join(", ")}`);
     }
   }
 
   #foreignRights(acl: readonly Acl[]): ForeignRights {
     const own = this.#own ?? [];
     const entries = acl.filter((entry) => rightsOf(entry).length > 0 && !own.includes(nameOf(entry)));
-    // The server writes `x` instead of a password's hash for whoever has no right `admin`.
+    // The server replaces password hashes with `x` for clients that lack the `admin` permission.
     const mayBeOurs = (entry: Acl): boolean =>
       entry.id.endsWith(":x") && own.some((one) => userOf(one) === userOf(nameOf(entry)));
     const others = entries.filter((entry) => !mayBeOurs(entry));
     return {
-      // The hash of a password is left out.
+      // Keep password hashes out of messages.
       others: others.map(
         (entry) =>
           `${entry.scheme === "digest" ? userOf(nameOf(entry)) : nameOf(entry)} (${rightsOf(entry).join(", ")})`,
@@ -116,7 +123,7 @@ function nameOf({ scheme, id }: Acl): string {
   return `${scheme}:${id}`;
 }
 
-/** Removes the hash of the password, which follows the user's name. */
+/** Strips the password hash from `digest:user:hash`. */
 function userOf(name: string): string {
   return name.replace(/:[^:]*$/, "");
 }

@@ -8,49 +8,59 @@ import { markedOffset, markOf, startIn } from "./offset-mark.js";
 import { OffsetNode, type StoredOffset } from "./offset-node.js";
 import type { Ownership } from "./ownership.js";
 
-/** µs since 1970: a time in the year 2001. Tokens begin at the clock, so none of ours is smaller. */
+/** A time in 2001, in Unix microseconds. Tokens start at the current time, so a valid token is never smaller. */
 const leastToken = 10n ** 15n;
 
-/** ms since the last change of an offset without a mark, up to which it counts as new. */
+/** An offset without a mark counts as just set by an operator for this long after its last change. */
 const newFor = 60_000;
 
 /** The node of a claim that is about to be granted its lock. */
 export interface GrantedNode {
   readonly czxid: bigint;
-  /** Resolves with the time by the leader's clock: ms since 1970. Rejects with `NO_NODE` if the node is gone. */
+  /** Resolves with the leader's Unix time in milliseconds. Rejects with `NO_NODE` if the node is gone. */
   clock(): Promise<number>;
 }
 
 /**
- * The number that is added to the czxid of a claim's node to get its fencing token. All locks of a namespace share it. It is made
- * such that the first token is the time in µs: so tokens also grow after a change from another backend, and after the servers
- * lost their data. After each start of the servers, the first claim raises it by the time that has passed: they may have been restored
- * from a backup, and then czxids repeat.
+ * Computes fencing tokens as the czxid of the claim's node plus an offset that all locks of a namespace share.
+ *
+ * The initial offset makes the first token equal to the current time in microseconds, so tokens keep increasing after a
+ * migration from another backend and after the servers lose their data. After each server restart, the first claim
+ * raises the offset by the elapsed time, because the servers may have been restored from a backup, which makes czxids
+ * repeat.
  */
 export class TokenOffset {
   readonly node: OffsetNode;
-  /** The largest offset of which this process has made a token. An offset that makes no valid token does not count, as it will be repaired. */
+  /**
+   * The largest offset that this process has used for a token. An offset that gave an invalid token is not recorded,
+   * because its repair may lower it.
+   */
   #largest: StoredOffset | undefined;
-  /** The largest token that this process has made. */
+  /** The largest token that this process has issued. */
   #lastToken: FencingToken = 0n;
-  /** The starts of the servers since which the offset was looked after. Each session has its own object for a start. */
+  /**
+   * The server incarnations for which the offset has been raised. Each session has its own object for an incarnation.
+   */
   readonly #caughtUp = new WeakSet<ServersStart>();
 
-  /** With an `ownership`, an offset that others may change is refused. */
+  /** With an `aclChecker`, an offset that other users may change is rejected. */
   constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
     this.node = new OffsetNode(path, acl, ownership);
   }
 
-  /** Throws a `LockBackendError` if the sum is not a valid token: then somebody else wrote the offset. It stays as it is. */
+  /**
+   * Throws a `LockBackendError` if the sum is not a valid token, which means that another client wrote a bad offset.
+   */
   tokenOf(czxid: bigint, offset: bigint): FencingToken {
     const token = czxid + offset;
     if (token >= leastToken && token <= largestToken) return token;
-    throw this.node.invalid(`${offset}, which makes ${token} of the next token, outside of 10^15 to 2^63 - 1`);
+    throw this.node.invalid(`${offset}, which puts the next token (${token}) outside the range 10^15 to 2^63 - 1`);
   }
 
   /**
-   * Resolves with the token of the node. Uses the offset that was `seen`, or a later one. Makes the offset if there is none. Rejects with
-   * a `LockBackendError` if tokens would get smaller, and with a `LockConfigError` if others may change the offset.
+   * Resolves with the node's token, computed from the offset `seen` or a later one. Creates the offset if it is
+   * missing. Rejects with a `LockBackendError` if tokens would decrease, and with a `LockConfigError` if other users
+   * may change the offset.
    */
   async tokenFor(session: Session, seen: StoredOffset | undefined, granted: GrantedNode): Promise<FencingToken> {
     let [offset, before]: (StoredOffset | undefined)[] = [seen];
@@ -75,12 +85,12 @@ export class TokenOffset {
     }
   }
 
-  /** Resolves when the offset is at least `least`. */
+  /** Raises the offset to at least `min`. */
   async raise(session: Session, least: bigint): Promise<void> {
     for (;;) {
       const before = this.#largest;
       const found = await this.#readLatest(session);
-      // The caller would take NO_NODE for the end of its own node.
+      // Do not throw `NO_NODE`, because the caller would conclude that the claim's own node is gone.
       if (found === undefined) {
         throw new LockBackendError(`${this.node.path} is gone`, { retryable: true, noEffect: true });
       }
@@ -92,22 +102,25 @@ export class TokenOffset {
     }
   }
 
-  /** Another session of this provider may have seen a larger offset than the server of this session has received so far. */
+  /**
+   * Syncs before reading, because another session of this provider may have seen a larger offset than this session's
+   * server has received.
+   */
   async #readLatest(session: Session): Promise<StoredOffset | undefined> {
     const [, offset] = await Promise.all([session.sync(this.node.path), this.node.read(session)]);
     return offset;
   }
 
-  /** True if the offset was looked after since the servers started. */
+  /** True if the offset has been raised since the servers last restarted. */
   #isCaughtUp({ start }: Session): boolean {
     return start !== undefined && this.#caughtUp.has(start);
   }
 
-  /** Resolves with `undefined` if somebody else was faster. */
+  /** Creates the offset. Resolves with `undefined` if another client created it first. */
   async #create(session: Session, granted: GrantedNode): Promise<StoredOffset | undefined> {
     const { start } = session;
     const now = microseconds(await granted.clock());
-    // Where the chroot is open, others may have removed the offset. The new one is not below the one that we saw.
+    // In an open chroot, another client may have deleted the offset. The new offset must not be below the old one.
     const least = largestOf((now > leastToken ? now : leastToken) - granted.czxid, this.#floorFor(granted));
     const made = await this.node.create(session, markedOffset(least, start?.id ?? 0n));
     if (made !== undefined && start !== undefined) this.#caughtUp.add(start);
@@ -115,8 +128,8 @@ export class TokenOffset {
   }
 
   /**
-   * Raises the offset by the time since its last change, unless another claim has done so since the servers started. Resolves with the
-   * offset; with `undefined` if somebody else changes it at the same time.
+   * Raises the offset by the time since its last change, unless another claim has already done so since the servers
+   * restarted. Resolves with the offset, or with `undefined` if another client changed it concurrently.
    */
   async #catchUp(session: Session, offset: StoredOffset, granted: GrantedNode): Promise<StoredOffset | undefined> {
     const { start } = session;
@@ -128,7 +141,7 @@ export class TokenOffset {
       try {
         current = await this.node.replace(session, offset, value);
       } catch (error) {
-        // Somebody lets us read the offset and no more.
+        // If this client may only read the offset, use it unchanged, provided that it has not decreased.
         if (!failedWith(error, "NO_AUTH")) throw error;
         this.#checkGrown(this.#largest, offset);
       }
@@ -139,34 +152,35 @@ export class TokenOffset {
     return current;
   }
 
-  /** The offset with which the node gets a larger token than this process has seen. */
+  /** Returns the smallest offset that keeps both the offset and the tokens of this process from going backwards. */
   #floorFor({ czxid }: GrantedNode): bigint {
     const next = this.#lastToken + 1n - czxid;
     return largestOf(next, this.#largest?.value ?? next);
   }
 
-  /** `before`: the largest offset that was known when this one was requested. */
+  /** Throws if the offset has decreased. `before` is the largest offset that was known when the read was sent. */
   #checkGrown(before: StoredOffset | undefined, { value }: StoredOffset): void {
     if (before === undefined || value >= before.value) return;
-    const message = `${this.node.path} went from ${before.value} to ${value}, so that fencing tokens would repeat: somebody else made it anew, or the servers lost their data`;
+    const message = `${this.node.path} went from ${before.value} to ${value}, so fencing tokens would repeat. Another client recreated the node, or the servers lost their data`;
     throw new LockBackendError(
-      `${message}; set it to ${before.value} or more, and take rights in its parent from others`,
+      `${message}. Set it to ${before.value} or more, and revoke other users' permissions on its parent`,
     );
   }
 }
 
-/** Returns the offset with which tokens have grown as the clock has since its last change. `now`: ms since 1970. */
+/** Returns the offset, advanced by the microseconds since its last change. `now` is the Unix time in milliseconds. */
 function grownOffset({ value, mtime }: StoredOffset, czxid: bigint, now: number): bigint {
   const passed = Math.max(0, now - mtime);
-  // Somebody has just set it, and knows why.
+  // An operator has just set the offset on purpose, so keep it.
   if (startIn(value) === undefined && passed < newFor) return value;
-  // Each new leader adds an hour to the tokens. They grow at half the speed until the clock has caught up with them.
+  // Each new leader epoch adds 2^32 to the tokens, which is about an hour in microseconds. While the tokens are ahead
+  // of the clock, advance them at half speed, so that the clock catches up.
   const isAhead = czxid + value > microseconds(now);
   return value + BigInt(Math.round(passed * (isAhead ? 500 : 1_000)));
 }
 
-function largestOf(one: bigint, other: bigint): bigint {
-  return one > other ? one : other;
+function largestOf(a: bigint, b: bigint): bigint {
+  return a > b ? a : b;
 }
 
 function microseconds(ms: number): bigint {

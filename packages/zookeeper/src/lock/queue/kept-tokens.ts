@@ -1,18 +1,18 @@
 import type { FencingToken } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 
-/** ms for which a token is kept after it was last asked for. A forced release looks several times a second. */
+/** How long a token stays cached after its last use. A forced release polls several times a second. */
 const keptFor = 600_000;
 
 /**
- * The tokens by which forced releases of this process know their holds. No node stores its token: it is the czxid plus the offset, which may grow during the
- * hold. A forced release would take the hold with the larger token for the next one.
+ * Caches the tokens by which forced releases in this process identify holds. A node does not store its token, which is
+ * its czxid plus the offset. If the offset grew during a hold, a forced release would compute a larger token and
+ * mistake the same hold for its successor.
  */
 export class KeptTokens {
-  /** The one that was asked for last is at the end. */
+  /** Ordered from least to most recently used. */
   readonly #kept = new Map<string, { readonly token: FencingToken; readonly until: number }>();
 
-  /** Returns the token that is kept for the hold. */
   of(hold: string): FencingToken | undefined {
     return this.#kept.get(hold)?.token;
   }

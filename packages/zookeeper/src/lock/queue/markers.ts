@@ -1,6 +1,8 @@
 import type { Settings } from "../../config/options.js";
 
-/** What stands before the number in the name of a node. Curator and kazoo wait only for nodes with their own markers. */
+/**
+ * The text before the sequence number in a node's name. Curator and kazoo wait only for nodes with their own markers.
+ */
 export interface Markers {
   readonly exclusive: string;
   readonly shared: string;
@@ -15,7 +17,10 @@ export const markersOf: Readonly<Record<Settings["curator"], Markers>> = {
 
 const marked = /(lock-|__(?:WRIT|READ|lock|rlock)__)-?\d+$/;
 
-/** Returns the value of the option `curator` that suits a node, if that is not `own`. Readers of Curator suit both of its locks. */
+/**
+ * Returns the `curator` value that matches a node's name, or `undefined` if `own` matches it. Curator's reader nodes
+ * match both `mutex` and `read-write`.
+ */
 export function otherLibraryOf(name: string, own: Settings["curator"]): Settings["curator"] | undefined {
   const [, marker] = marked.exec(name) ?? [];
   const suits = (value: Settings["curator"]): boolean =>

@@ -14,16 +14,16 @@ import { readQueue } from "./queue-snapshot.js";
 interface NodeDescription {
   readonly node: QueueNode;
   readonly owner: string;
-  /** Names the hold, also after a downgrade. */
+  /** Identifies the hold, and stays the same after a downgrade. */
   readonly id: string;
   readonly fencingToken: FencingToken;
-  /** true: the offset may have grown since the hold got its token. */
+  /** True if the offset may have grown since the hold got its token. */
   readonly tokenMayDiffer: boolean;
   readonly data: Uint8Array;
   readonly stat: Stat;
 }
 
-/** Looks at queues from outside, without a claim. */
+/** Inspects queues and forcibly releases holds, without a claim of its own. */
 export class QueueInspector {
   readonly #tokenOffset: TokenOffset;
   readonly #keptTokens = new KeptTokens();
@@ -32,7 +32,7 @@ export class QueueInspector {
     this.#tokenOffset = tokenOffset;
   }
 
-  /** Resolves with the holders and the waiters, each in the order of the queue. */
+  /** Resolves with the holders and the waiters, each in queue order. */
   async inspect(
     session: Session,
     lockPath: string,
@@ -40,18 +40,21 @@ export class QueueInspector {
   ): Promise<Omit<LockStatus, "key">> {
     const { holding, waiting } = await this.#describeAll(session, lockPath, holdersOnly);
     const holders = holding.map(({ node, owner, id, fencingToken: read, tokenMayDiffer, stat }): HolderStatus => {
-      // Another call may have kept a token since this one read the node.
+      // A concurrent call may have cached a token since this call read the node.
       const fencingToken = this.#keptTokens.of(id) ?? read;
       if (keepTokens) this.#keptTokens.keep(id, fencingToken);
       const doubt = keepTokens && tokenMayDiffer ? { tokenMayDiffer } : {};
-      // No session ends such a node: it stays until somebody removes it.
+      // A node that is not ephemeral never expires.
       const end = stat.ephemeralOwner === 0n ? { expiresIn: Number.POSITIVE_INFINITY } : {};
       return { owner, mode: node.mode, fencingToken, since: stat.ctime, ...end, ...doubt };
     });
     return { holders, waiters: waiting.map(({ node, owner }): WaiterStatus => ({ owner, mode: node.mode })) };
   }
 
-  /** Marks the data of the node that holds with this token. Its claim sees the other length when it checks the node. */
+  /**
+   * Appends the revocation mark to the data of the holder with this token. The holder notices the changed length when
+   * it next verifies its node.
+   */
   async revoke(session: Session, lockPath: string, token: FencingToken): Promise<void> {
     const held = await this.#holderWith(session, lockPath, token);
     if (held === undefined || Buffer.from(held.data).includes(revokedMark)) return;
@@ -61,21 +64,22 @@ export class QueueInspector {
       .catch(ignoring("NO_NODE", "BAD_VERSION"));
   }
 
-  /** Removes the node that holds with this token. */
+  /** Deletes the node of the holder with this token. */
   async evict(session: Session, lockPath: string, token: FencingToken): Promise<void> {
     const held = await this.#holderWith(session, lockPath, token);
     if (held === undefined) return;
-    // With the order "none", the next holder's node has the same name. It has another version, if this one was revoked before.
+    // With `order: "none"`, the next holder's node has the same name. The version check protects that node, provided
+    // that an earlier revocation changed this node's version.
     await session.delete(`${lockPath}/${held.node.name}`, held.stat.version).catch((error: unknown) => {
       if (failedWith(error, "BAD_VERSION")) return this.evict(session, lockPath, token);
       if (!failedWith(error, "NO_NODE")) throw error;
     });
   }
 
-  /** Removes the nodes that hold the lock. Resolves with true if there was one. */
+  /** Deletes the nodes that hold the lock. Resolves with true if it deleted any. */
   async removeHolders(session: Session, lockPath: string): Promise<boolean> {
     const { queue } = await this.#read(session, lockPath);
-    // Only the nodes that were seen to hold: the next ones may hold by now.
+    // Delete only the holders in this snapshot. Their successors may hold the lock by now and must keep it.
     const removed = holdersIn(queue).map(({ name }) =>
       session.delete(`${lockPath}/${name}`, -1).then(() => true, ignoring("NO_NODE")),
     );
@@ -86,7 +90,7 @@ export class QueueInspector {
     session: Session,
     lockPath: string,
   ): Promise<{ readonly queue: readonly QueueNode[]; readonly offset: StoredOffset | undefined }> {
-    // Our server may be behind the leader, and not know yet what has just happened elsewhere.
+    // Sync first, because the connected server may lag behind the leader and miss recent changes.
     const synced = session.sync(lockPath);
     const read = readQueue(session, lockPath, this.#tokenOffset.node);
     const [snapshot] = (await Promise.all([read, synced]).catch(ignoring("NO_NODE"))) ?? [];
@@ -114,7 +118,7 @@ export class QueueInspector {
     };
   }
 
-  /** Resolves with `undefined` if the node is gone. There is no `offset` where only Curator has locked so far. */
+  /** Resolves with `undefined` if the node is gone. `offset` is missing if only Curator has used this chroot so far. */
   async #describe(
     session: Session,
     lockPath: string,
@@ -128,7 +132,7 @@ export class QueueInspector {
       const id = `${stat.ephemeralOwner} ${czxid}`;
       const fencingToken =
         this.#keptTokens.of(id) ?? (offset === undefined ? czxid : this.#tokenOffset.tokenOf(czxid, offset.value));
-      // The node of a downgraded hold is younger than its token.
+      // A downgraded hold's node was created after its token was issued, so its `ctime` proves nothing.
       const tokenMayDiffer =
         offset !== undefined && offset.version > 0 && (offset.mtime >= stat.ctime || czxid !== stat.czxid);
       return { node, owner: ownerLabel(name, data), id, fencingToken, tokenMayDiffer, data, stat };
@@ -139,7 +143,7 @@ export class QueueInspector {
     }
   }
 
-  /** Resolves with the reader that has taken the place of a node that is gone. */
+  /** Finds the reader node that replaced a missing node in a downgrade, if there is one. */
   async #downgraded(session: Session, lockPath: string, gone: QueueNode): Promise<QueueNode | undefined> {
     if (gone.mode === "shared") return undefined;
     const listed = await session.getChildren(lockPath).catch(ignoring("NO_NODE"));

@@ -2,16 +2,16 @@ import type { Stat } from "../../client/protocol/stat.js";
 import type { Session } from "../../client/session.js";
 import { isOrderedBySequence, type QueueNode, soleNodeName } from "./queue-node.js";
 
-/** The nodes that are asked about at first. Each further request asks about twice as many. */
+/** The number of nodes to read in the first batch. Each later batch is twice as large. */
 const firstBatch = 16;
 
-/** A part of the queue, in its order. */
+/** A subset of the queue, in queue order. */
 interface OrderedPart {
   readonly nodes: readonly QueueNode[];
   readonly isComplete: boolean;
 }
 
-/** Resolves with the queue in the order in which its nodes were made: by their numbers, or by their czxids once the server's counter is used up. */
+/** Sorts the queue in creation order: by sequence number, or by czxid once the server's counter has overflowed. */
 export async function orderQueue(
   session: Session,
   lockPath: string,
@@ -24,8 +24,9 @@ export async function orderQueue(
 }
 
 /**
- * Yields larger and larger parts of a queue that is not ordered by its numbers, each in its order. The first part has the node at `index` and those with the
- * numbers before it. If a stranger has made thousands of nodes with one number, a few of them already show that our node has to wait.
+ * Yields growing, sorted subsets of a queue whose sequence numbers are unreliable. The first subset contains the node
+ * at `index` and its nearest predecessors. If another client has created thousands of nodes with the same number, the
+ * caller can stop as soon as a few of them show that its claim must wait.
  */
 export async function* orderedParts(
   session: Session,
@@ -42,14 +43,12 @@ export async function* orderedParts(
       const age = ageOf(node, stats[position]);
       if (age !== undefined) ages.set(node, age);
     }
-    const ordered = [...ages.keys()].toSorted((one, other) =>
-      (ages.get(one) ?? 0n) < (ages.get(other) ?? 0n) ? -1 : 1,
-    );
+    const ordered = [...ages.keys()].toSorted((a, b) => ((ages.get(a) ?? 0n) < (ages.get(b) ?? 0n) ? -1 : 1));
     yield { nodes: ordered, isComplete: from + size >= nearestFirst.length };
   }
 }
 
-/** Returns `undefined` for a node that is gone. */
+/** Returns the zxid by which the node sorts, or `undefined` if the node is gone. */
 function ageOf({ name, replacedCzxid }: QueueNode, stat: Stat | undefined): bigint | undefined {
   return stat && (name === soleNodeName ? 0n : (replacedCzxid ?? stat.czxid));
 }

@@ -2,17 +2,19 @@ import type { OffsetNode, StoredOffset } from "../namespace/offset-node.js";
 import type { Session } from "../../client/session.js";
 import { type QueueNode, queueNodesIn } from "./queue-node.js";
 
-/** The queue of one lock, and the offset of the fencing tokens as it was just after that. */
+/** The queue of one lock, with a fencing token offset that is at least as recent as the queue. */
 export interface QueueSnapshot {
-  /** Sorted by their numbers, which is not always the order of the queue: see `orderQueue`. */
+  /** Sorted by sequence number, which is not always the queue order: see `orderQueue`. */
   readonly nodes: readonly QueueNode[];
   readonly offset: StoredOffset | undefined;
 }
 
 /**
- * Reads the queue below a lock node, and the offset if it is not known. Sends all requests before it returns. The offset must come
- * second: a holder that raises it leaves the queue only afterwards, so whoever does not see that holder sees the raised offset. An
- * offset that is known when the children arrive is as new: the server tells of a change before it answers a later read.
+ * Reads a lock's queue, and the offset unless it is cached. The requests are sent synchronously.
+ *
+ * The offset must be read after the queue. A holder raises the offset before it leaves the queue, so a claim that no
+ * longer sees that holder also sees the raised offset. An offset that is still cached when the children arrive is
+ * equally recent, because the server sends watch events before the replies to later reads.
  */
 export async function readQueue(session: Session, lockPath: string, offsetNode: OffsetNode): Promise<QueueSnapshot> {
   const listed = session.getChildren(lockPath);

@@ -3,7 +3,7 @@ import { type Blocker, findBlocker } from "./blocker.js";
 import { isOrderedBySequence, type LockKind, type QueueNode } from "./queue-node.js";
 import { orderedParts } from "./queue-order.js";
 
-/** The place of one node in its queue. */
+/** The position of one node in its queue. */
 export interface Standing {
   readonly before: readonly QueueNode[];
   readonly behind: readonly QueueNode[];
@@ -13,11 +13,13 @@ export interface Standing {
 
 interface QueuedClaim extends LockKind {
   readonly name: string | undefined;
-  /** True if it is the sole node of `order: "none"`. */
+  /** True if the claim uses the sole node of `order: "none"`. */
   readonly isSole: boolean;
 }
 
-/** Resolves with `undefined` if the node is gone. Asks the server no more than it takes to find a blocker. */
+/**
+ * Resolves with the claim's position, or `undefined` if its node is gone. Stops reading nodes once it finds a blocker.
+ */
 export async function findStanding(
   session: Session,
   lockPath: string,
@@ -29,19 +31,20 @@ export async function findStanding(
   for await (const part of orderedParts(session, lockPath, nodes, index)) {
     const standing = standingOf(own, part.nodes);
     if (standing === undefined || part.isComplete) return standing;
-    // A part does not tell which node is the first, nor which one is the last with a permit.
+    // A subset does not show which node is first or which node has the last permit, so report no limit conflict, and
+    // let a semaphore claim watch all children.
     const { blocker } = standing;
     if (blocker) return { ...standing, blocker: { node: own.limit > 1 ? undefined : blocker.node } };
   }
   return undefined;
 }
 
-/** Returns `undefined` if the node is not in the queue. `queue` has to be in its order. */
+/** Returns `undefined` if the node is not in the queue. `queue` must be in queue order. */
 function standingOf(own: QueuedClaim, queue: readonly QueueNode[]): Standing | undefined {
   const index = queue.findIndex(({ name }) => name === own.name);
   if (index < 0) return undefined;
   const behind = queue.slice(index + 1);
-  // The sole node is first in the queue, but any of the others may hold the lock already. Then it must not stay.
+  // The sole node sorts first, but any other node may already hold the lock, so all of them count as its predecessors.
   const before = own.isSole ? behind : queue.slice(0, index);
   return { before, behind, blocker: findBlocker(own, before) };
 }
