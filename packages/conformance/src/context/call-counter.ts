@@ -1,10 +1,10 @@
 import type { LockProvider } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 
-/** A provider that counts the calls to its claims. */
+/** A wrapped provider, with the number of method calls on its claims. */
 export interface CallCounter {
   readonly provider: LockProvider;
-  /** Returns how often a method was called on any claim. */
+  /** Returns how often the method was called, summed over all claims. */
   calls(method: "tryAcquire" | "waitTurn" | "renew" | "release"): number;
 }
 

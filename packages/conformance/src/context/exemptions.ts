@@ -1,6 +1,6 @@
 import type { Guarantees } from "@dlock/core";
 
-// Each function returns the guarantee that frees a provider from a law, or undefined if the law applies.
+// Each function returns the guarantee that exempts a provider from a test, or `undefined` if the test applies.
 
 /** Exempts providers without shared mode. */
 export function withoutShared({ modes }: Pick<Guarantees, "modes">): string | undefined {
@@ -12,12 +12,12 @@ export function withoutSemaphore({ modes }: Pick<Guarantees, "modes">): string |
   return modes.includes("semaphore") ? undefined : "modes: without semaphore";
 }
 
-/** Exempts providers whose holds do not live by a lease. */
+/** Exempts providers whose holds are not based on a lease. */
 export function withoutLease({ alive }: Pick<Guarantees, "alive">): string | undefined {
   return alive === "lease" ? undefined : `alive: ${alive}`;
 }
 
-/** Exempts providers whose holds live by a lease. */
+/** Exempts providers whose holds are based on a lease. */
 export function withLease({ alive }: Pick<Guarantees, "alive">): string | undefined {
   return alive === "lease" ? "alive: lease" : undefined;
 }
@@ -27,7 +27,7 @@ export function withoutOrder({ order }: Pick<Guarantees, "order">): string | und
   return order === "none" ? "order: none" : undefined;
 }
 
-/** Exempts providers whose tokens may start again when the server loses its data. */
+/** Exempts providers whose tokens may reset when the server loses its data. */
 export function withBestEffortTokens({ fencing }: Pick<Guarantees, "fencing">): string | undefined {
   return fencing === "best-effort" ? "fencing: best-effort" : undefined;
 }

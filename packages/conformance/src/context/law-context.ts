@@ -13,19 +13,19 @@ let keys = 0;
 /** A successful `tryAcquire`. */
 export interface Acquisition {
   readonly token: FencingToken;
-  /** Times just before and just after the call that returned the token, in ms of `performance.now()`. */
+  /** The `performance.now()` times just before and just after the call that returned the token. */
   readonly askedAt: number;
   readonly grantedAt: number;
 }
 
-/** Gives one law its peers, claims and locks, and closes them when the law is over. */
+/** Creates the peers, claims and locks of one test, and closes them when the test ends. */
 export class LawContext {
   readonly harness: Harness;
-  /** The ttl in ms for holds and places in the queue that must end by themselves. */
+  /** The ttl for holds and queue entries that the test expects to expire. */
   readonly ttl: number;
   readonly slack: number;
   readonly deadWaiter: number;
-  /** The ttl in ms for holds that must not end by themselves, however slow the machine is. */
+  /** The ttl for holds that must not expire during the test, however slow the machine is. */
   readonly longTtl = 60_000;
   readonly #peers: Peer[] = [];
   readonly #claims: Claim[] = [];
@@ -33,7 +33,7 @@ export class LawContext {
   readonly #cleanups: (() => unknown)[] = [];
   #failure: { readonly error: unknown } | undefined;
 
-  /** `pace` is the factor by which all times are longer than on a quiet machine. */
+  /** `pace` multiplies all durations, to compensate for a busy machine. */
   constructor(harness: Harness, pace = 1) {
     const { ttl = 400, slack = 300, deadWaiter = ttl } = harness.timing ?? {};
     this.harness = harness;
@@ -43,9 +43,10 @@ export class LawContext {
     this.deadWaiter = deadWaiter * pace;
   }
 
-  /** Returns a new key that no other law uses. */
+  /** Returns a new key that no other test uses. */
   key(): string {
-    return `${this.harness.name}-${run}-${++keys}`;
+    keys += 1;
+    return `${this.harness.name}-${run}-${keys}`;
   }
 
   peer(): Promise<Peer>;
@@ -63,12 +64,14 @@ export class LawContext {
     return peer;
   }
 
-  /** Opens a peer whose holds expire after `goSilent`, unless they are renewed. */
+  /** Opens a peer whose holds expire after `simulateCrash`, unless the test renews them. */
   expiringPeer(): Promise<Peer> {
     return this.harness.guarantees.alive === "lease" ? this.peer() : this.linkedPeer();
   }
 
-  /** Makes a peer look dead to the server. Where holds live by a lease there is nothing to do: the law just does not renew it. */
+  /**
+   * Makes the peer look dead to the server. A lease needs no action here, because the test simply stops renewing it.
+   */
   goSilent(peer: Peer): void {
     if (this.harness.guarantees.alive !== "lease") (peer as LinkedPeer).link.freeze();
   }
@@ -97,28 +100,28 @@ export class LawContext {
     return locks;
   }
 
-  /** Registers a function that is called when the law is over, before anything is closed. */
+  /** Registers a function to call when the test ends, before anything is closed. */
   finally(cleanup: () => unknown): void {
     this.#cleanups.push(cleanup);
   }
 
-  /** Lets the law fail with this error at its end, although its steps succeeded. */
+  /** Makes the test fail with this error when it ends, even if all its steps succeed. */
   reportFailure(error: unknown): void {
     this.#failure ??= { error };
   }
 
-  /** Calls `tryAcquire` of a claim. Repeats the call after errors that are retryable. */
+  /** Calls the claim's `tryAcquire`, and retries it after retryable errors. */
   tryAcquire(claim: Claim): Promise<FencingToken | undefined> {
     return this.retryWhilePassing(() =>
       settledWithin(5_000 + this.slack, claim.tryAcquire(now() + 5_000), "tryAcquire"),
     );
   }
 
-  /** Repeats a call after errors that are retryable, for `slack` ms. */
+  /** Retries the call after retryable errors, for up to `slackMs`. */
   async retryWhilePassing<Value>(call: () => Promise<Value>): Promise<Value> {
     const watch = new Stopwatch();
     for (;;) {
-      // Checked before the call, so that a slow call that fails gets one more try.
+      // Check the time before the call, so that a slow call that fails still gets one retry.
       const isLast = await watch.passed(this.slack);
       try {
         return await call();
@@ -129,7 +132,7 @@ export class LawContext {
     }
   }
 
-  /** Calls `tryAcquire` until the claim holds. Rejects with an `AssertionError` after `timeout` ms; default: `slack`. */
+  /** Polls `tryAcquire` until the claim holds the lock. Rejects with an `AssertionError` after the timeout. */
   async acquireWithin(claim: Claim, timeout: number = this.slack, what = "the lock"): Promise<Acquisition> {
     const watch = new Stopwatch();
     for (;;) {
@@ -137,18 +140,21 @@ export class LawContext {
       const token = await this.tryAcquire(claim);
       const grantedAt = now();
       if (token !== undefined) return { token, askedAt, grantedAt };
-      assert.ok(!(await watch.passed(timeout)), `${what} was not to be had within ${Math.round(timeout)} ms`);
+      assert.ok(!(await watch.passed(timeout)), `${what} was not acquired within ${Math.round(timeout)} ms`);
       await sleep(5);
     }
   }
 
-  /** Resolves with true if the claim says that it holds. An error counts as no. */
+  /** Resolves with true if the claim reports that it holds the lock. An error counts as false. */
   async reportsHold(claim: Claim): Promise<boolean> {
     const token = await settledWithin(5_000, claim.tryAcquire(now() + 2_000), "tryAcquire").catch(() => undefined);
     return token !== undefined;
   }
 
-  /** Asserts that a new claim that does not queue gets the lock within `timeout` ms, and releases it. Resolves with its token. */
+  /**
+   * Asserts that a new claim gets the lock within the timeout without queueing. Releases it and resolves with its
+   * token.
+   */
   async assertFree(peer: Peer, key: string, timeout: number = this.slack): Promise<FencingToken> {
     const stranger = this.claim(peer, { key, join: false });
     const { token } = await this.acquireWithin(stranger, timeout, "a lock that should be free");
@@ -160,15 +166,15 @@ export class LawContext {
     const stranger = this.claim(peer, { key, join: false });
     const token = await this.tryAcquire(stranger);
     await stranger.release();
-    assert.equal(token, undefined, "a lock that is held was given to somebody else");
+    assert.equal(token, undefined, "a held lock was granted to another claim");
   }
 
-  /** Returns how many ms the server keeps this hold after its holder died. */
+  /** Returns how many milliseconds the server keeps this hold after its holder crashes. */
   lifetime(claim: Claim, asked: number = this.ttl): number {
     return claim.ttl ?? asked;
   }
 
-  /** Returns the time, in ms of `performance.now()`, until which the claim may rely on its hold. */
+  /** Returns the `performance.now()` time until which the claim may rely on its hold. */
   certainUntil(claim: Claim, askedAt: number, asked: number = this.ttl): number {
     return "certainUntil" in claim ? claim.certainUntil() : askedAt + this.lifetime(claim, asked);
   }
@@ -187,7 +193,7 @@ function isRetryable(error: unknown): boolean {
   return typeof error === "object" && error !== null && "retryable" in error && error.retryable === true;
 }
 
-/** Waits for 200 ms at most and ignores errors: core undoes attempts of unknown outcome in the background. */
+/** Waits at most 200 ms and ignores errors, because core undoes attempts with an unknown outcome in the background. */
 async function settled(outcome: unknown): Promise<void> {
   await settledWithin(200, Promise.resolve(outcome), "cleaning up").catch(() => {});
 }

@@ -2,7 +2,7 @@ import type { Guarantees } from "@dlock/core";
 import type { Harness, Offer } from "../harness/harness.js";
 import type { LawContext } from "./law-context.js";
 
-/** A property of the harness that not every backend can provide. */
+/** An optional part of the harness, which not every backend can provide. */
 type HarnessFeature =
   | "openLinked"
   | "server.restart"
@@ -14,25 +14,27 @@ type HarnessFeature =
   | "aliases"
   | "quorum";
 
-/** A sentence that is true for every provider, and a way to check it. */
+/** A property that every provider must have, with the code that checks it. */
 export interface Law {
-  /** Stable id. */
+  /** Stays the same across releases, so that users can filter by it. */
   readonly id: string;
-  /** The law as a sentence. */
+  /** The property, stated as a sentence. */
   readonly title: string;
   readonly needs?: readonly HarnessFeature[] | undefined;
-  /** The optional method that the law is about. The law is skipped where it is missing. */
+  /** The optional method under test. The test is skipped for providers without it. */
   readonly offer?: Offer | undefined;
-  /** True if a hold must end by itself. A lease just expires; a session ends only if its link to the server can be disturbed. */
+  /**
+   * True if the test needs a hold to expire. For holds without a lease, that requires a link that the test can freeze.
+   */
   readonly needsExpiry?: boolean | undefined;
-  /** Returns the guarantee that frees a provider from this law, or undefined. */
+  /** Returns the guarantee that exempts a provider from this test, or `undefined` if the test applies. */
   readonly exempt?: ((guarantees: Guarantees) => string | undefined) | undefined;
-  /** True if the law disturbs others, or measures something that others disturb. */
+  /** True if the test would disturb concurrent tests, or they would disturb its measurements. */
   readonly runsAlone?: boolean | undefined;
   readonly run: (context: LawContext) => Promise<void>;
 }
 
-/** Returns why the law does not apply to the backend, or undefined if it applies. */
+/** Returns why the test does not apply to the backend, or `undefined` if it applies. */
 export function skipReason(law: Law, harness: Harness): string | undefined {
   const exemption = law.exempt?.(harness.guarantees);
   if (exemption !== undefined) return `guarantees ${exemption}`;
@@ -40,10 +42,10 @@ export function skipReason(law: Law, harness: Harness): string | undefined {
   const parting: readonly HarnessFeature[] =
     law.needsExpiry && harness.guarantees.alive !== "lease" ? ["openLinked"] : [];
   const missing = [...(law.needs ?? []), ...parting].find((ability) => !hasFeature(harness, ability));
-  return missing === undefined ? undefined : `harness lends no ${missing}`;
+  return missing === undefined ? undefined : `harness has no ${missing}`;
 }
 
-/** Returns true if the backend has an optional method. */
+/** Returns true if the harness declares the optional method. */
 export function offers(harness: Harness, offer: Offer): boolean {
   return (offer === "waitTurn" && harness.guarantees.waiting === "push") || (harness.offers ?? []).includes(offer);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-/** Does the work. If it fails, the message begins with the name of what it was about. */
+/** Runs `work`, and prefixes the message of any failure with `name`, to show which of many inputs failed. */
 export async function nameInFailure(name: string, work: () => Promise<void>): Promise<void> {
   try {
     await work();

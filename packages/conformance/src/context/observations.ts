@@ -11,7 +11,7 @@ export function abortTime(signal: Signal): Promise<number> {
   });
 }
 
-/** Resolves when a call of these locks has learned that the lock is not free. */
+/** Resolves when a call on `locks` next finds a lock contended. */
 export function untilContended(locks: Locks): Promise<void> {
   return new Promise((resolve) => {
     const off = locks.on("contended", () => {
@@ -21,35 +21,41 @@ export function untilContended(locks: Locks): Promise<void> {
   });
 }
 
-/** Observes whether the event loop runs. While it is blocked, this process cannot notice anything. */
+/**
+ * Records when the event loop runs. A process cannot be blamed for missing an event while its event loop is blocked.
+ */
 export class EventLoopMonitor {
   readonly #ticks: number[] = [];
 
-  /** Observes it until the law is over. */
+  /** Records until the test ends. */
   constructor(law: LawContext) {
     const timer = setInterval(() => this.#ticks.push(now()), 3);
     law.finally(() => clearInterval(timer));
   }
 
-  /** Returns true if the event loop ran between two moments. */
+  /** Returns true if the event loop ran between the two times. */
   wasRunning(from: number, to: number): boolean {
     return this.#ticks.filter((tick) => from < tick && tick < to).length > 2;
   }
 }
 
-/** Asserts that the holder learned of its loss before the next holder got the lock. A delay is allowed while the event loop was blocked. */
+/**
+ * Asserts that the holder was notified of its loss before the next holder got the lock. A late notification is excused
+ * if the event loop was blocked.
+ */
 export function assertLossReportedFirst(toldAt: number, grantedAt: number, eventLoop: EventLoopMonitor): void {
   const late = Math.round(toldAt - grantedAt);
   assert.equal(
     eventLoop.wasRunning(grantedAt, toldAt),
     false,
-    `the next holder was granted the lock ${late} ms before the loss was told`,
+    `the next holder was granted the lock ${late} ms before the previous holder was notified of its loss`,
   );
 }
 
 /**
- * Asserts that the hold goes on, and keeps the others out. Rejects with `LockLostError` if the holder knows of its loss: a machine that stands
- * still ends a short hold, and that others get the lock then is no overlap.
+ * Asserts that the hold is still valid and excludes `others`. Rejects with `LockLostError` instead if the holder knows
+ * that it lost the lock. A machine stall can expire a short hold, and another client getting the lock then does not
+ * violate mutual exclusion.
  */
 export async function assertKeepsOut(lock: Lock, others: Locks): Promise<void> {
   const taken = await others.tryAcquire(lock.key);

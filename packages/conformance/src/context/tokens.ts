@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { FencingToken } from "@dlock/core";
 
-/** Asserts that a token is a bigint and larger than the last one. */
+/** Asserts that the token is a bigint and greater than the previous token. */
 export function assertGrew(token: FencingToken, last: FencingToken): void {
   assert.equal(typeof token, "bigint");
-  assert.ok(token > last, `token ${token} after ${last}`);
+  assert.ok(token > last, `token ${token} is not greater than the previous token ${last}`);
 }

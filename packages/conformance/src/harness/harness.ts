@@ -1,88 +1,109 @@
 import type { Guarantees, LockProvider } from "@dlock/core";
 import type { Holder } from "./holder.js";
 
-/** Describes a backend to the suite. Laws that need a property which is left out are skipped, and the test says so. */
+/**
+ * Describes a backend to the conformance suite. Tests that need an omitted property are skipped, with the reason in
+ * their title.
+ */
 export interface Harness {
-  /** Prefix of the keys that the suite uses. */
+  /** The prefix of the keys that the suite uses. */
   readonly name: string;
-  /** The guarantees of the provider under test. A law checks that the provider declares the same. */
+  /** The expected guarantees. A test checks that the provider declares exactly these. */
   readonly guarantees: Guarantees;
-  /** The optional methods that the provider and its claims have. A law checks that there are no others. */
+  /** The optional methods of the provider and its claims. A test checks that they have no others. */
   readonly offers?: readonly Offer[] | undefined;
+  /** Adjusts the suite's timeouts to the speed of the backend. */
   readonly timing?: Timing | undefined;
-  /** Longest key in UTF-8 bytes; default 1 024, which is core's limit. It is smaller only behind a prefix. */
+  /**
+   * The maximum key length in UTF-8 bytes. Default: 1,024, which is core's limit. Lower it only if the provider adds a
+   * prefix.
+   */
   readonly longestKey?: number | undefined;
-  /** Opens a provider as another process would: with connections of its own to the same store. */
+  /** Opens a provider as a separate process would, with its own connections to the same store. */
   readonly open: () => Promise<Peer>;
-  /** Does the same over a link that the suite can disturb, for most backends a TCP proxy. */
+  /** Like `open`, but connects through a link into which the suite can inject faults, usually a TCP proxy. */
   readonly openLinked?: (() => Promise<LinkedPeer>) | undefined;
+  /** Lets the suite restart, pause or fail over the server. */
   readonly server?: Server | undefined;
-  /** Starts a process that takes locks in the same store: `() => spawnHolder(module)`. */
+  /** Starts a process that acquires locks in the same store, usually `() => spawnHolder(module)`. */
   readonly spawn?: (() => Promise<Holder>) | undefined;
-  /** Resolves with the names of everything that the store contains now, read without the provider. Leave out what stays there by design. */
+  /**
+   * Resolves with the names of everything in the store, read without the provider, so that the suite can detect leaks.
+   * Omit data that stays there by design.
+   */
   readonly residue?: (() => Promise<readonly string[]>) | undefined;
   /**
-   * For a backend that serves short waits in order, although it does not guarantee an order. Resolves with the number of waiters that the
-   * server has queued for the key. It may count those of all keys: its law runs alone.
+   * Resolves with the number of waiters that the server has queued for the key. Provide it if the backend serves short
+   * waits in order without guaranteeing an order. The count may include other keys, because the test that uses it runs
+   * alone.
    */
   readonly queued?: ((key: string) => Promise<number>) | undefined;
-  /** Pairs of configurations that lead to the same locks though they look different. */
+  /** Pairs of configurations that look different but refer to the same locks. */
   readonly aliases?: readonly Alias[] | undefined;
-  /** For a backend whose locks are held by a majority of members. */
+  /** Provide this if a lock is held on a majority of several backends. */
   readonly quorum?: Quorum | undefined;
 }
 
-/** The members of a quorum, one by one. */
+/** Gives the suite access to the individual members of a quorum. */
 export interface Quorum {
-  /** Each function opens a provider for one member alone. */
+  /** Each function opens a provider for a single member. */
   readonly members: readonly (() => Promise<Peer>)[];
-  /** Opens the whole quorum as `openLinked` of the harness does. `links` has the link to each member, in their order. */
+  /**
+   * Opens the whole quorum, like the harness's `openLinked`. `links` has one link for each member, in the same order.
+   */
   readonly openLinked: () => Promise<LinkedPeer & { readonly links: readonly Link[] }>;
 }
 
 /**
- * Two ways to name the same locks. They differ in the role, the search path, the database that a session selected, or the part of the configuration
- * that names the namespace. The law accepts two results: holders of both exclude each other; or `open` or the first call of one of them rejects
- * with `LockConfigError` or with a `LockBackendError` that is not retryable.
+ * Two configurations that refer to the same locks. They may differ, for example, in the role, the search path, the
+ * selected database, or where the namespace is specified.
+ *
+ * The test passes if their holders exclude each other. It also passes if one of them is rejected, in `open` or in its
+ * first call, with a `LockConfigError` or a non-retryable `LockBackendError`.
  */
 export interface Alias {
-  /** Names the difference, for the message of a failure. */
+  /** Describes the difference. It appears in the failure message. */
   readonly title: string;
-  /** Each function opens a provider as another process would. The suite calls them one after the other, in this order. */
+  /** Each function opens a provider as a separate process would. The suite calls them sequentially, in this order. */
   readonly open: readonly [() => Promise<Peer>, () => Promise<Peer>];
 }
 
 /**
- * An optional method of a provider or claim. `waitTurn` need not be listed where waiting is "push". Where waiting is "poll", a backend may
- * have it to poll in a cheaper way than `tryAcquire`.
+ * An optional method of a provider or a claim. `waiting: "push"` implies `waitTurn`, so it need not be listed. A
+ * backend with `waiting: "poll"` may also have `waitTurn`, to poll more cheaply than with `tryAcquire`.
  */
 export type Offer = "inspect" | "list" | "forceRelease" | "revoke" | "evict" | "raise" | "downgrade" | "waitTurn";
 
-/** The speed of the backend; all values in ms. */
+/** Describes the speed of the backend. All values are in milliseconds. */
 export interface Timing {
-  /** The ttl for holds and places in the queue that must end by themselves; default 400. */
+  /** The ttl for holds and queue entries that a test expects to expire. Default: 400. */
   readonly ttl?: number | undefined;
-  /** The longest delay of any event because of round trips, a polling interval or a busy machine; default 300. */
+  /** The maximum delay of any event due to round trips, polling intervals or a busy machine. Default: 300. */
   readonly slack?: number | undefined;
-  /** The longest time for which a dead waiter may delay the waiters behind it; default: the ttl. */
+  /** How long a crashed waiter may delay the waiters behind it. Default: `ttl`. */
   readonly deadWaiter?: number | undefined;
 }
 
-/** A provider as one process has it. */
+/** A provider that stands in for one client process. */
 export interface Peer {
+  /** The provider under test. */
   readonly provider: LockProvider;
-  /** Closes the provider and everything that belongs to it. Must work in any state. */
+  /** Closes the provider and all its resources. Must work in any state. */
   close(): Promise<void>;
 }
 
-/** A peer whose connection to the server can be disturbed. */
+/** A peer that connects to the server through a link with fault injection. */
 export interface LinkedPeer extends Peer {
+  /** Affects only this peer's connections. */
   readonly link: Link;
 }
 
-/** The connection between one peer and the server. */
+/** Injects network faults between one peer and the server. */
 export interface Link {
-  /** Holds back all data in both directions without closing connections, as in a network partition. The data may arrive after `heal`. */
+  /**
+   * Buffers all data in both directions without closing connections, like a network partition. The data may arrive
+   * after `heal`.
+   */
   freeze(): void;
   /** Breaks all connections and refuses new ones. */
   cut(): void;
@@ -90,19 +111,19 @@ export interface Link {
   dropReplies(): void;
   /** Delays data in each direction by `ms`. */
   delay(ms: number): void;
-  /** Ends all disturbances. */
+  /** Removes all faults. */
   heal(): void;
 }
 
-/** The server behind all peers. Laws that use it run alone. */
+/** Controls the server that all peers use. Tests that need it run alone. */
 export interface Server {
-  /** Kills the server and starts it again, with or without its data. Resolves when it answers. */
+  /** Kills the server and restarts it, with or without its data. Resolves when it responds again. */
   readonly restart?: ((options: { readonly keepData: boolean }) => Promise<void>) | undefined;
-  /** Removes the node that serves for good, so that another one takes over. Resolves when that one answers. */
+  /** Permanently removes the active node, so that another node takes over. Resolves when the new node responds. */
   readonly failover?: (() => Promise<void>) | undefined;
   /**
-   * Pauses the server, which keeps its connections, as with SIGSTOP. Resolves with a function that lets it continue and that may be called
-   * more than once.
+   * Pauses the server without closing its connections, as SIGSTOP does. Resolves with an idempotent function that
+   * resumes it.
    */
   readonly pause?: (() => Promise<() => Promise<void>>) | undefined;
 }

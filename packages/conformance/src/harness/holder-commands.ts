@@ -1,29 +1,36 @@
 import type { AcquireOptions, FencingToken } from "@dlock/core";
 import type { OnceOptions } from "@dlock/core/recipes";
 
-/** The commands for a holder process, with their results. */
+/** The commands that a holder process accepts, with their results. */
 export interface HolderCommands {
-  /** Waits for the lock and keeps it. From then on calls `throwIfLost` in every iteration of the event loop. */
+  /** Acquires the lock and keeps it. The process then calls `throwIfLost` about once a millisecond. */
   acquire(key: string, options: AcquireOptions): FencingToken;
-  /** Returns what happened to the hold so far. */
+  /** Returns the current state of the hold. */
   report(): HoldReport;
   /** Releases the hold. Returns the result of `release()`. */
   release(): boolean;
-  /** Takes and releases the lock `rounds` times. Returns the span of each section. */
+  /** Acquires and releases the lock `rounds` times. Returns the time span of each critical section. */
   contend(key: string, rounds: number): readonly SectionSpan[];
-  /** Calls `once`. Returns true if the task ran. For a task that hangs the answer comes when it begins. */
+  /** Calls `once`, and returns true if the task ran. For a task that hangs, it returns as soon as the task starts. */
   runOnce(key: string, options: OnceOptions, task: "returns" | "hangs"): boolean;
-  /** Closes everything, so that the process can end. */
+  /** Closes the locks and the provider, so that the process can exit. */
   leave(): void;
 }
 
-/** The last moment at which `throwIfLost` did not throw, in ns of a clock that all processes of the host share, and whether the hold was lost. */
+/** What a holder process knows about its hold. */
 export interface HoldReport {
+  /**
+   * The last time at which `throwIfLost` did not throw, from `process.hrtime.bigint()`, which all processes on a host
+   * share.
+   */
   readonly lastStep: bigint;
+  /** True once `throwIfLost` has thrown. */
   readonly lost: boolean;
 }
 
-/** A critical section, from just after the grant to just before the release. */
+/**
+ * A critical section, from just after the grant to just before the release. Times come from `process.hrtime.bigint()`.
+ */
 export interface SectionSpan {
   readonly token: FencingToken;
   readonly from: bigint;
@@ -37,14 +44,14 @@ export interface HolderRequest {
   readonly args: readonly unknown[];
 }
 
-/** The answer to the request with the same `id`. */
+/** The response to the request with the same `id`. */
 export interface HolderResponse {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: { readonly code: string | undefined; readonly message: string } | undefined;
 }
 
-/** Reports, between the answers, an error with its stack that nothing in the process caught. */
+/** An unsolicited message with the stack of an uncaught error in the holder process. */
 export interface UncaughtReport {
   readonly uncaught: string;
 }

@@ -73,7 +73,7 @@ class HolderProcess {
 
   #step(lock: Lock): void {
     try {
-      // Read before the check: the hold was certain at this moment if the check does not throw.
+      // Read the time before the check. If the check passes, the hold was valid at this time.
       const at = process.hrtime.bigint();
       lock.throwIfLost();
       this.#lastStep = at;
@@ -107,8 +107,10 @@ async function main(): Promise<void> {
   const { open } = (await import(specifier)) as { open: (...args: readonly string[]) => Promise<Peer> };
   const peer = await open(...args);
   const holder = new HolderProcess(peer, await createLocks(peer.provider));
-  const respond = (message: HolderResponse): void => void process.send?.(message);
-  // A holder whose parent process has ended is of no use.
+  const respond = (message: HolderResponse): void => {
+    process.send?.(message);
+  };
+  // Exit with the parent, so that no holder process is left behind.
   const orphaned = (): void => process.exit(1);
   process.on("message", (request: HolderRequest) => {
     Promise.resolve(request)
@@ -116,7 +118,7 @@ async function main(): Promise<void> {
       .then(
         (value) => {
           respond({ id: request.id, value });
-          // From now on the process stays alive only because of something that was not closed.
+          // Without the IPC channel, only a leaked handle can keep the process alive.
           if (request.command === "leave") process.off("disconnect", orphaned).disconnect();
         },
         (error: Error & { code?: string }) =>
@@ -127,7 +129,7 @@ async function main(): Promise<void> {
   process.send?.("ready");
 }
 
-// Reports every uncaught error to the process that started this one, whether the error ends the process or a handler swallows it.
+// Report every uncaught error to the parent, whether it crashes this process or a handler swallows it.
 process.on("uncaughtExceptionMonitor", (error) => {
   process.send?.({ uncaught: inspect(error) } satisfies UncaughtReport);
 });

@@ -3,13 +3,15 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import type { HolderResponse, HolderRequest, HolderCommands, UncaughtReport } from "./holder-commands.js";
 
-/** A process that takes locks on command, and that can be killed and paused. */
+/** A child process that acquires locks on command, and that a test can kill or pause. */
 export type Holder = {
   readonly [Name in keyof HolderCommands]: (
     ...args: Parameters<HolderCommands[Name]>
   ) => Promise<ReturnType<HolderCommands[Name]>>;
 } & {
-  /** Sends SIGKILL. Resolves when the process is gone. Rejects with the error that the process did not catch before, if there was one. */
+  /**
+   * Sends SIGKILL and resolves when the process has exited. Rejects if the process had an uncaught error before that.
+   */
   kill(): Promise<void>;
   /** Sends SIGSTOP. */
   stop(): void;
@@ -18,8 +20,16 @@ export type Holder = {
 };
 
 /**
- * Starts a Node process that imports `module` (a path or URL of JavaScript) and calls its export `open(...args)`, which resolves with a
- * `Peer`. Rejects if the process ends before it is ready.
+ * Starts a Node process for `Harness.spawn`. The process imports `module`, which is the path or URL of a JavaScript
+ * file, and calls its export `open(...args)`, which must resolve with a `Peer`. Rejects if the process exits before it
+ * is ready.
+ *
+ * @example
+ * ```ts
+ * import { type Harness, spawnHolder } from "@dlock/conformance";
+ *
+ * const spawn: Harness["spawn"] = () => spawnHolder(new URL("peer.mjs", import.meta.url), "localhost:7000");
+ * ```
  */
 export async function spawnHolder(
   module: string | { readonly href: string },
@@ -27,18 +37,21 @@ export async function spawnHolder(
 ): Promise<Holder> {
   const program = new URL("holder-program.js", import.meta.url);
   const specifier = typeof module === "string" ? module : module.href;
-  // Strict: a rejection that a handler of the module would swallow is an uncaught error first, which the program reports.
+  // In strict mode, an unhandled rejection first becomes an uncaught error, so it is reported even if the module
+  // installs a handler that swallows it.
   const execArgv = ["--unhandled-rejections=strict"];
   const child = fork(program, [specifier, ...args], { serialization: "advanced", execArgv });
   let ready = (): void => {};
-  const started = new Promise<void>((resolve) => (ready = resolve));
+  const started = new Promise<void>((resolve) => {
+    ready = resolve;
+  });
   const holder = connectHolder(child, ready);
   const failed = once(child, "exit")
     .then(() => holder.kill())
     .then(() => {
       throw new Error(`the holder did not start: ${specifier}`);
     });
-  // After the start, the end of the process concerns only the caller.
+  // After a successful start, the caller deals with the exit of the process.
   failed.catch(() => {});
   await Promise.race([started, failed]);
   return holder;
@@ -47,7 +60,7 @@ export async function spawnHolder(
 function connectHolder(child: ChildProcess, ready: () => void): Holder {
   const pending = new Map<number, PendingResponse>();
   let uncaught: Error | undefined;
-  // Waits for both, so that all messages are read which the process sent before it ended.
+  // Also wait for `disconnect`, so that every message that the process sent before its exit has been read.
   const gone = Promise.all([once(child, "exit"), once(child, "disconnect")]);
   let requests = 0;
   const end = async (): Promise<void> => {
@@ -66,13 +79,16 @@ function connectHolder(child: ChildProcess, ready: () => void): Holder {
     else waiter?.resolve(response.value);
   });
   void gone.then(() => {
-    for (const waiter of pending.values()) waiter.reject(uncaught ?? new Error("the holder is gone"));
+    for (const waiter of pending.values()) waiter.reject(uncaught ?? new Error("the holder process has exited"));
   });
   const send = <Value>(command: HolderRequest["command"], ...args: readonly unknown[]): Promise<Value> =>
     new Promise<Value>((resolve, reject) => {
-      const id = ++requests;
+      requests += 1;
+      const id = requests;
       pending.set(id, { resolve: (value) => resolve(value as Value), reject });
-      child.send({ id, command, args } satisfies HolderRequest, (error) => error && reject(error));
+      child.send({ id, command, args } satisfies HolderRequest, (error) => {
+        if (error) reject(error);
+      });
     });
   return {
     acquire: (key, options) => send("acquire", key, options),
@@ -88,8 +104,12 @@ function connectHolder(child: ChildProcess, ready: () => void): Holder {
       child.kill("SIGKILL");
       await end();
     },
-    stop: () => void child.kill("SIGSTOP"),
-    continue: () => void child.kill("SIGCONT"),
+    stop() {
+      child.kill("SIGSTOP");
+    },
+    continue() {
+      child.kill("SIGCONT");
+    },
   };
 }
 

@@ -1,4 +1,4 @@
-// Types that `@dlock/conformance` exported in earlier releases under names that it has given up.
+// Deprecated aliases for types that earlier releases exported under other names.
 export type {
   /** @deprecated Use `HolderCommands`. */
   HolderCommands as Orders,

@@ -73,7 +73,7 @@ const lawsByArea: readonly Law[] = [
   ...processes,
 ];
 
-/** Laws that run alone come last: in a concurrent runner they would hold up the others. */
+/** Tests that run alone come last, because they would block the other tests in a concurrent runner. */
 export const allLaws: readonly Law[] = lawsByArea.toSorted(
-  (one, other) => Number(one.runsAlone ?? false) - Number(other.runsAlone ?? false),
+  (a, b) => Number(a.runsAlone ?? false) - Number(b.runsAlone ?? false),
 );

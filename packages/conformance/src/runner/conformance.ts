@@ -1,16 +1,31 @@
 import type { Harness } from "../harness/harness.js";
 import { laws } from "./law-test.js";
 
-/** `test` of vitest, node:test, Jest or Bun, or `it` of mocha. */
+/** The `test` function of Vitest, node:test, Jest or Bun, or Mocha's `it`. */
 export interface TestFunction {
   (title: string, run: () => Promise<void>, limit?: number): unknown;
   skip(title: string, run: () => Promise<void>): unknown;
 }
 
-/** Every law has a time limit of its own. The runner's limit is much longer, because the runner does not know of stalls and repetitions. */
+/**
+ * Each test enforces its own timeout. The runner's timeout must be much longer, because it does not account for stalls
+ * and retries.
+ */
 const runnerTimeoutFactor = 20;
 
-/** Declares one test for each law, or for each law whose id `isWanted` accepts. Laws that do not apply are skipped, with the reason in the title. */
+/**
+ * Registers the conformance tests with a test runner. `isWanted` can select tests by id. Tests that do not apply to the
+ * backend are skipped, with the reason in their title.
+ *
+ * @example
+ * ```ts
+ * import { conformance } from "@dlock/conformance";
+ * import { test } from "vitest";
+ * import { harness } from "./harness.js";
+ *
+ * conformance(test, harness);
+ * ```
+ */
 export function conformance(
   test: TestFunction,
   harness: Harness,
@@ -23,7 +38,8 @@ export function conformance(
       continue;
     }
     const declared = test(title, run, runnerTimeoutFactor * limit);
-    // mocha takes no third argument but returns the test. node:test has no such limit.
+    // Mocha ignores the third argument, but returns a test object with a `timeout` method. node:test has no default
+    // timeout.
     if (isMocha(declared)) declared.timeout(runnerTimeoutFactor * limit);
   }
 }

@@ -1,8 +1,11 @@
-/** Runs laws side by side, or one alone, in the order of arrival. Test runners may start laws concurrently. */
+/**
+ * Schedules tests like a fair read-write lock, because a runner may start them concurrently. Ordinary tests run in
+ * parallel, and a test that must run alone excludes all others.
+ */
 export class LawScheduler {
-  /** Settles when all laws that started so far are over. */
+  /** Settles when all tests that were scheduled so far have finished. */
   #allOver: Promise<unknown> = Promise.resolve();
-  /** Settles when the last law that ran alone is over. */
+  /** Settles when the most recent test that must run alone has finished. */
   #loneOver: Promise<unknown> = Promise.resolve();
 
   async run<Result>(alone: boolean, law: () => Promise<Result>): Promise<Result> {

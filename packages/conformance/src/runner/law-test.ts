@@ -6,32 +6,48 @@ import { judge } from "../time/judge.js";
 import { allLaws } from "./all-laws.js";
 import { LawScheduler } from "./law-scheduler.js";
 
-/** A law as a test for one backend. */
+/** A conformance test that is bound to one backend and ready to run. */
 export interface LawTest {
-  /** Stable id of the law. */
+  /** An id such as `tokens/lost-reply`, which stays the same across releases. */
   readonly id: string;
-  /** The law as a sentence. */
+  /** The property under test, stated as a sentence. */
   readonly title: string;
-  /** The reason why the law does not apply; undefined if it applies. */
+  /** The reason why the test does not apply to the backend, or `undefined` if it applies. */
   readonly skip?: string | undefined;
-  /** Time limit in ms for one attempt on a quiet machine. */
+  /** The timeout in milliseconds for one attempt on an idle machine. */
   readonly limit: number;
   /**
-   * Runs the law, and repeats it if the machine stalled. Rejects with an `AssertionError` if the law is broken, or with the backend's error.
-   * May run concurrently with others.
+   * Runs the test, and retries it if it failed during a machine stall. Rejects with an `AssertionError` if the provider
+   * does not conform, or with the backend's error. It is safe to run several tests concurrently.
    */
   readonly run: () => Promise<void>;
   /**
-   * Makes one attempt, which is not repeated after a stall. `pace`, an integer, is the factor by which all times are longer than on a quiet
-   * machine.
+   * Runs the test once, without retrying after a stall. `pace` is an integer that multiplies all durations, to
+   * compensate for a busy machine.
    */
   readonly attempt: (pace?: number) => Promise<void>;
 }
 
-/** One for all backends: a law that stops the event loop would disturb those of another one. */
+/**
+ * All backends share one scheduler, because a test that blocks the event loop would also disturb another backend's
+ * tests.
+ */
 const scheduler = new LawScheduler();
 
-/** Returns all laws as tests for a backend, in a stable order. */
+/**
+ * Returns all conformance tests for a backend, in a stable order. Use this instead of `conformance` to run them without
+ * a test runner.
+ *
+ * @example
+ * ```ts
+ * import { laws } from "@dlock/conformance";
+ * import { harness } from "./harness.js";
+ *
+ * for (const { skip, run } of laws(harness)) {
+ *   if (skip === undefined) await run();
+ * }
+ * ```
+ */
 export function laws(harness: Harness): readonly LawTest[] {
   return allLaws.map((law) => {
     const { ttl = 400, slack = 300 } = harness.timing ?? {};
@@ -43,7 +59,7 @@ export function laws(harness: Harness): readonly LawTest[] {
       title: law.title,
       skip: skipReason(law, harness),
       limit,
-      // Holds are renewed every third of their ttl. No law relies on a shorter time.
+      // Holds are renewed every third of their ttl. No test depends on anything shorter than that or the slack.
       run: () => judge(Math.min(ttl / 3, slack), law.title, attempt),
       attempt,
     };

@@ -1,9 +1,9 @@
-/** Returns monotonic time in ms, the clock of the deadlines in core's contract. */
+/** Returns the monotonic time in milliseconds, on the same clock as core's deadlines. */
 export function now(): number {
   return performance.now();
 }
 
-/** Waits for `ms`. Use it to outlast something, never in the hope that something has happened by then. */
+/** Waits for `ms`. Use it to let time pass. To wait for something to happen, use `until`. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, Math.max(0, ms)));
 }

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { sleep } from "./clock.js";
 import { Stopwatch } from "./stopwatch.js";
 
-/** Settles like `promise`. Rejects with an `AssertionError` that names `what` if that takes more than `ms`, measured by a `Stopwatch`. */
+/**
+ * Settles like `promise`, or rejects with an `AssertionError` after `ms`. Machine stalls do not count towards the
+ * timeout.
+ */
 export async function settledWithin<Value>(ms: number, promise: PromiseLike<Value>, what: string): Promise<Value> {
   const watch = new Stopwatch();
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -14,7 +17,11 @@ export async function settledWithin<Value>(ms: number, promise: PromiseLike<Valu
       if (left > 0) wait(left);
       else reject(new assert.AssertionError({ message: `${what}: not within ${Math.round(ms)} ms` }));
     };
-    const wait = (left: number): void => void (timer = setTimeout(() => void look().catch(reject), left));
+    const wait = (left: number): void => {
+      timer = setTimeout(() => {
+        look().catch(reject);
+      }, left);
+    };
     wait(ms);
   });
   try {
@@ -25,13 +32,19 @@ export async function settledWithin<Value>(ms: number, promise: PromiseLike<Valu
   }
 }
 
-/** Returns a promise that the law awaits later. If the law fails before, its rejection does not count as unhandled. */
+/**
+ * Marks a promise that the test awaits later, so that its rejection is not reported as unhandled if the test fails
+ * first.
+ */
 export function handledLater<Value>(promise: Promise<Value>): Promise<Value> {
   promise.catch(() => {});
   return promise;
 }
 
-/** Calls `condition` every few ms until it returns true. Rejects with an `AssertionError` after `ms`, measured by a `Stopwatch`. */
+/**
+ * Polls `condition` until it is true, or rejects with an `AssertionError` after `ms`. Machine stalls do not count
+ * towards the timeout.
+ */
 export async function until(condition: () => boolean | Promise<boolean>, ms: number, what: string): Promise<void> {
   const watch = new Stopwatch();
   while (!(await condition())) {

@@ -3,20 +3,23 @@ import { StallMonitor } from "./stall-monitor.js";
 import { Overlap } from "./overlap.js";
 import { longestStall } from "./stall.js";
 
-/** The last attempt counts even if there was a stall: a machine that stalls all the time allows no judgement. */
+/** The last attempt counts even after a stall, or a machine that stalls constantly would never produce a result. */
 const attempts = 5;
-/** Environment variable with the least pace. A test runner that repeats failed tests itself sets it: then there is one attempt. */
+/**
+ * Holds the minimum pace. A runner that retries failed tests itself sets this variable, which disables the retries
+ * here.
+ */
 const variable = "DLOCK_PACE";
-/** Up to this slowness the times of a quiet machine are long enough. */
+/** The normal timeouts are long enough for a machine that is up to this many times slower. */
 const tolerableSlowness = 3;
 
 /**
- * Runs a test, and runs it again if it rejects and the machine stalled for more than `bound` ms meanwhile. `bound` is the shortest time that
- * the test relies on. Without such a stall the first result counts. An `Overlap` (two holders of one lock) always counts. Each repetition is
- * reported on standard error.
+ * Runs a timing-sensitive test, and retries it if it fails while the machine stalls for more than `bound` milliseconds.
+ * `bound` is the shortest duration that the test depends on. A failure without such a stall is final, and so is a
+ * violation of mutual exclusion (an `Overlap` error). Each retry is logged to standard error.
  *
- * `run` gets a pace, an integer: the factor by which its times, and `bound`, must be longer than on a quiet machine. It is 1 on a quiet
- * machine.
+ * `run` receives the pace, an integer by which it must multiply its durations. The pace is 1 on an idle machine, and it
+ * also multiplies `bound`.
  */
 export async function judge<Value>(bound: number, what: string, run: (pace: number) => Promise<Value>): Promise<Value> {
   const monitor = StallMonitor.get();
@@ -32,9 +35,7 @@ export async function judge<Value>(bound: number, what: string, run: (pace: numb
       if (stall <= bound * pace || attempt === attempts) throw error;
       const [said = ""] = String(error).split("\n");
       monitor.note(`${what} (${said.slice(0, 200)})`);
-      process.stderr.write(
-        `dlock: judged again, the machine stood still for ${Math.round(stall)} ms: ${what}: ${said}\n`,
-      );
+      process.stderr.write(`dlock: retrying after the machine stalled for ${Math.round(stall)} ms: ${what}: ${said}\n`);
     }
   }
 }

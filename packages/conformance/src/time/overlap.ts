@@ -1,9 +1,6 @@
 import { AssertionError } from "node:assert/strict";
 
-/**
- * Two holders that exclude each other held at the same time. Where leases are long, no stall of the machine can excuse that, so the test
- * does not run again.
- */
+/** A violation of mutual exclusion. With long leases, no machine stall can explain it, so the test is not retried. */
 export class Overlap extends AssertionError {
   override readonly name = "Overlap";
 

@@ -4,15 +4,17 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Beats, hostNow } from "./stall-monitor.js";
 
-/** Time in ms between two beats. */
+/** The time between two heartbeats. */
 const interval = 20;
-/** Delay in ms that is normal for timers and not noted. */
+/** Timer delays up to this length are normal and are not recorded. */
 const tolerance = 4;
 
 /**
- * The program of the stall monitor. It notes how late it wakes up: so much does every process lose that waits for something. A scheduler
- * serves processes that mostly sleep first, so it also estimates what working processes lose: the part of the time between two beats that exceeds a
- * fair share of the processors.
+ * The main loop of the stall monitor process. It records how late it wakes up, which is the delay that any sleeping
+ * process suffers.
+ *
+ * The scheduler favours processes that mostly sleep, so busy processes lose more time than that. Their loss is
+ * estimated as the part of each interval that exceeds their fair share of the CPUs.
  */
 async function beat({ last, stalls }: Beats): Promise<never> {
   const file = openSync(last, "w");
@@ -21,7 +23,7 @@ async function beat({ last, stalls }: Beats): Promise<never> {
     await sleep(interval);
     const at = hostNow();
     const span = at - before;
-    // One look counts only the threads that work at that instant; an average over several looks says how many there are.
+    // A single sample of the runnable threads is noisy, so smooth the samples with an EWMA.
     working += (runnable() - working) / 5;
     const share = Math.min(1, availableParallelism() / Math.max(working, 1));
     const late = span - interval;
@@ -29,13 +31,13 @@ async function beat({ last, stalls }: Beats): Promise<never> {
     if (lost > tolerance) {
       appendFileSync(stalls, `${[at, late > tolerance ? late : 0, lost].map((ms) => ms.toFixed(3)).join(" ")}\n`);
     }
-    // Written after the stall that this beat may have noted. A process that reads this time therefore finds all stalls before it.
+    // Write the time after the stall, so that a reader who sees this time also finds all earlier stalls.
     writeSync(file, `${at.toFixed(3).padStart(24)} ${process.pid}`, 0);
     before = at;
   }
 }
 
-/** Returns the number of runnable threads except this one; 0 on systems that do not tell (Linux does). */
+/** Returns the number of other runnable threads, or 0 on systems without Linux's `/proc/loadavg`. */
 function runnable(): number {
   try {
     return Number(/ (\d+)\//.exec(readFileSync("/proc/loadavg", "latin1"))?.[1]) - 1;
@@ -46,7 +48,7 @@ function runnable(): number {
 
 const [last = "", stalls = ""] = process.argv.slice(2);
 process.on("disconnect", () => {
-  // Some test runners end their processes before these can clean up.
+  // Clean up here too, because some test runners kill their processes before those can clean up.
   rmSync(dirname(last), { recursive: true, force: true });
   process.exit(0);
 });

@@ -5,34 +5,34 @@ import { join } from "node:path";
 import { now, sleep } from "./clock.js";
 import { stalledTime, type Stall } from "./stall.js";
 
-/** Environment variable with the folder of a shared monitor. Processes find it without knowing each other. */
+/** Holds the folder of the running monitor, so that child processes share it. */
 const variable = "DLOCK_STALL_MONITOR";
 
-/** Returns ms of a clock that all processes of the host share. */
+/** Returns the time in milliseconds on a monotonic clock that all processes on the host share. */
 export function hostNow(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }
 
-/** The files that the process of the monitor writes. */
+/** The paths of the files that the monitor process writes. */
 export interface Beats {
-  /** File with the time of the last beat and the id of the process. */
+  /** Contains the time of the last heartbeat and the monitor's process id. */
   readonly last: string;
   /**
-   * File with one line for each beat that noticed a stall: when it ended, by how many ms the beat was late, and how many ms working
-   * processes lost.
+   * Contains one line for each heartbeat that detected a stall: the end time, how late the heartbeat was, and how much
+   * time busy processes lost, all in milliseconds.
    */
   readonly stalls: string;
 }
 
 /**
- * The kind of processes that lose time. Sleeping processes lose time when no processor is free for them at all; working processes also lose the time in which
- * others work.
+ * Selects whose lost time to measure. Sleeping processes lose time only when they cannot get a CPU to wake up. Busy
+ * processes also lose the time in which they share the CPUs with others.
  */
 type StallKind = "sleepers" | "workers";
 
 /**
- * Observes how long the machine keeps processes waiting that have work to do. A separate process does this. All processes that inherit the
- * environment share it.
+ * Detects machine stalls, which are periods in which runnable processes get no CPU time. The measurements come from a
+ * separate process, which is shared by all processes that inherit the environment.
  */
 export class StallMonitor {
   readonly #folder: string;
@@ -48,11 +48,13 @@ export class StallMonitor {
 
   static #one: StallMonitor | undefined;
 
-  /** Returns the monitor that the environment names. Otherwise starts one, which ends with this process. */
+  /** Returns the monitor from the inherited environment, or starts a new one that exits with this process. */
   static get(): StallMonitor {
     const folder = process.env[variable] ?? StallMonitor.#start();
     const known = StallMonitor.#one;
-    return known && known.#folder === folder ? known : (StallMonitor.#one = new StallMonitor(folder));
+    if (known && known.#folder === folder) return known;
+    StallMonitor.#one = new StallMonitor(folder);
+    return StallMonitor.#one;
   }
 
   static #start(): string {
@@ -60,10 +62,10 @@ export class StallMonitor {
     const { last, stalls } = new StallMonitor(folder).#beats;
     appendFileSync(stalls, "");
     const program = new URL("stall-monitor-program.js", import.meta.url);
-    // The monitor must not keep this process alive, and must not get the arguments of the test runner's processes.
+    // The monitor must not keep this process alive or inherit the test runner's Node flags.
     const child = fork(program, [last, stalls], { execArgv: [], stdio: "ignore" });
     child.unref();
-    // Bun has no `unref` there.
+    // Bun's IPC channel has no `unref`.
     child.channel?.unref?.();
     process.env[variable] = folder;
     process.once("exit", () => {
@@ -73,37 +75,43 @@ export class StallMonitor {
     return folder;
   }
 
-  /** Resolves with the stalls that overlap a span of time, as soon as the monitor has passed its end. Times are those of `performance.now()`. */
+  /**
+   * Resolves with the stalls that overlap a period, once the monitor has measured up to its end. Times come from
+   * `performance.now()`.
+   */
   async stalls(from: number, to: number, whose: StallKind = "workers"): Promise<readonly Stall[]> {
     await this.#beaten(to);
     this.#catchUp();
     return this.#stalls[whose].filter((stall) => stall.to > from && stall.from < to);
   }
 
-  /** Returns how many times slower working processes were in the last second than on an idle machine; at most 16. */
+  /** Returns how many times slower than on an idle machine busy processes ran during the last second, up to 16. */
   slowness(): number {
     this.#catchUp();
     const [span, to] = [1_000, now()];
     return span / Math.max(span / 16, span - stalledTime(this.#stalls.workers, to - span, to));
   }
 
-  /** Returns how many ms the calling thread has waited for a processor; 0 on systems that do not tell. */
+  /** Returns the total milliseconds that this thread has waited for a CPU, or 0 if the system does not report that. */
   queued(): number {
     const [, ns = 0] = read("/proc/thread-self/schedstat").split(" ");
     return Number(ns) / 1e6;
   }
 
-  /** Records that a test ran again because of a stall. */
+  /** Records that a test was retried because of a stall. */
   note(judgement: string): void {
     appendFileSync(join(this.#folder, "again"), `${judgement}\n`);
   }
 
-  /** Returns what was recorded by `note` in all processes that share this monitor. */
+  /** Returns the records that `note` made in all processes that share this monitor. */
   noted(): readonly string[] {
     return read(join(this.#folder, "again")).split("\n").slice(0, -1);
   }
 
-  /** Resolves when there was a beat after `moment`. Gives up after 2 s, because the process of the monitor may have been killed. */
+  /**
+   * Waits for a heartbeat after `moment`. Stops waiting after 2 seconds, because the monitor process may have been
+   * killed.
+   */
   async #beaten(moment: number): Promise<void> {
     const wanted = moment + hostNow() - now();
     for (const end = now() + 2_000; now() < end; await sleep(5)) {
@@ -152,7 +160,7 @@ function readFrom(path: string, start: number): { readonly text: string; readonl
       closeSync(file);
     }
   } catch {
-    // The process that started the monitor has removed the file: no more stalls are known.
+    // The process that started the monitor has deleted the file, so there are no more stalls to read.
   }
   return { text: Buffer.concat(chunks).toString("latin1"), end };
 }

@@ -1,15 +1,18 @@
-/** A span of time, in ms of `performance.now()`, in which the machine kept a process waiting that had work to do. */
+/** A period in which a runnable process got no CPU time. Times come from `performance.now()`. */
 export interface Stall {
   readonly from: number;
   readonly to: number;
 }
 
-/** Returns how many ms of a span were lost in stalls. */
+/** Returns how many milliseconds of the period were lost to stalls. */
 export function stalledTime(stalls: readonly Stall[], from: number, to: number): number {
   return stalls.reduce((sum, stall) => sum + Math.max(0, Math.min(stall.to, to) - Math.max(stall.from, from)), 0);
 }
 
-/** Returns the longest stall in ms. Two stalls count as one if the time between them is shorter than the second stall. */
+/**
+ * Returns the length of the longest stall in milliseconds. Two stalls are merged if the gap between them is no longer
+ * than the second stall.
+ */
 export function longestStall(stalls: readonly Stall[]): number {
   let [most, run, end] = [0, 0, -Infinity];
   for (const { from, to } of stalls) {

@@ -6,11 +6,11 @@ import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
-/** Laws about connections that break or fall silent while somebody waits or holds. */
+/** Tests of connections that break or freeze while a client waits for a lock or holds it. */
 export const brokenConnections: readonly Law[] = [
   {
     id: "faults/ridden-out",
-    title: "a waiter rides out a broken connection and is served when it is back",
+    title: "a waiter survives a broken connection and gets the lock after reconnecting",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -23,7 +23,7 @@ export const brokenConnections: readonly Law[] = [
       peer.link.cut();
       await sleep(context.slack / 2);
       peer.link.heal();
-      // Long enough for the waiter to connect again.
+      // Give the waiter time to reconnect.
       await sleep(context.slack);
       await lock.release();
       const served = await settledWithin(2_000 + context.ttl + context.slack, next, "the waiter");
@@ -32,7 +32,7 @@ export const brokenConnections: readonly Law[] = [
   },
   {
     id: "faults/broken-wait",
-    title: "a wait that ends while the connection is broken tells of that, not of a lock that was not free",
+    title: "a wait that times out while the connection is broken reports a backend error, not contention",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -52,7 +52,7 @@ export const brokenConnections: readonly Law[] = [
   },
   {
     id: "faults/missed-turn",
-    title: "a waiter whose turn comes while its connection is broken is served when it is back",
+    title: "a waiter whose turn comes while it is disconnected gets the lock after reconnecting",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -71,7 +71,7 @@ export const brokenConnections: readonly Law[] = [
   },
   {
     id: "faults/lost-release",
-    title: "a release whose answer is lost frees the lock, and does not hang",
+    title: "a release whose reply is lost frees the lock and does not hang",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -86,7 +86,7 @@ export const brokenConnections: readonly Law[] = [
   },
   {
     id: "faults/prompt-result",
-    title: "a section that is over when the backend falls silent keeps its result back for a second at most",
+    title: "withLock returns within a second of the task if the backend stops responding before the release",
     needs: ["openLinked"],
     async run(context) {
       const peer = await context.linkedPeer();
@@ -94,7 +94,8 @@ export const brokenConnections: readonly Law[] = [
       let second = Promise.resolve(new Stopwatch());
       await locks.withLock(context.key(), { ttl: context.longTtl }, () => {
         peer.link.freeze();
-        // Counted from a timer of this event loop, which may be late because it serves others too.
+        // Start the stopwatch from a timer, because concurrent tests delay all timers of this event loop, including
+        // core's.
         second = sleep(1_000).then(() => new Stopwatch());
       });
       assert.ok((await (await second).elapsed()) <= context.slack, "the result waited for the release");
@@ -102,7 +103,7 @@ export const brokenConnections: readonly Law[] = [
   },
   {
     id: "faults/dead-head",
-    title: "a dead waiter at the head of the queue holds up those behind it for a bounded time only",
+    title: "a dead waiter at the head of the queue blocks later waiters only for a bounded time",
     needs: ["openLinked"],
     async run(context) {
       const [dying, other] = [await context.linkedPeer(), await context.peer()];

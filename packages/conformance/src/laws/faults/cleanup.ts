@@ -7,11 +7,11 @@ import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
-/** Laws about what stays in the store, and about closing. */
+/** Tests of `close` and of data that is left behind in the store. */
 export const cleanup: readonly Law[] = [
   {
     id: "cleanup/close",
-    title: "close ends waiters at once, aborts running holds before it releases them, and leaves the locks free",
+    title: "close rejects waiters immediately, aborts holds before releasing them, and leaves the locks free",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [locks, other] = [await context.locks(here), await context.locks(there)];
@@ -29,7 +29,7 @@ export const cleanup: readonly Law[] = [
       assert.equal(
         await settledWithin(context.slack, next, "the next holder"),
         true,
-        "granted to another before the signal aborted",
+        "the lock was granted to another client before the signal aborted",
       );
       await assert.rejects(locks.acquire(held), hasCode("LOCK_CLOSED"));
       assert.equal(await lock.release(), false);
@@ -39,19 +39,19 @@ export const cleanup: readonly Law[] = [
   },
   {
     id: "cleanup/grace",
-    title: "close gives a running section its time, and no more",
+    title: "close lets a running critical section continue for the grace period, and no longer",
     async run(context) {
       const locks = await context.locks(await context.peer());
       let running = 0;
       const quick = handledLater(
         locks.withLock(context.key(), async () => {
-          running++;
+          running += 1;
           await sleep(30);
         }),
       );
       const slow = handledLater(
         locks.withLock(context.key(), async (lock) => {
-          running++;
+          running += 1;
           await until(() => lock.signal.aborted, 200 + 2 * context.slack, "the signal");
         }),
       );
@@ -60,13 +60,13 @@ export const cleanup: readonly Law[] = [
       const closed = locks.close({ grace: 100 });
       await quick;
       await assert.rejects(slow, hasCode("LOCK_LOST"));
-      assert.ok(now() - since >= 98, "the section did not get its time");
+      assert.ok(now() - since >= 98, "the critical section was aborted before the grace period ended");
       await settledWithin(100 + 2 * context.slack, closed, "close");
     },
   },
   {
     id: "cleanup/close-twice",
-    title: "closing a provider twice does nothing more than closing it once",
+    title: "closing a provider is idempotent",
     async run(context) {
       const peer = await context.peer();
       const claim = context.claim(peer, { key: context.key() });
@@ -78,7 +78,7 @@ export const cleanup: readonly Law[] = [
   },
   {
     id: "cleanup/residue",
-    title: "after many keys were used in every way, the store holds what it held before",
+    title: "using many keys in many ways leaves no data behind in the store",
     needs: ["residue"],
     runsAlone: true,
     async run(context) {
@@ -88,21 +88,22 @@ export const cleanup: readonly Law[] = [
       const before = (await context.harness.residue?.()) ?? [];
       for (let round = 0; round < 10; round++) {
         const key = context.key();
-        // A long ttl: if the hold expired during a stall, one of the others would get the lock and never release it.
+        // Use a long ttl. If the hold expired during a stall, one of the calls below would get the lock and never
+        // release it.
         const lock = await locks.acquire(key, { ttl: context.longTtl });
         await other.tryAcquire(key);
         await other.acquire(key, { waitTimeout: 1 }).catch(() => {});
         await other.acquire(key, { signal: AbortSignal.timeout(1) }).catch(() => {});
         const next = handledLater(other.withLock(key, async () => {}));
         await lock.release();
-        await settledWithin(10_000 + context.slack, next, "whoever waits behind two who gave up");
+        await settledWithin(10_000 + context.slack, next, "the waiter behind two cancelled waiters");
         context.claim(here, { key });
         await context.claim(here, { key }).release();
       }
       for (const options of familyOf(context)) {
         const key = context.key();
-        const holding = [locks, other].map((one) => one.acquire(key, { ...options, ttl: context.longTtl }));
-        const held = await settledWithin(10_000 + context.slack, Promise.all(holding), "two who hold together");
+        const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtl }));
+        const held = await settledWithin(10_000 + context.slack, Promise.all(holding), "two concurrent holders");
         const one = await other.acquire(key, { limit: options.limit, waitTimeout: 1 }).catch(() => undefined);
         await one?.release();
         await Promise.all(held.map((lock) => lock.release()));
@@ -116,7 +117,7 @@ export const cleanup: readonly Law[] = [
   },
   {
     id: "cleanup/dead-residue",
-    title: "what a dead holder left in the store goes when its time is over, at the latest while others use the store",
+    title: "a dead holder's data is removed after it expires, at the latest when other clients use the store",
     needs: ["residue"],
     needsExpiry: true,
     runsAlone: true,
@@ -138,7 +139,7 @@ export const cleanup: readonly Law[] = [
   },
 ];
 
-/** Returns all modes in which several claims can hold together. */
+/** Returns the supported modes in which several claims can hold a lock together. */
 function familyOf({ harness }: LawContext): readonly { readonly mode: LockMode; readonly limit: number }[] {
   const { modes } = harness.guarantees;
   return [

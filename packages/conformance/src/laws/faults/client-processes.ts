@@ -4,16 +4,18 @@ import { assertGrew } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about the client's process: its unhandled errors and its wall clock. */
+/** Tests of the client process: unhandled errors and a skewed wall clock. */
 export const clientProcesses: readonly Law[] = [
   {
     id: "faults/nothing-unhandled",
-    title: "nothing is thrown into the process when links freeze and break under holders, waiters and close",
+    title: "no unhandled errors occur when links freeze or break during holds, waits and close",
     needs: ["openLinked"],
     runsAlone: true,
     async run(context) {
       const unhandled: unknown[] = [];
-      const note = (reason: unknown): void => void unhandled.push(reason);
+      const note = (reason: unknown): void => {
+        unhandled.push(reason);
+      };
       process.on("unhandledRejection", note);
       process.on("uncaughtException", note);
       context.finally(() => {
@@ -44,7 +46,7 @@ export const clientProcesses: readonly Law[] = [
   },
   {
     id: "faults/client-clock",
-    title: "a client whose wall clock is an hour off, either way, ends no hold of others and gets no smaller token",
+    title: "a client whose wall clock is an hour fast or slow neither steals a lock nor gets a smaller token",
     runsAlone: true,
     async run(context) {
       const key = context.key();
@@ -52,9 +54,9 @@ export const clientProcesses: readonly Law[] = [
       const { token } = await context.acquireWithin(holder);
       context.finally(shiftWallClock(3_600_000));
       const other = context.claim(await context.peer(), { key });
-      assert.equal(await context.tryAcquire(other), undefined, "a lock that is held was given to somebody else");
+      assert.equal(await context.tryAcquire(other), undefined, "a held lock was granted to another claim");
       context.finally(shiftWallClock(-3_600_000));
-      assert.equal(await context.tryAcquire(other), undefined, "a lock that is held was given to somebody else");
+      assert.equal(await context.tryAcquire(other), undefined, "a held lock was granted to another claim");
       await holder.release();
       assertGrew((await context.acquireWithin(other)).token, token);
     },
@@ -63,12 +65,14 @@ export const clientProcesses: readonly Law[] = [
 
 const RealDate = globalThis.Date;
 
-/** Moves the wall clock of this process by `offset` ms. Returns a function that sets it right again. */
+/** Shifts this process's wall clock by `offsetMs`. Returns a function that restores it. */
 function shiftWallClock(offset: number): () => void {
   globalThis.Date = new Proxy(RealDate, {
     construct: (_, args) =>
       args.length === 0 ? new RealDate(RealDate.now() + offset) : Reflect.construct(RealDate, args),
     get: (_, name) => (name === "now" ? () => RealDate.now() + offset : Reflect.get(RealDate, name)),
   });
-  return () => void (globalThis.Date = RealDate);
+  return () => {
+    globalThis.Date = RealDate;
+  };
 }

@@ -6,22 +6,22 @@ import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
-/** Laws about processes that compete, die and stand still. */
+/** Tests with real processes that contend, crash and pause. */
 export const processes: readonly Law[] = [
   {
     id: "processes/exclusion",
-    title: "sections of different processes never overlap, and their tokens grow in the order of the sections",
+    title: "critical sections of different processes never overlap, and their tokens increase in order",
     needs: ["spawn"],
     async run(context) {
       const key = context.key();
       const holders = await Promise.all([spawn(context), spawn(context), spawn(context)]);
       const contending = Promise.all(holders.map((holder) => holder.contend(key, 15)));
       const spans = (await settledWithin(5_000 + 60 * context.slack, contending, "contending")).flat();
-      spans.sort((one, other) => (one.from < other.from ? -1 : 1));
+      spans.sort((a, b) => (a.from < b.from ? -1 : 1));
       for (const [place, span] of spans.entries()) {
         const before = spans[place - 1];
         if (before === undefined) continue;
-        assertExclusive(before.to <= span.from, "two processes were inside at once");
+        assertExclusive(before.to <= span.from, "two processes were in the critical section at the same time");
         assertExclusive(before.token < span.token, "the later section has the smaller token");
       }
       assert.equal(spans.length, 45);
@@ -29,7 +29,7 @@ export const processes: readonly Law[] = [
   },
   {
     id: "processes/killed-holder",
-    title: "the lock of a process that was killed is free by its ttl, and the next token is larger",
+    title: "the lock of a killed process is free within its ttl, and the next token is larger",
     needs: ["spawn"],
     async run(context) {
       const [holder, peer] = [await spawn(context), await context.peer()];
@@ -49,7 +49,7 @@ export const processes: readonly Law[] = [
   },
   {
     id: "processes/killed-waiter",
-    title: "a waiting process that was killed holds up those behind it for a bounded time only",
+    title: "a killed waiter blocks later waiters only for a bounded time",
     needs: ["spawn"],
     async run(context) {
       const [doomed, peer] = [await spawn(context), await context.peer()];
@@ -72,7 +72,7 @@ export const processes: readonly Law[] = [
   {
     id: "processes/stopped-holder",
     title:
-      "a process that was stopped beyond its ttl takes no step after its successor's grant, and its late release leaves the successor alone",
+      "a process that is paused beyond its ttl does no work after the next holder's grant, and its late release does not affect that holder",
     needs: ["spawn"],
     async run(context) {
       const [holder, peer] = [await spawn(context), await context.peer()];
@@ -81,7 +81,7 @@ export const processes: readonly Law[] = [
       const locks = await context.locks(peer);
       const next = handledLater(locks.acquire(key).then((lock) => ({ lock, grantedAt: process.hrtime.bigint() })));
       const early = await Promise.race([next, sleep(context.ttl)]);
-      assert.equal(early, undefined, "granted to another while the holder worked");
+      assert.equal(early, undefined, "the lock was granted to another client while the holder was running");
       holder.stop();
       context.finally(() => holder.continue());
       const stoppedAt = now();
@@ -90,7 +90,7 @@ export const processes: readonly Law[] = [
       holder.continue();
       await until(async () => (await holder.report()).lost, context.slack, "the loss, after SIGCONT");
       const { lastStep } = await holder.report();
-      assert.ok(lastStep < grantedAt, "a step was taken in the belief to hold the lock, after the successor's grant");
+      assert.ok(lastStep < grantedAt, "throwIfLost did not throw after the next holder's grant");
       assert.equal(await holder.release(), false);
       lock.throwIfLost();
       await context.assertTaken(await context.peer(), key);
@@ -99,30 +99,30 @@ export const processes: readonly Law[] = [
   },
   {
     id: "processes/exit",
-    title: "a process that closed its locks and its provider comes to its end by itself",
+    title: "a process exits on its own after closing its locks and its provider",
     needs: ["spawn"],
     async run(context) {
       const [holder, peer] = [await spawn(context), await context.peer()];
       const key = context.key();
       await holder.acquire(key, { ttl: context.ttl });
-      await settledWithin(2_000 + context.slack, holder.leave(), "the end of a process that closed everything");
+      await settledWithin(2_000 + context.slack, holder.leave(), "the exit of a process that closed everything");
       await context.assertFree(peer, key);
     },
   },
 ];
 
-/** Returns how many ms a dead process can keep a lock. A session may last longer than the requested ttl. */
+/** Returns how many milliseconds a dead process can keep a lock. A session may outlast the requested ttl. */
 function lifetime(context: LawContext): number {
   return Math.max(context.ttl, context.deadWaiter);
 }
 
-/** Waits until the other process is in the queue, as far as that can be seen from outside. */
+/** Waits until the other process is in the queue. If the backend cannot show its queue, this only sleeps. */
 async function waits(context: LawContext, peer: Awaited<ReturnType<LawContext["peer"]>>, key: string): Promise<void> {
   const { inspect } = context.harness.offers?.includes("inspect") ? peer.provider : {};
   if (context.harness.guarantees.order === "none" || inspect === undefined) return sleep(context.slack);
   await until(
     async () => (await peer.provider.inspect?.(key))?.waiters.length === 1,
     2_000 + context.slack,
-    "the other process waits",
+    "the other process joining the queue",
   );
 }

@@ -8,11 +8,11 @@ import { assertGrew } from "../../context/tokens.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 
-/** Laws about restarts, pauses and failovers of the server. */
+/** Tests of server restarts and pauses. */
 export const server: readonly Law[] = [
   {
     id: "server/restart",
-    title: "when the server restarts with its data, nobody is granted a lock before its holder gave it up or was told",
+    title: "after a server restart with data, a lock is not granted again until its holder releases it or is notified",
     needs: ["server.restart"],
     runsAlone: true,
     async run(context) {
@@ -23,30 +23,34 @@ export const server: readonly Law[] = [
       const next = handledLater(other.acquire(key, { ttl: context.ttl }));
       let grantedAt: number | undefined;
       void next.then(
-        () => (grantedAt = now()),
+        () => {
+          grantedAt = now();
+        },
         () => {},
       );
       let toldAt: number | undefined;
-      void abortTime(lock.signal).then((at) => (toldAt = at));
+      void abortTime(lock.signal).then((at) => {
+        toldAt = at;
+      });
       const eventLoop = new EventLoopMonitor(context);
       await context.harness.server?.restart?.({ keepData: true });
       for (const end = now() + 2 * lock.ttl; now() < end && toldAt === undefined;) await sleep(5);
       const untold = eventLoop.wasRunning(grantedAt ?? now(), toldAt ?? now());
-      assert.equal(untold, false, "granted to another before the holder was told");
+      assert.equal(untold, false, "the lock was granted to another client before the holder was notified");
       await lock.release();
       await settledWithin(lock.ttl + context.slack, next, "the next holder");
     },
   },
   {
     id: "server/restart-token",
-    title: "tokens grow across a restart of the server with its data",
+    title: "tokens increase across a server restart that keeps the data",
     needs: ["server.restart"],
     runsAlone: true,
     run: (context) => growAcross(context, true),
   },
   {
     id: "server/empty-restart-token",
-    title: "tokens grow across a restart of the server without its data",
+    title: "tokens increase across a server restart that loses the data",
     exempt: withBestEffortTokens,
     needs: ["server.restart"],
     runsAlone: true,
@@ -54,7 +58,7 @@ export const server: readonly Law[] = [
   },
   {
     id: "server/restart-waiter",
-    title: "a waiter is served also when the server restarts while it waits",
+    title: "a waiter gets the lock even if the server restarts during the wait",
     needs: ["server.restart"],
     runsAlone: true,
     async run(context) {
@@ -71,7 +75,7 @@ export const server: readonly Law[] = [
   },
   {
     id: "server/empty-restart",
-    title: "when the server restarts without its data, the holder is told and everybody goes on",
+    title: "after a server restart that loses the data, the holder is notified and the waiter gets the lock",
     needs: ["server.restart"],
     runsAlone: true,
     async run(context) {
@@ -96,7 +100,7 @@ export const server: readonly Law[] = [
   },
   {
     id: "server/pause",
-    title: "a server that stands still ends a wait with LockBackendError, and works again when it goes on",
+    title: "acquire rejects with LockBackendError while the server is paused, and works again after it resumes",
     needs: ["server.pause"],
     runsAlone: true,
     async run(context) {
@@ -108,7 +112,7 @@ export const server: readonly Law[] = [
       const call = locks.acquire(key, { backendTimeout: 150 });
       await assert.rejects(settledWithin(150 + context.slack, call, "acquire"), hasCode("LOCK_BACKEND"));
       await resume?.();
-      const lock = await settledWithin(2_000 + context.slack, locks.acquire(key), "acquire, when the server goes on");
+      const lock = await settledWithin(2_000 + context.slack, locks.acquire(key), "acquire, after the server resumed");
       assert.equal(await lock.release(), true);
     },
   },

@@ -12,20 +12,20 @@ const ofQuorum = {
   offer: "inspect",
 } satisfies Partial<Law>;
 
-/** Laws about the members of a quorum that answer after its majority. */
+/** Tests of quorum members that reply after the majority has. */
 export const slowMembers: readonly Law[] = [
   {
     ...ofQuorum,
     id: "quorum/joins",
-    title: "a member that needs less than twice the time of the majority joins the hold, and counts for it",
+    title: "a member that replies within twice the majority's latency joins the hold and counts towards it",
     async run(context) {
       const { claim, fast, slow, heldAt } = await openQuorum(context);
-      // Not by the pace: the time that a member has for a call does not grow with it.
+      // Do not scale these delays by the pace, because a member's timeout does not scale either.
       for (const link of fast) link.delay(100);
       for (const link of slow) link.delay(120);
       await context.acquireWithin(claim, 1_000 + context.slack);
       await sleep(500);
-      assert.equal(await heldAt(), fast.length + slow.length, "a member that answered in time is not in the hold");
+      assert.equal(await heldAt(), fast.length + slow.length, "a member that replied in time is not part of the hold");
       for (const link of fast.slice(0, slow.length)) link.cut();
       assert.ok(await context.reportsHold(claim), "the members that joined do not count for the majority");
     },
@@ -33,7 +33,7 @@ export const slowMembers: readonly Law[] = [
   {
     ...ofQuorum,
     id: "quorum/late-grant",
-    title: "a grant that comes after the time to join, or after the release, is undone at once",
+    title: "a member's grant that arrives too late to join, or after the release, is undone immediately",
     async run(context) {
       for (const isReleased of [false, true]) {
         const quorum = await openQuorum(context);
@@ -46,7 +46,7 @@ export const slowMembers: readonly Law[] = [
   {
     ...ofQuorum,
     id: "quorum/one-holder-each",
-    title: "a member whose grant was undone counts for its next holder, and not for the first one",
+    title: "a member whose grant was undone counts for its next holder, not for the first",
     async run(context) {
       const quorum = await openQuorum(context);
       const { key, claim, fast, members } = quorum;
@@ -60,15 +60,15 @@ export const slowMembers: readonly Law[] = [
   },
 ];
 
-/** A new claim to a quorum that is connected to all its members. */
+/** An unused claim on a quorum that is connected to all its members. */
 interface OpenQuorum {
   readonly key: string;
   readonly claim: Claim;
   readonly members: readonly Peer[];
-  /** The links to the first members, which are just a majority. */
+  /** The links to the first members, which form the smallest possible majority. */
   readonly fast: readonly Link[];
   readonly slow: readonly Link[];
-  /** Resolves with the number of members at which the key is held. */
+  /** Resolves with the number of members on which the key is held. */
   readonly heldAt: () => Promise<number>;
 }
 
@@ -82,7 +82,7 @@ async function openQuorum(context: LawContext): Promise<OpenQuorum> {
     const statuses = await Promise.all(members.map(async ({ provider }) => provider.inspect?.(key)));
     return statuses.filter((status) => status?.holders.length).length;
   };
-  // A member that has to connect first would be slower than the law makes it.
+  // Warm up all connections, because a member that still has to connect would be slower than the test intends.
   const reachesAll = async (): Promise<boolean> => {
     const claim = context.claim(peer, { key });
     await context.acquireWithin(claim);
@@ -90,20 +90,26 @@ async function openQuorum(context: LawContext): Promise<OpenQuorum> {
     await claim.release();
     return count === members.length;
   };
-  await until(context, reachesAll, "a free lock is not taken at all members");
-  await until(context, async () => (await heldAt()) === 0, "a lock is not released at all members");
+  await until(context, reachesAll, "an uncontended lock was not acquired on all members");
+  await until(context, async () => (await heldAt()) === 0, "a lock was not released on all members");
   const majority = Math.floor(members.length / 2) + 1;
   const [fast, slow] = [peer.links.slice(0, majority), peer.links.slice(majority)];
   return { key, claim: context.claim(peer, { key }), members, fast, slow, heldAt };
 }
 
-/** Takes the lock while the slow members get no request. Resolves when they have had time for it, after the time to join or after the release. */
+/**
+ * Acquires the lock while the slow members' links are frozen. Heals the links after the release, or once it is too late
+ * to join the hold, and gives those members time to process the request.
+ */
 async function holdWithoutSlow(context: LawContext, { claim, slow }: OpenQuorum, releases: boolean): Promise<void> {
   for (const link of slow) link.freeze();
   const { askedAt } = await context.acquireWithin(claim);
-  if (releases) await claim.release();
-  // In steps: after a blocked event loop, the timers of the quorum still come first.
-  else for (const ms of [now() - askedAt, 10, 10, 10]) await sleep(ms);
+  if (releases) {
+    await claim.release();
+  } else {
+    // Sleep in several steps, so that the quorum's timers fire first even if the event loop was blocked.
+    for (const ms of [now() - askedAt, 10, 10, 10]) await sleep(ms);
+  }
   for (const link of slow) link.heal();
   await sleep(context.slack / 4);
 }

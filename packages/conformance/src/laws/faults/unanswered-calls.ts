@@ -5,11 +5,11 @@ import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
-/** Laws about calls that get no answer in time. */
+/** Tests of requests that get no reply in time. */
 export const unansweredCalls: readonly Law[] = [
   {
     id: "faults/late-attempt",
-    title: "an attempt that got no answer is rejected by its deadline, and takes no effect after it",
+    title: "an attempt without a reply rejects by its deadline and has no effect afterwards",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -19,10 +19,10 @@ export const unansweredCalls: readonly Law[] = [
       peer.link.freeze();
       const timeout = context.slack / 2;
       const outcome = claim.tryAcquire(now() + timeout).then(
-        (token) => assert.fail(`answered ${String(token)} although nobody could know`),
+        (token) => assert.fail(`tryAcquire resolved with ${String(token)} without a reply from the server`),
         () => {},
       );
-      await settledWithin(timeout + context.slack, outcome, "a tryAcquire that gets no answer");
+      await settledWithin(timeout + context.slack, outcome, "a tryAcquire that gets no reply");
       await sleep(20);
       peer.link.heal();
       for (const end = now() + context.slack; now() < end; await sleep(10)) await context.assertFree(other, key);
@@ -30,13 +30,13 @@ export const unansweredCalls: readonly Law[] = [
   },
   {
     id: "faults/late-call",
-    title: "a call that timed out while the backend was silent leaves nothing behind when it answers again",
+    title: "a call that times out on an unresponsive backend leaves nothing behind when the backend recovers",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const locks = await context.locks(peer, { backendTimeout: 2 * context.slack });
       const key = context.key();
-      // Connects first: on a busy machine that may take longer than this `backendTimeout`.
+      // Connect first, because on a busy machine connecting may take longer than this `backendTimeout`.
       await context.assertFree(peer, key);
       await locks.withLock(key, async () => {});
       peer.link.freeze();
@@ -45,7 +45,7 @@ export const unansweredCalls: readonly Law[] = [
       await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
       assert.ok(
         (await watch.elapsed()) <= waitTimeout + context.slack,
-        "waitTimeout is not kept while the backend is silent",
+        "waitTimeout was exceeded while the backend was unresponsive",
       );
       peer.link.heal();
       await context.assertFree(other, key, 1_000 + 3 * context.slack);
@@ -55,18 +55,18 @@ export const unansweredCalls: readonly Law[] = [
   },
   {
     id: "faults/slow-attempt",
-    title: "a release overtakes no attempt that is still on its way: nothing is left when both have arrived",
+    title: "a release does not overtake an attempt in flight, so the lock is free once both have arrived",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
       await context.assertFree(peer, key);
-      // At most so long on a busy machine too: the limits of the provider's own calls do not grow with the pace.
+      // Cap the delay, because the provider's own timeouts do not scale with the pace.
       peer.link.delay(Math.min(context.slack / 4, 200));
       const claim = context.claim(peer, { key });
       const attempt = claim.tryAcquire(now() + 5_000).catch(() => undefined);
       await sleep(10);
-      // It may wait for the attempt, which has five seconds.
+      // The release may wait for the attempt, whose deadline is five seconds away.
       await settledWithin(10_000, claim.release(), "release");
       await settledWithin(10_000, attempt, "tryAcquire");
       await context.assertFree(other, key);
@@ -74,7 +74,7 @@ export const unansweredCalls: readonly Law[] = [
   },
   {
     id: "faults/silent-backend",
-    title: "a backend that stays silent ends every call with LockBackendError after backendTimeout",
+    title: "every call to an unresponsive backend rejects with LockBackendError after backendTimeout",
     needs: ["openLinked"],
     async run(context) {
       const peer = await context.linkedPeer();
@@ -87,12 +87,12 @@ export const unansweredCalls: readonly Law[] = [
         assert.rejects(locks.tryAcquire(context.key(), options), hasCode("LOCK_BACKEND")),
         assert.rejects(locks.acquire(context.key(), { ...options, waitTimeout: 0 }), hasCode("LOCK_BACKEND")),
       ]);
-      await settledWithin(150 + context.slack, calls, "calls to a silent backend");
+      await settledWithin(150 + context.slack, calls, "calls to an unresponsive backend");
       peer.link.heal();
       const again = await settledWithin(
         2_000 + context.slack,
         locks.acquire(key),
-        "acquire, when the backend answers again",
+        "acquire, after the backend recovered",
       );
       assert.equal(await again.release(), true);
     },

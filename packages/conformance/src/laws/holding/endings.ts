@@ -7,11 +7,11 @@ import type { Law } from "../../context/law.js";
 import { now } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about locks that their holder leaves to expire. */
+/** Tests of `expireIn`, with which a holder leaves its lock to expire. */
 export const endings: readonly Law[] = [
   {
     id: "expire/ends",
-    title: "a lock that is left to end by itself ends at the time that was asked for, sooner or later than its ttl",
+    title: "expireIn makes a lock expire at the requested time, whether that is before or after its ttl",
     exempt: withoutLease,
     async run(context) {
       await Promise.all([left(context, context.longTtl, context.ttl), left(context, context.ttl, 2.5 * context.ttl)]);
@@ -19,7 +19,7 @@ export const endings: readonly Law[] = [
   },
   {
     id: "expire/shared",
-    title: "a reader that is left to end by itself keeps writers out until then, and no longer",
+    title: "after expireIn, a reader excludes writers until the requested time, and no longer",
     exempt: (guarantees) => withoutLease(guarantees) ?? withoutShared(guarantees),
     async run(context) {
       await Promise.all([
@@ -30,7 +30,7 @@ export const endings: readonly Law[] = [
   },
   {
     id: "expire/permit",
-    title: "a permit that is left to end by itself is given to nobody else until then, and no longer",
+    title: "after expireIn, a permit stays taken until the requested time, and no longer",
     exempt: (guarantees) => withoutLease(guarantees) ?? withoutSemaphore(guarantees),
     async run(context) {
       const key = context.key();
@@ -47,7 +47,7 @@ export const endings: readonly Law[] = [
   },
   {
     id: "expire/refused",
-    title: "a hold that ends with its process cannot be left to end by itself, and stays held",
+    title: "expireIn rejects for a hold that is tied to its process, and the lock stays held",
     exempt: withLease,
     async run(context) {
       const key = context.key();
@@ -63,19 +63,25 @@ export const endings: readonly Law[] = [
   },
 ];
 
-/** A holder leaves its lock for `ms`. Asserts that the next exclusive holder gets it when that time is over. */
+/**
+ * Calls `expireIn(ms)` on a hold and closes its client. Asserts that the next exclusive holder gets the lock at that
+ * time.
+ */
 async function left(context: LawContext, ttl: number, ms: number, options: AcquireOptions = {}): Promise<void> {
   const key = context.key();
   const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
   const lock = await holder.acquire(key, { ttl, ...options });
   const since = now();
-  assert.equal(await lock.expireIn(ms), true, "the backend did not confirm it");
+  assert.equal(await lock.expireIn(ms), true, "the backend did not confirm expireIn");
   await settledWithin(2_000 + context.slack, holder.close({ grace: 60_000 }), "close, which has nothing to wait for");
   const next = other.acquire(key).then(() => now() - since);
   assertAt(await settledWithin(ms + context.slack, next, "the next holder"), ms);
 }
 
-/** Core trusts a lease for 1 % and 2 ms less than its ttl, because clocks may differ by that much. */
+/** To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl. */
 function assertAt(at: number, due: number): void {
-  assert.ok(at >= due * 0.99 - 2, `granted to another ${Math.round(due - at)} ms before it was to end`);
+  assert.ok(
+    at >= due * 0.99 - 2,
+    `the lock was granted to another client ${Math.round(due - at)} ms before it should have expired`,
+  );
 }

@@ -4,11 +4,11 @@ import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
-/** Laws about mutual exclusion. */
+/** Tests of mutual exclusion. */
 export const exclusion: readonly Law[] = [
   {
     id: "exclusion/one-holder",
-    title: "while one claim holds a key, every other claim is told that it is not free",
+    title: "while one claim holds a key, every other claim is refused",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -24,7 +24,7 @@ export const exclusion: readonly Law[] = [
   },
   {
     id: "exclusion/first-use",
-    title: "of many first claims to a key that nobody used before, one holds and none fails",
+    title: "when many claims race for a new key, exactly one gets it and none throws",
     async run(context) {
       const peers = [await context.peer(), await context.peer(), await context.peer(), await context.peer()];
       for (let round = 0; round < 5; round++) {
@@ -49,11 +49,12 @@ export const exclusion: readonly Law[] = [
         for (let round = 0; round < rounds; round++) {
           const claim = context.claim(peer, { key });
           await context.acquireWithin(claim, 10_000 + 100 * context.slack);
-          assertExclusive(++inside === 1, "two claims held the key at once");
+          inside += 1;
+          assertExclusive(inside === 1, "two claims held the key at the same time");
           const read = stock;
           await sleep(1);
           stock = read - 1;
-          inside--;
+          inside -= 1;
           await claim.release();
         }
       };
@@ -63,7 +64,7 @@ export const exclusion: readonly Law[] = [
   },
   {
     id: "exclusion/sections",
-    title: "withLock sections of several processes never overlap",
+    title: "the withLock critical sections of several processes never overlap",
     async run(context) {
       const key = context.key();
       const sellers = await Promise.all([0, 1, 2, 3].map(async () => context.locks(await context.peer())));
@@ -84,7 +85,7 @@ export const exclusion: readonly Law[] = [
   },
   {
     id: "exclusion/remembered-hold",
-    title: "a claim whose hold ended does not say that it holds once somebody else does",
+    title: "a claim whose hold expired does not report holding the lock once another claim holds it",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -95,12 +96,12 @@ export const exclusion: readonly Law[] = [
       const next = context.claim(other, { key });
       await context.acquireWithin(next, context.lifetime(stale) + context.slack);
       context.comeBack(peer);
-      assert.equal(await context.reportsHold(stale), false, "two claims say that they hold");
+      assert.equal(await context.reportsHold(stale), false, "two claims report that they hold the lock");
     },
   },
   {
     id: "exclusion/late-waker",
-    title: "a waiter that was woken and slept on does not say that it holds once somebody else does",
+    title: "a waiter that missed its turn does not report holding the lock once another claim holds it",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -116,12 +117,12 @@ export const exclusion: readonly Law[] = [
       const next = context.claim(other, { key });
       await context.acquireWithin(next, Math.max(context.deadWaiter, context.lifetime(sleeper)) + context.slack);
       context.comeBack(peer);
-      assert.equal(await context.reportsHold(sleeper), false, "two claims say that they hold");
+      assert.equal(await context.reportsHold(sleeper), false, "two claims report that they hold the lock");
     },
   },
   {
     id: "exclusion/independent-keys",
-    title: "holds of different keys do not touch each other",
+    title: "holds on different keys are independent",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [one, two, three] = [context.key(), context.key(), context.key()];

@@ -4,17 +4,21 @@ import type { LawContext } from "../../context/law-context.js";
 import type { Law } from "../../context/law.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 
-/** Laws about `Locks.forceRelease`, and the methods `revoke` and `evict` behind it. */
+/** Tests of `Locks.forceRelease` and of the provider methods that it uses, `revoke` and `evict`. */
 export const forcedRelease: readonly Law[] = [
   {
     id: "force/told-first",
-    title: "the holder hears of a forced release first, and the lock is free when it has given it up",
+    title: "a forced release notifies the holder first, and the lock is free once the holder releases it",
     offer: "revoke",
     async run(context) {
       const { key, there, operator, lock, shown } = await held(context, { ttl: 3 * context.ttl });
       const forced = handledLater(operator.forceRelease(key, { fencingToken: shown, grace: context.longTtl }));
       await until(() => lock.signal.aborted, lock.ttl / 3 + 2 * context.slack, "the abort of the holder's signal");
-      assert.equal((lock.signal.reason as { readonly revoked?: boolean }).revoked, true, "it does not know why");
+      assert.equal(
+        (lock.signal.reason as { readonly revoked?: boolean }).revoked,
+        true,
+        "the abort reason is not marked as revoked",
+      );
       await context.assertTaken(there, key);
       await lock.release();
       await context.assertFree(there, key);
@@ -24,7 +28,7 @@ export const forcedRelease: readonly Law[] = [
   },
   {
     id: "force/other-token",
-    title: "a forced release with the token of an earlier hold leaves the present one alone",
+    title: "a forced release with an earlier hold's token does not affect the current hold",
     offer: "revoke",
     async run(context) {
       const { key, there, holder, operator, lock: earlier, shown } = await held(context, {});
@@ -34,7 +38,7 @@ export const forcedRelease: readonly Law[] = [
       assert.deepEqual(ended, []);
       const present = await there.provider.inspect?.(key, { keepTokens: true });
       assert.ok(certain || present?.holders.some(({ tokenMayDiffer }) => tokenMayDiffer), "the result is not certain");
-      // As a request that comes late.
+      // Simulate requests that arrive late.
       await there.provider.revoke?.(key, shown);
       await there.provider.evict?.(key, shown);
       await lock.extend();
@@ -44,7 +48,7 @@ export const forcedRelease: readonly Law[] = [
   },
   {
     id: "force/one-reader",
-    title: "a forced release of one reader leaves the others their holds",
+    title: "a forced release of one reader does not affect the other readers",
     offer: "revoke",
     exempt: ({ modes }) => (modes.includes("shared") ? undefined : "modes: no shared"),
     async run(context) {
@@ -53,7 +57,9 @@ export const forcedRelease: readonly Law[] = [
         ttl: 3 * context.ttl,
       });
       const other = await holder.acquire(key, { mode: "shared", owner: "another reader" });
-      lock.signal.addEventListener("abort", () => void lock.release());
+      lock.signal.addEventListener("abort", () => {
+        void lock.release();
+      });
       const forced = operator.forceRelease(key, { fencingToken: shown, grace: context.longTtl });
       await settledWithin(lock.ttl / 3 + 250 + 2 * context.slack, forced, "forceRelease");
       await other.extend();
@@ -68,18 +74,17 @@ export const forcedRelease: readonly Law[] = [
   },
   {
     id: "force/silent-holder",
-    title:
-      "a hold whose holder does not answer is taken away after the grace, and the result says that it is not certain",
+    title: "an unresponsive holder is evicted after the grace period, and the result is reported as uncertain",
     offer: "evict",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const operator = await context.locks(there);
-      for (const mode of context.harness.guarantees.modes.filter((one) => one !== "semaphore")) {
+      for (const mode of context.harness.guarantees.modes.filter((supported) => supported !== "semaphore")) {
         const key = context.key();
         const { token } = await context.acquireWithin(context.claim(here, { key, mode }));
         const { ended, certain } = await operator.forceRelease(key, { any: true, grace: 20 });
         assert.equal(ended.length, 1);
-        // A session that is made of several members renews them by itself, and so hears of it.
+        // A session that consists of several members renews them automatically, so it may notice the revocation.
         if (context.harness.guarantees.alive === "lease") assert.equal(certain, false);
         assert.ok((await context.assertFree(there, key)) > token);
       }
@@ -87,7 +92,7 @@ export const forcedRelease: readonly Law[] = [
   },
 ];
 
-/** Takes a lock in one process. `shown`: its token, as another process sees it. */
+/** Acquires a lock in one peer. `shown` is its token as another peer sees it through `inspect`. */
 async function held(context: LawContext, options: AcquireOptions) {
   const [here, there] = [await context.peer(), await context.peer()];
   const [holder, operator] = [await context.locks(here, { owner: "the holder" }), await context.locks(there)];

@@ -3,11 +3,11 @@ import { offers, type Law } from "../../context/law.js";
 import type { Offer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
 
-/** Laws that compare a provider with the guarantees that it declares. */
+/** Tests that compare a provider with its declared guarantees. */
 export const guarantees: readonly Law[] = [
   {
     id: "guarantees/declared",
-    title: "the provider guarantees and offers what its harness says, no less and no more",
+    title: "the provider has exactly the guarantees and optional methods that its harness declares",
     async run(context) {
       const { provider } = await context.peer();
       assert.deepEqual(provider.guarantees, context.harness.guarantees);
@@ -15,7 +15,7 @@ export const guarantees: readonly Law[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness of an earlier release does not name these three, and may test a provider that passes them on.
+        // A harness written for an earlier release does not list these three, but its provider may still forward them.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),
@@ -34,13 +34,13 @@ export const guarantees: readonly Law[] = [
       assert.equal(
         session,
         provider.guarantees.alive !== "lease",
-        "certainUntil is there for sessions and connections, left out for leases",
+        "a claim must have certainUntil for a session or connection, but not for a lease",
       );
     },
   },
   {
     id: "guarantees/alive-session",
-    title: "a hold on a session or connection outlasts its ttl without renewal while its process lives",
+    title: "a hold that is tied to a session or connection outlasts its ttl without renewal while its process lives",
     exempt: ({ alive }) => (alive === "lease" ? "alive: lease" : undefined),
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -55,7 +55,7 @@ export const guarantees: readonly Law[] = [
   },
   {
     id: "guarantees/failover",
-    title: "a failover keeps the holds that were acknowledged, and the next token is larger",
+    title: "a failover keeps acknowledged holds, and the next token is larger",
     exempt: ({ failover }) => (failover === "keeps" ? undefined : `failover: ${failover}`),
     needs: ["server.failover"],
     runsAlone: true,

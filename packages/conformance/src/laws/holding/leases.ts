@@ -4,43 +4,43 @@ import type { LawContext, Acquisition } from "../../context/law-context.js";
 import type { Law } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 
-/** Laws about how long a lease lasts. */
+/** Tests of how long a lease lasts. */
 export const leases: readonly Law[] = [
   {
     id: "leases/full",
-    title: "a hold that nobody keeps alive is not given to anybody else before its time is over",
+    title: "a hold that is not renewed lasts for its full ttl",
     needsExpiry: true,
-    run: (context) => outlive(context, async (_claim, acquireWithin) => acquireWithin.askedAt),
+    run: (context) => outlive(context, async (_claim, acquisition) => acquisition.askedAt),
   },
   {
     id: "leases/renewed",
-    title: "a renewed hold is not given to anybody else before its time, from the renewal on, is over",
+    title: "a renewed hold lasts for a full ttl from the renewal",
     needsExpiry: true,
     run: (context) =>
       outlive(context, async (claim) => {
         await sleep(context.ttl * 0.5);
         const askedAt = now();
-        if (claim.renew) assert.equal(await claim.renew(context.ttl), true, "the renewal of a living hold was refused");
+        if (claim.renew) assert.equal(await claim.renew(context.ttl), true, "the renewal of a valid hold was refused");
         return askedAt;
       }),
   },
   {
     id: "leases/asked-again",
-    title: "asking again for what is held restarts its time in full",
+    title: "calling tryAcquire on a claim that holds the lock restarts its full ttl",
     needsExpiry: true,
     run: (context) =>
       outlive(context, async (claim) => {
         await sleep(context.ttl * 0.5);
         const askedAt = now();
-        assert.notEqual(await context.tryAcquire(claim), undefined, "a claim that holds was told that it does not");
-        // One that comes too late leaves the hold as it was.
+        assert.notEqual(await context.tryAcquire(claim), undefined, "tryAcquire refused a claim that holds the lock");
+        // An attempt whose deadline has already passed must not affect the hold.
         await claim.tryAcquire(now()).catch(() => {});
         return askedAt;
       }),
   },
   {
     id: "leases/own-ttl",
-    title: "the time of a hold is the one its own claim asked for, whatever others ask for",
+    title: "a hold lasts for its own claim's ttl, whatever ttl other claims request",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -59,7 +59,7 @@ export const leases: readonly Law[] = [
   },
   {
     id: "leases/longest",
-    title: "the longest ttl there is does not end at once",
+    title: "a hold with the maximum ttl does not expire immediately",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -76,12 +76,12 @@ export const leases: readonly Law[] = [
 ];
 
 /**
- * Leaves a hold alone after `last`, which returns when the hold was last kept alive. Asserts that nobody else gets the lock before the hold
- * ends, and that somebody gets it soon after.
+ * Acquires a lock, runs `keepAlive`, and then simulates a crash. `keepAlive` resolves with the time of the last
+ * renewal. Asserts that another claim gets the lock soon after the hold expires, but not before.
  */
 async function outlive(
   context: LawContext,
-  last: (claim: Claim, acquireWithin: Acquisition) => Promise<number>,
+  last: (claim: Claim, acquisition: Acquisition) => Promise<number>,
 ): Promise<void> {
   const key = context.key();
   const [peer, other] = [await context.expiringPeer(), await context.peer()];
@@ -93,13 +93,16 @@ async function outlive(
   const { grantedAt } = await context.acquireWithin(
     next,
     context.lifetime(claim) + context.slack,
-    "a lock whose holder is gone",
+    "the lock of a dead holder",
   );
   assertNotBefore(grantedAt, end, context.ttl);
 }
 
-/** Core trusts a lease for 1 % and 2 ms less than its ttl, because clocks may differ by that much. */
+/** To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl. */
 function assertNotBefore(at: number, end: number, ttl: number): void {
   const early = end - at;
-  assert.ok(early <= ttl / 100 + 2, `granted to another ${Math.round(early)} ms before the hold was over`);
+  assert.ok(
+    early <= ttl / 100 + 2,
+    `the lock was granted to another client ${Math.round(early)} ms before the hold expired`,
+  );
 }

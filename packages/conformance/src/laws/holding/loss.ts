@@ -5,11 +5,11 @@ import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../cont
 import { now, sleep, blockEventLoop } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 
-/** Laws about holders that lose their lock and must be told. */
+/** Tests that a holder is notified when it loses its lock. */
 export const loss: readonly Law[] = [
   {
     id: "loss/told-first",
-    title: "a holder whose link is frozen is told by its ttl, and before anybody else is granted the lock",
+    title: "a holder with a frozen link is notified within its ttl, before another client gets the lock",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -36,7 +36,7 @@ export const loss: readonly Law[] = [
   },
   {
     id: "loss/stalled-loop",
-    title: "after a stall of the event loop beyond the ttl, throwIfLost throws at the first step",
+    title: "after the event loop stalls for longer than the ttl, the first throwIfLost throws",
     runsAlone: true,
     async run(context) {
       const locks = await context.locks(await context.peer());
@@ -49,7 +49,7 @@ export const loss: readonly Law[] = [
   },
   {
     id: "loss/slow-answer",
-    title: "the time of a hold counts from before the request was sent, not from the answer",
+    title: "a hold's ttl counts from before the request was sent, not from the reply",
     needs: ["openLinked"],
     async run(context) {
       const peer = await context.linkedPeer();
@@ -57,15 +57,19 @@ export const loss: readonly Law[] = [
       const key = context.key();
       const warm = await locks.acquire(key, { ttl: context.ttl });
       await warm.release();
-      // Leaves time for several round trips within the ttl, as a combination of backends needs them.
+      // Leave time for several round trips within the ttl, because combined backends need them.
       peer.link.delay(warm.ttl * 0.15);
       const lock = await locks.acquire(key, { ttl: context.ttl });
-      assert.throws(() => lock.throwIfLost(warm.ttl * 0.8), isLost, "the time on the way was not counted");
+      assert.throws(
+        () => lock.throwIfLost(warm.ttl * 0.8),
+        isLost,
+        "the network latency was not deducted from the ttl",
+      );
     },
   },
   {
     id: "loss/cut",
-    title: "when the connection breaks, the holder keeps the lock or is told before anybody else has it",
+    title: "when the connection breaks, the holder keeps the lock or is notified before another client gets it",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -83,7 +87,7 @@ export const loss: readonly Law[] = [
   },
   {
     id: "loss/forced",
-    title: "a holder whose lock was released by force is told",
+    title: "a holder is notified when its lock is released by force",
     offer: "forceRelease",
     async run(context) {
       const [peer, other] = [await context.peer(), await context.peer()];
@@ -98,7 +102,7 @@ export const loss: readonly Law[] = [
   },
   {
     id: "loss/own-end",
-    title: "without renewal a hold ends at its ttl, the holder is told, and the lock is free soon after",
+    title: "without renewal, a hold expires at its ttl, the holder is notified, and the lock is free soon after",
     async run(context) {
       const [peer, other] = [await context.peer(), await context.peer()];
       const locks = await context.locks(peer);
@@ -106,14 +110,14 @@ export const loss: readonly Law[] = [
       const askedAt = now();
       const lock = await locks.acquire(key, { ttl: context.ttl, autoRenew: false });
       const toldAt = await settledWithin(context.ttl + context.slack, abortTime(lock.signal), "the signal");
-      assert.ok(toldAt - askedAt >= context.ttl * 0.9, "told long before the ttl was over");
+      assert.ok(toldAt - askedAt >= context.ttl * 0.9, "the holder was notified long before the ttl expired");
       await context.assertFree(other, key, lock.ttl + context.slack);
       assert.equal(await lock.release(), false);
     },
   },
   {
     id: "loss/result-kept",
-    title: "a task that returned although its hold was lost rejects with LockLostError, which carries the result",
+    title: "if a task returns after its hold was lost, withLock rejects with a LockLostError that has the result",
     async run(context) {
       const locks = await context.locks(await context.peer());
       const outlasting = locks.withLock(context.key(), { ttl: context.ttl, autoRenew: false }, async (lock) => {
@@ -130,7 +134,7 @@ export const loss: readonly Law[] = [
   },
   {
     id: "loss/orderly",
-    title: "an orderly release is not a loss, nor is it one when the provider closes after it",
+    title: "a normal release is not reported as a loss, even if the provider closes afterwards",
     async run(context) {
       const peer = await context.peer();
       const lost: unknown[] = [];

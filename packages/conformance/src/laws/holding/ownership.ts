@@ -7,11 +7,11 @@ import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about who may release and renew a hold. */
+/** Tests that only a hold's own claim can release or renew it. */
 export const ownership: readonly Law[] = [
   {
     id: "ownership/stale-release",
-    title: "the release of a hold that ended leaves the successor's hold alone",
+    title: "releasing an expired hold does not affect the next holder",
     needsExpiry: true,
     async run(context) {
       const { stale, successor, key, other, token } = await succeed(context);
@@ -22,7 +22,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/both-release",
-    title: "two holders, one after the expiry of the other: the first release does nothing, the second frees the lock",
+    title: "when an expired holder and its successor both release, only the successor's release frees the lock",
     needsExpiry: true,
     async run(context) {
       const { stale, successor, key, other } = await succeed(context);
@@ -33,7 +33,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/stale-renew",
-    title: "the renewal of a hold that ended is refused and leaves the successor's hold alone",
+    title: "renewing an expired hold fails and does not affect the next holder",
     needsExpiry: true,
     async run(context) {
       const { stale, successor, key, other, token } = await succeed(context);
@@ -45,7 +45,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/no-revival",
-    title: "the renewal of a hold that ended is refused, also when nobody else has it, and does not bring it back",
+    title: "renewing an expired hold fails and does not revive it, even if the lock is free",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -61,7 +61,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/released-renew",
-    title: "a renewal after the release is refused and does not bring the hold back",
+    title: "a renewal after the release fails and does not revive the hold",
     async run(context) {
       const key = context.key();
       const peer = await context.peer();
@@ -74,7 +74,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/stranger",
-    title: "the release of a claim that never held leaves the holder alone, in whichever process",
+    title: "releasing a claim that never held the lock does not affect the holder, in any process",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -92,7 +92,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/release-twice",
-    title: "a second release does nothing, also when somebody else holds by then",
+    title: "a second release does nothing, even if another claim holds the lock by then",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -108,7 +108,7 @@ export const ownership: readonly Law[] = [
   },
   {
     id: "ownership/release-in-flight",
-    title: "a release during tryAcquire leaves nothing behind, whichever of them the backend sees first",
+    title: "a release during tryAcquire leaves nothing behind, whichever request reaches the backend first",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -132,7 +132,7 @@ interface Succession {
   readonly other: Peer;
 }
 
-/** Makes a hold that ended by itself, and a hold that follows it. */
+/** Lets one hold expire, and acquires the same lock with a second claim. */
 async function succeed(context: LawContext): Promise<Succession> {
   const key = context.key();
   const [peer, other] = [await context.expiringPeer(), await context.peer()];
@@ -145,7 +145,9 @@ async function succeed(context: LawContext): Promise<Succession> {
   return { stale, successor, token, key, other };
 }
 
-/** Asserts that a claim knows of its loss: a lease learns it at the next renewal, a session by its `lost` signal. */
+/**
+ * Asserts that a claim detects its loss: at the next renewal for a lease, or through the `lost` signal for a session.
+ */
 async function assertGone(context: LawContext, claim: Claim): Promise<void> {
   if (claim.renew) assert.equal(await renewed(claim, context.ttl), false, "a hold that ended was renewed");
   else if (claim.lost) await settledWithin(context.slack, abortTime(claim.lost), "the claim's `lost`");

@@ -7,11 +7,11 @@ import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about the renewal of holds. */
+/** Tests of automatic renewal. */
 export const renewal: readonly Law[] = [
   {
     id: "renewal/keeps",
-    title: "a hold outlasts its ttl many times while its process lives, and nobody else gets in",
+    title: "a hold lasts for several ttls while its process lives, and excludes other clients throughout",
     async run(context) {
       const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
@@ -22,7 +22,7 @@ export const renewal: readonly Law[] = [
   },
   {
     id: "renewal/passing-trouble",
-    title: "trouble on the link that is over well before the ttl costs no hold",
+    title: "a hold survives a network stall that is much shorter than the ttl",
     needs: ["openLinked"],
     async run(context) {
       const peer = await context.linkedPeer();
@@ -41,13 +41,14 @@ export const renewal: readonly Law[] = [
   {
     id: "renewal/lost-answers",
     title:
-      "renewals whose answers are lost for less than the ttl cost no hold, unless it lives by the connection: then its holder is told",
+      "a hold survives briefly lost renewal replies, or its holder is notified if the hold is tied to the connection",
     needs: ["openLinked"],
     async run(context) {
       const { lock, told } = await holdThrough(context, "dropReplies");
-      // A connection that loses data in the middle cannot go on.
+      // A connection cannot continue after data was dropped from the middle of its stream.
       if (context.harness.guarantees.alive === "connection") {
-        return void (await settledWithin(lock.ttl + context.slack, told, "the signal"));
+        await settledWithin(lock.ttl + context.slack, told, "the signal");
+        return;
       }
       await sleep(lock.ttl);
       lock.throwIfLost();
@@ -56,30 +57,31 @@ export const renewal: readonly Law[] = [
   },
   {
     id: "renewal/brief-cut",
-    title:
-      "a connection that is back well before the ttl costs no hold, unless the hold lives by the connection: then its holder is told",
+    title: "a hold survives a brief disconnect, or its holder is notified if the hold is tied to the connection",
     needs: ["openLinked"],
     async run(context) {
       const { lock, told } = await holdThrough(context, "cut");
       if (context.harness.guarantees.alive === "connection") {
         await settledWithin(lock.ttl + context.slack, told, "the signal");
-      } else await sleep(lock.ttl);
+      } else {
+        await sleep(lock.ttl);
+      }
       assert.equal(lock.signal.aborted, context.harness.guarantees.alive === "connection");
     },
   },
   {
     id: "renewal/late-answer",
     title:
-      "a hold lives on over a slow link, on which the answer to a renewal takes more than a third of the ttl, or a quarter of a session",
+      "a hold survives a link on which a renewal takes more than a third of the ttl, or a quarter of a session timeout",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const [holder, others] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
-      // Long enough that the delays of a busy machine are small beside it. A session keeps the timeout of the harness.
-      // It does not grow with the pace: an adapter may drop a connection whose answers take many seconds.
+      // Use a ttl that dwarfs the delays of a busy machine. It does not scale with the pace, because an adapter may
+      // drop a connection whose replies take many seconds. A session keeps the timeout that the harness set.
       const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 5_000) });
-      // To prove that a session is alive may take two round trips.
+      // Proving that a session is alive may take two round trips.
       const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
       peer.link.delay((lock.ttl * share) / 2);
       for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
@@ -103,7 +105,7 @@ export const renewal: readonly Law[] = [
   },
   {
     id: "renewal/together",
-    title: "of several holds that are renewed together, only the one that ended is reported lost",
+    title: "when several holds are renewed together, only the hold that ended is reported as lost",
     offer: "forceRelease",
     async run(context) {
       const [locks, other] = [await context.locks(await context.peer()), await context.peer()];
@@ -113,12 +115,12 @@ export const renewal: readonly Law[] = [
       assert.equal(await other.provider.forceRelease?.(ended.key), true);
       await settledWithin(ended.ttl + context.slack, told, "the signal of the hold that ended");
       await sleep(ended.ttl);
-      for (const lock of kept) assert.equal(await lock.release(), true, "a hold was lost with another one");
+      for (const lock of kept) assert.equal(await lock.release(), true, "losing one hold also ended another");
     },
   },
   {
     id: "renewal/in-flight",
-    title: "a renewal that is under way when the claim is released does not bring the hold back",
+    title: "a renewal that is in flight during the release does not revive the hold",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -135,14 +137,18 @@ export const renewal: readonly Law[] = [
   },
 ];
 
-/** Acquires a lock, and breaks its link for 0.45 of the ttl, which includes the first renewal. `told` resolves when the holder learns of a loss. */
+/**
+ * Acquires a lock and injects the fault for 45% of the ttl, which covers the first renewal. `notified` resolves if the
+ * holder is notified of a loss.
+ */
 async function holdThrough(
   context: LawContext,
   fault: "dropReplies" | "cut",
 ): Promise<{ readonly lock: Lock; readonly told: Promise<number> }> {
   const peer = await context.linkedPeer();
   const locks = await context.locks(peer);
-  // The fault, and core's pause after it, take at most 0.55 of the ttl. The rest has to be enough to acquire, to connect and to renew, each within the slack.
+  // The fault and core's subsequent backoff take at most 55% of the ttl. The rest must be enough to acquire, reconnect
+  // and renew, each of which may take the full slack.
   const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slack) });
   const told = abortTime(lock.signal);
   peer.link[fault]();

@@ -5,11 +5,11 @@ import { assertGrew } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about fencing tokens. */
+/** Tests of fencing tokens. */
 export const tokens: readonly Law[] = [
   {
     id: "tokens/release",
-    title: "tokens are positive bigints and grow strictly from each holder to the next, whichever process it is in",
+    title: "tokens are positive bigints that strictly increase from one holder to the next, across processes",
     async run(context) {
       const peers = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -27,7 +27,7 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/expiry",
-    title: "the token of a hold that nobody gave up is not given again",
+    title: "the token of an expired hold is not reused",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -41,7 +41,7 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/same-hold",
-    title: "asking again for what is held gives the same token",
+    title: "calling tryAcquire on a claim that holds the lock returns the same token",
     async run(context) {
       const claim = context.claim(await context.peer(), { key: context.key() });
       const { token } = await context.acquireWithin(claim);
@@ -53,7 +53,7 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/force-release",
-    title: "a forced release frees the lock, says whether there was a hold, and the next token is larger",
+    title: "a forced release frees the lock and reports whether it was held, and the next token is larger",
     offer: "forceRelease",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -70,25 +70,25 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/lost-reply",
-    title: "a claim whose first answer was lost learns from the next one that it holds",
+    title: "a claim whose first reply was lost learns from its next attempt that it holds the lock",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
-      // This opens the connection: the answer that is lost must not be the greeting of the server.
+      // Open the connection first, so that the lost reply is not part of the handshake.
       const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
       const unheard = claim.tryAcquire(performance.now() + context.slack);
       await assert.rejects(
-        settledWithin(3 * context.slack, unheard, "a tryAcquire whose answer is lost"),
+        settledWithin(3 * context.slack, unheard, "a tryAcquire whose reply is lost"),
         isNoAssertion,
       );
       peer.link.heal();
-      // A hold that lives by the broken connection ends with it, and the server may need a moment to notice that.
+      // A hold that is tied to the broken connection ends with it, and the server may need a moment to notice.
       const isOver = context.harness.guarantees.alive === "connection";
       const token = isOver ? (await context.acquireWithin(claim)).token : await context.tryAcquire(claim);
-      assert.notEqual(token, undefined, "the claim holds and was told that it does not");
+      assert.notEqual(token, undefined, "tryAcquire refused a claim that holds the lock");
       assertGrew(token ?? 0n, earlier);
       await context.assertTaken(other, key);
       await claim.release();
@@ -97,9 +97,9 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/raise",
-    title: "every token after a raise exceeds its floor, also beyond 2^53, and a hold that ended raises nothing",
+    title: "after raise, every token exceeds the floor, even beyond 2^53, and a released hold cannot raise it",
     offer: "raise",
-    // A backend with one counter for many keys may raise the tokens of all of them.
+    // A backend with one counter for many keys may raise the tokens of all those keys.
     runsAlone: true,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];

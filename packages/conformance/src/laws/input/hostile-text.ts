@@ -1,6 +1,6 @@
 /**
- * Texts that some store, protocol or language folds, trims, normalises, truncates, quotes, splits or mistakes for something else. Texts of
- * one row are easily taken for each other.
+ * Strings that some store, protocol or language case-folds, trims, normalises, truncates, quotes, splits or interprets.
+ * The strings in one row are easily confused with each other.
  */
 const similarTexts: readonly (readonly string[])[] = [
   ["'", '"', "`", "''", "\\'", "';--", '" OR ""="', "$$", "$1", "?", "??", ":key", "/*x*/"],
@@ -18,14 +18,14 @@ const similarTexts: readonly (readonly string[])[] = [
   ["0", "00", "-0", "1e1", "null", "NaN", "undefined", "true"],
 ];
 const pieces = similarTexts.flat();
-/** Texts that are dangerous only when nothing stands beside them. */
+/** Strings that are dangerous only as a whole key. */
 const bare = ["__proto__", "constructor", "toString", "hasOwnProperty", "%offset", "lock-", "zookeeper", "nobody"];
-/** Longest text in UTF-8 bytes. */
+/** Core's maximum length in UTF-8 bytes. */
 const longest = 1_024;
 
 /**
- * Returns `count` different texts of at most `longestBytes` bytes. All of them except the bare ones contain `own`, so that no other test
- * uses them.
+ * Returns `count` distinct strings of at most `maxBytes` bytes. Except for `bareStrings`, they all contain `uniqueId`,
+ * so that they cannot collide with the keys of other tests.
  */
 export function hostileTexts(own: string, count: number, longestBytes: number = longest): readonly string[] {
   const texts = new Set([...bare, ...pieces.map((piece) => own + piece), ...atTheLimit(own, longestBytes)]);
@@ -33,18 +33,18 @@ export function hostileTexts(own: string, count: number, longestBytes: number = 
   return [...texts].slice(0, count);
 }
 
-/** Returns texts that are dangerous as prefixes. */
+/** Returns strings that are dangerous as prefixes. */
 export function hostilePrefixes(): readonly string[] {
   return ["t1:", "t2:", "t1", "t1::", ...similarTexts.flatMap((row) => row.slice(0, 3))];
 }
 
-/** Returns texts that every provider must refuse. */
+/** Returns strings that every provider must reject. */
 export function refusedTexts(): readonly string[] {
   const tooLong = ["k".repeat(longest + 1), "🔑".repeat(longest / 4 + 1)];
   return ["", "\0", "a\0", "\0a", "a\0b", "a\ud83d", "\udd11a", "\udd11\ud83d", ...tooLong];
 }
 
-/** Returns texts of the maximum length that differ only at their end. */
+/** Returns strings of the maximum length that differ only at the end, to detect truncation. */
 function atTheLimit(own: string, longestBytes: number): readonly string[] {
   return ["x", "X", "y", "é", "e\u0301", "🔑", "🔒"].map((end) => {
     const left = longestBytes - Buffer.byteLength(own + end);
@@ -52,7 +52,7 @@ function atTheLimit(own: string, longestBytes: number): readonly string[] {
   });
 }
 
-/** Returns a random mixture. Its order need not be reproducible, because a failure shows the text itself. */
+/** Returns a random combination of pieces. It needs no seed, because a failure message shows the string itself. */
 function mixed(own: string): string {
   const some = Array.from({ length: 1 + Math.floor(Math.random() * 4) }, () => any(pieces));
   const place = Math.floor(Math.random() * (some.length + 1));

@@ -6,8 +6,8 @@ import type { Law } from "../../context/law.js";
 const long = "k".repeat(300);
 
 /**
- * Names that some store folds, trims, normalises, truncates, quotes, splits or reads as a pattern. Names of one row are easily taken for
- * each other.
+ * Names that some store case-folds, trims, normalises, truncates, quotes, splits or treats as a pattern. The names in
+ * one row are easily confused with each other.
  */
 const rows = [
   ["a", "A", "a ", " a", "a\n", "a\t"],
@@ -20,11 +20,11 @@ const rows = [
   [long, `${long}a`, `${long}b`, `${"é".repeat(200)}a`, `${"é".repeat(200)}b`, `${long}/${long}`],
 ];
 
-/** Laws about what users pass in. */
+/** Tests of the keys and options that users pass in. */
 export const input: readonly Law[] = [
   {
     id: "input/keys",
-    title: "every name is a key of its own: long, Unicode, quotes, braces, slashes, patterns, blanks and case",
+    title: "similar keys are distinct locks: long keys, Unicode, quotes, braces, slashes, patterns, spaces and case",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const prefix = context.key();
@@ -35,7 +35,7 @@ export const input: readonly Law[] = [
           assert.notEqual(
             await context.tryAcquire(claim),
             undefined,
-            `${JSON.stringify(key)} is not free, and nobody took it`,
+            `${JSON.stringify(key)} is taken although it was never acquired`,
           );
           await context.assertTaken(there, key);
           held.set(key, claim);
@@ -49,7 +49,7 @@ export const input: readonly Law[] = [
   },
   {
     id: "input/bare-keys",
-    title: "a key that is nothing but a special character works",
+    title: "a key can consist of only special characters",
     async run(context) {
       const peer = await context.peer();
       for (const key of ["'", '"', "*", "{}", "/", "..", " ", "%", "\\"]) {
@@ -61,7 +61,7 @@ export const input: readonly Law[] = [
   },
   {
     id: "input/claim-does-nothing",
-    title: "making a claim touches nothing: only its methods do",
+    title: "creating a claim has no effect until one of its methods is called",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -78,19 +78,19 @@ export const input: readonly Law[] = [
   },
   {
     id: "input/shared-refused",
-    title: "a provider without shared holds refuses to claim one, with a LockConfigError",
+    title: "a provider without shared mode rejects a shared claim with a LockConfigError",
     exempt: ({ modes }) => (modes.includes("shared") ? "modes: shared" : undefined),
     run: (context) => refuses(context, { mode: "shared" }),
   },
   {
     id: "input/limit-refused",
-    title: "a provider without semaphores refuses a limit above one, with a LockConfigError",
+    title: "a provider without semaphores rejects a limit above 1 with a LockConfigError",
     exempt: ({ modes }) => (modes.includes("semaphore") ? "modes: semaphore" : undefined),
     run: (context) => refuses(context, { limit: 2 }),
   },
   {
     id: "input/inspect",
-    title: "inspect shows the holder, its label and token, who waits, and nobody when nobody is there",
+    title: "inspect shows the holder with its owner and token, the waiters, and nothing for a free lock",
     offer: "inspect",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];

@@ -2,15 +2,14 @@ import assert from "node:assert/strict";
 import type { LockStatus } from "@dlock/core";
 import type { Law } from "../../context/law.js";
 
-/** Characters with a meaning in the patterns of some stores. */
+/** Characters that have a special meaning in some stores' patterns. */
 const special = ["?", "[a]", "%", "_", "\\", "/", "é 🔑", "*"];
 
-/** Laws about the list of all locks. */
+/** Tests of `list`. */
 export const listing: readonly Law[] = [
   {
     id: "input/list",
-    title:
-      "list finds each lock that is held, as inspect shows it, and a star in a pattern is the only special character",
+    title: "list returns each held lock as inspect shows it, and * is the only special character in a pattern",
     offer: "list",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -18,7 +17,7 @@ export const listing: readonly Law[] = [
       const list = async (pattern: string) => {
         const found: LockStatus[] = [];
         for await (const status of there.provider.list?.(pattern) ?? []) found.push(status);
-        return found.toSorted((one, other) => (one.key < other.key ? -1 : 1));
+        return found.toSorted((a, b) => (a.key < b.key ? -1 : 1));
       };
       assert.deepEqual(await list(`${own}*`), []);
       const keys = [...special.map((text) => own + text), `${own}ab`, `${own}a-b`].toSorted();
@@ -26,7 +25,8 @@ export const listing: readonly Law[] = [
       for (const claim of claims) await context.acquireWithin(claim);
       const found = await list(`${own}*`);
       assert.deepEqual(named(found), keys);
-      // Each member of a quorum notes the beginning by its own clock, and two calls may be answered by different members.
+      // Each member of a quorum records `since` on its own clock, and two calls may get their results from different
+      // members.
       const times = {
         expiresIn: undefined,
         ...(context.harness.guarantees.exclusion === "quorum" && { since: undefined }),
@@ -35,7 +35,7 @@ export const listing: readonly Law[] = [
         const shown = await there.provider.inspect?.(keys[index] ?? "");
         assert.deepEqual(without(times, status), shown && without(times, shown));
       }
-      for (const text of special.filter((one) => one !== "*")) {
+      for (const text of special.filter((candidate) => candidate !== "*")) {
         assert.deepEqual(named(await list(own + text)), [own + text]);
       }
       assert.deepEqual(named(await list(`${own}a*b`)), [`${own}a-b`, `${own}ab`]);

@@ -6,19 +6,18 @@ import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about different configurations that name the same locks. */
+/** Tests of different configurations that refer to the same locks. */
 export const names: readonly Law[] = [
   {
     id: "names/aliases",
-    title:
-      "two configurations that name the same locks in different ways exclude each other, or one of them is refused",
+    title: "two configurations that refer to the same locks exclude each other, or one of them is rejected",
     needs: ["aliases"],
     async run(context) {
       for (const { title, open } of context.harness.aliases ?? []) {
         await nameInFailure(title, async () => {
           const [one, other] = [await admitted(context, open[0]), await admitted(context, open[1])];
           assert.ok(one ?? other, "both were refused");
-          // If one is refused, the two cannot both hold, which is correct too.
+          // Rejecting one configuration is also correct, because the two then cannot both hold a lock.
           if (!one || !other) return;
           await exclude(context, one, other);
           await exclude(context, other, one);
@@ -29,7 +28,7 @@ export const names: readonly Law[] = [
   },
 ];
 
-/** Opens a peer and checks that it can hold a lock. Resolves with undefined if the configuration is refused. */
+/** Opens a peer and checks that it can hold a lock. Resolves with `undefined` if the configuration is rejected. */
 async function admitted(context: LawContext, open: () => Promise<Peer>): Promise<Peer | undefined> {
   try {
     const peer = await context.peer(open);
@@ -43,30 +42,36 @@ async function admitted(context: LawContext, open: () => Promise<Peer>): Promise
   }
 }
 
-/** Returns true for an error that tells the user to change the configuration: it is not retryable and not about something else. */
+/**
+ * Returns true for an error that asks the user to change the configuration: `LOCK_CONFIG`, or a non-retryable
+ * `LOCK_BACKEND`.
+ */
 function isRefusal(error: unknown): boolean {
   if (typeof error !== "object" || error === null || !("code" in error)) return false;
   if (error.code === "LOCK_BACKEND") return !("retryable" in error) || error.retryable !== true;
   return error.code === "LOCK_CONFIG";
 }
 
-/** Asserts that a lock which one peer holds is not free for the other, and that the other gets it next, with a larger token. */
+/** Asserts that a lock held by `first` excludes `second`, and that `second` gets it next, with a larger token. */
 async function exclude(context: LawContext, one: Peer, other: Peer): Promise<void> {
   const key = context.key();
   const holder = context.claim(one, { key });
   const { token } = await context.acquireWithin(holder);
   await context.assertTaken(other, key);
   const waiter = context.claim(other, { key });
-  assert.equal(await context.tryAcquire(waiter), undefined, "a lock that is held was given to somebody else");
+  assert.equal(await context.tryAcquire(waiter), undefined, "a held lock was granted to another claim");
   await holder.release();
-  const next = await context.acquireWithin(waiter, context.deadWaiter + context.slack, "a lock that was given back");
+  const next = await context.acquireWithin(waiter, context.deadWaiter + context.slack, "a released lock");
   assert.ok(next.token > token, `the next token, ${next.token}, is not larger than ${token}`);
   await context.assertTaken(one, key);
   await waiter.release();
   await context.assertFree(one, key, context.deadWaiter + context.slack);
 }
 
-/** If the meaning of a name depends on the connection, the first few calls may all have used the right one. */
+/**
+ * Adds contention. If a name's meaning depends on the connection, the first few calls may all have used the right
+ * connection by chance.
+ */
 async function crowd(context: LawContext, peers: readonly Peer[]): Promise<void> {
   const key = context.key();
   const all = await Promise.all(peers.map((peer) => context.locks(peer)));
@@ -74,9 +79,10 @@ async function crowd(context: LawContext, peers: readonly Peer[]): Promise<void>
   const work = async (locks: (typeof all)[number]): Promise<void> => {
     for (let round = 0; round < 5; round++) {
       await locks.withLock(key, async () => {
-        assert.equal(++inside, 1, "two sections overlap");
+        inside += 1;
+        assert.equal(inside, 1, "two critical sections overlap");
         await sleep(2);
-        inside--;
+        inside -= 1;
       });
     }
   };

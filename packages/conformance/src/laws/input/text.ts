@@ -10,7 +10,7 @@ import { settledWithin } from "../../time/deadlines.js";
 import { hostilePrefixes, hostileTexts, refusedTexts } from "./hostile-text.js";
 
 const many = 150;
-/** Some backends need a connection for each hold, so several processes share the holds. */
+/** Some backends need a connection for each hold, so the holds are spread over several peers. */
 const processes = 3;
 
 interface Held {
@@ -24,18 +24,20 @@ interface Held {
   readonly other: Peer;
 }
 
-/** Laws about unusual text in keys, labels and prefixes. */
+/** Tests of unusual strings in keys, owners and prefixes. */
 export const text: readonly Law[] = [
   {
     id: "text/held-at-once",
-    title: "a hundred and fifty hostile keys, held at once, are as many locks: each is taken, and free again by itself",
+    title: "150 hostile keys that are held at the same time are distinct locks and are released independently",
     runsAlone: true,
     async run(context) {
       const held = await hold(context);
       await each(held, ({ key, other }) => context.assertTaken(other, key));
       const [first, ...rest] = held as readonly [Held, ...Held[]];
       await first.claim.release();
-      await nameInFailure(first.key, async () => void (await context.assertFree(first.other, first.key)));
+      await nameInFailure(first.key, async () => {
+        await context.assertFree(first.other, first.key);
+      });
       await each(rest, async ({ key, claim, other }) => {
         await context.assertTaken(other, key);
         await claim.release();
@@ -45,22 +47,26 @@ export const text: readonly Law[] = [
   },
   {
     id: "text/shown",
-    title: "inspect gives hostile keys and labels back as they were handed in, a hundred and fifty at once",
+    title: "inspect returns 150 hostile keys and owners unchanged",
     offer: "inspect",
     runsAlone: true,
     async run(context) {
       await each(await hold(context), async ({ key, owner, mode, token, claim, other }) => {
         const shown = await context.retryWhilePassing(async () => other.provider.inspect?.(key));
         assert.deepEqual(names(shown), { key, holders: [{ owner, mode }], waiters: [] });
-        // Others may raise the tokens of the same store, so the token that is shown may be larger. Another law checks that it is the holder's.
-        assert.ok((shown?.holders[0]?.fencingToken ?? 0n) >= token, "a smaller token is shown than the holder has");
+        // Other clients may raise the store's tokens, so `inspect` may show a larger one. `input/inspect` checks the
+        // exact token.
+        assert.ok(
+          (shown?.holders[0]?.fencingToken ?? 0n) >= token,
+          "inspect shows a smaller token than the holder has",
+        );
         await claim.release();
       });
     },
   },
   {
     id: "text/prefixes",
-    title: "a hostile prefix is a part of the key and nothing else: one name under many of them is as many locks",
+    title: "a hostile prefix is only a part of the key, so one name under different prefixes gives distinct locks",
     runsAlone: true,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -73,7 +79,7 @@ export const text: readonly Law[] = [
           const lock = await settledWithin(
             5_000 + context.slack,
             locks.prefixed(prefix).acquire(name),
-            "a lock of its own",
+            "acquiring the prefixed key",
           );
           assert.equal(lock.key, prefix + name);
           held.push(lock);
@@ -82,7 +88,7 @@ export const text: readonly Law[] = [
       for (const lock of held) {
         await nameInFailure(lock.key, async () => {
           await context.assertTaken(there, lock.key);
-          assert.equal(await lock.release(), true, "it was not held any more");
+          assert.equal(await lock.release(), true, "the lock was no longer held");
           await context.assertFree(there, lock.key);
         });
       }
@@ -91,7 +97,7 @@ export const text: readonly Law[] = [
   },
   {
     id: "text/refused",
-    title: "text with NUL or half a character in it, empty or too long, is refused by name before anything is sent",
+    title: "a string that is empty, too long, or has a NUL or a lone surrogate is rejected before anything is sent",
     async run(context) {
       const { harness } = context;
       const linked = harness.openLinked && (await context.linkedPeer());
@@ -106,7 +112,7 @@ export const text: readonly Law[] = [
           for (const name of ["inspect", "forceRelease"] as const) {
             if (provider[name] === undefined) continue;
             const refusal = assert.rejects(async () => provider[name]?.(bad), hasCode("LOCK_CONFIG"));
-            await settledWithin(context.slack, refusal, "a refusal that asks nobody");
+            await settledWithin(context.slack, refusal, "a rejection without a request");
           }
         });
       }
@@ -115,8 +121,8 @@ export const text: readonly Law[] = [
 ];
 
 /**
- * Holds all texts as keys at the same time, from several processes. The label of each hold is an equally unusual text. Half of the holds are
- * shared where the backend has that mode, because stores keep those in another place.
+ * Holds all hostile keys at the same time, from several peers, each with a hostile string as its owner. If the backend
+ * supports it, half of the holds are shared, because stores keep shared holds in a different structure.
  */
 async function hold(context: LawContext): Promise<readonly Held[]> {
   const peers = await Promise.all(Array.from({ length: processes }, () => context.peer()));
@@ -131,7 +137,7 @@ async function hold(context: LawContext): Promise<readonly Held[]> {
       const mode = shares && place % 2 === 1 ? "shared" : "exclusive";
       await nameInFailure(key, async () => {
         const claim = context.claim(by, { key, owner, mode, join: false });
-        // Other users of the same store may hold the bare texts for this long.
+        // The bare strings are not unique, so other tests on the same store may hold them for this long.
         const { token } = await context.acquireWithin(claim, 10 * context.ttl + 10 * context.slack);
         held.push({ key, owner, mode, claim, token, by, other });
       });
@@ -141,10 +147,12 @@ async function hold(context: LawContext): Promise<readonly Held[]> {
   return held;
 }
 
-/** Runs `work` for the holds of each process one after the other, so that no process needs many more connections than it has holds. */
-async function each(held: readonly Held[], work: (one: Held) => Promise<void>): Promise<void> {
+/** Runs `work` for each peer's holds sequentially, so that a peer needs few connections beyond those for its holds. */
+async function each(held: readonly Held[], work: (entry: Held) => Promise<void>): Promise<void> {
   const hands = [...new Set(held.map(({ by }) => by))].map(async (by) => {
-    for (const one of held) if (one.by === by) await nameInFailure(one.key, () => work(one));
+    for (const entry of held) {
+      if (entry.by === by) await nameInFailure(entry.key, () => work(entry));
+    }
   });
   await Promise.all(hands);
 }

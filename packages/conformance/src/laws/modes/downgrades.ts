@@ -6,11 +6,11 @@ import { Stopwatch } from "../../time/stopwatch.js";
 
 const shared = { mode: "shared" } as const;
 
-/** Laws about turning an exclusive hold into a shared one. */
+/** Tests of downgrading an exclusive hold to a shared hold. */
 export const downgrades: readonly Law[] = [
   {
     id: "shared/downgrade",
-    title: "a downgrade lets readers in at once, and the hold goes on as that of a reader",
+    title: "a downgrade admits readers immediately, and the hold continues in shared mode",
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
@@ -24,14 +24,22 @@ export const downgrades: readonly Law[] = [
       assert.equal(await holder.downgrade?.(), true);
       await told();
       await context.acquireWithin(reader);
-      assert.equal(await context.tryAcquire(writer), undefined, "a writer was let in beside a downgraded hold");
-      assert.equal(await context.tryAcquire(holder), token, "a downgrade cost the hold");
+      assert.equal(
+        await context.tryAcquire(writer),
+        undefined,
+        "a writer got the lock while a downgraded hold existed",
+      );
+      assert.equal(await context.tryAcquire(holder), token, "the downgrade ended the hold or changed its token");
       if (holder.renew) assert.equal(await holder.renew(context.longTtl), true);
       assert.equal(await holder.downgrade?.(), true, "a second downgrade was refused");
       const { holders } = (await there.provider.inspect?.(key)) ?? {};
       if (holders) assert.deepEqual(new Set(holders.map(({ mode }) => mode)), new Set(["shared"]));
       await reader.release();
-      assert.equal(await context.tryAcquire(writer), undefined, "a writer was let in beside a downgraded hold");
+      assert.equal(
+        await context.tryAcquire(writer),
+        undefined,
+        "a writer got the lock while a downgraded hold existed",
+      );
       const called = listenForTurn(context, writer);
       await holder.release();
       await called();
@@ -40,7 +48,7 @@ export const downgrades: readonly Law[] = [
   },
   {
     id: "shared/downgrade-gap",
-    title: "while a hold is downgraded nobody else gets in to write, not even for a moment",
+    title: "a downgrade is atomic, so no writer gets the lock during it",
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
@@ -52,12 +60,14 @@ export const downgrades: readonly Law[] = [
         const writer = context.claim(there, { key, join: round % 2 === 0 });
         assert.equal(await context.tryAcquire(writer), undefined);
         let changing = true;
-        const change = Promise.resolve(holder.downgrade?.()).finally(() => (changing = false));
+        const change = Promise.resolve(holder.downgrade?.()).finally(() => {
+          changing = false;
+        });
         do {
-          assert.equal(await context.tryAcquire(writer), undefined, "a writer was let in while a hold was downgraded");
+          assert.equal(await context.tryAcquire(writer), undefined, "a writer got the lock during a downgrade");
         } while (changing);
         assert.equal(await change, true);
-        assert.equal(await context.tryAcquire(holder), token, "a downgrade cost the hold");
+        assert.equal(await context.tryAcquire(holder), token, "the downgrade ended the hold or changed its token");
         await writer.release();
         await holder.release();
       }
@@ -65,7 +75,7 @@ export const downgrades: readonly Law[] = [
   },
   {
     id: "shared/lost-downgrade",
-    title: "a hold that is gone is not downgraded, nor is its successor's",
+    title: "downgrading a hold that has ended fails and does not downgrade the next holder",
     exempt: withoutShared,
     offer: "downgrade",
     needsExpiry: true,
@@ -82,16 +92,16 @@ export const downgrades: readonly Law[] = [
       context.comeBack(expiring);
       for (const claim of [released, gone]) {
         const done = await Promise.resolve(claim.downgrade?.()).catch(() => false);
-        assert.notEqual(done, true, "a hold that is gone was downgraded");
+        assert.notEqual(done, true, "a hold that had ended was downgraded");
       }
       const reader = context.claim(peer, { key, ...shared, join: false });
-      assert.equal(await context.tryAcquire(reader), undefined, "a reader was let in beside a writer");
+      assert.equal(await context.tryAcquire(reader), undefined, "a reader got the lock while a writer held it");
       await context.assertTaken(peer, key);
     },
   },
   {
     id: "shared/downgrade-section",
-    title: "lock.downgrade() lets other processes read; from then on the section is a reader's, which cannot write",
+    title: "lock.downgrade() lets other processes read but not write until the critical section ends",
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
@@ -108,7 +118,10 @@ export const downgrades: readonly Law[] = [
       });
       const watch = new Stopwatch();
       const lock = await there.acquire(key, { waitTimeout: 30_000 });
-      assert.ok((await watch.elapsed()) <= context.slack, "a downgraded hold was not given up with its section");
+      assert.ok(
+        (await watch.elapsed()) <= context.slack,
+        "a downgraded hold was not released when its critical section ended",
+      );
       await lock.release();
     },
   },

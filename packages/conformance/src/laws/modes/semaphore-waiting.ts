@@ -10,11 +10,11 @@ import { assertExclusive } from "../../time/overlap.js";
 
 const limit = 3;
 
-/** Laws about waiting for a semaphore, and about sections that use one. */
+/** Tests of waiting for a semaphore, and of critical sections under one. */
 export const semaphoreWaiting: readonly Law[] = [
   {
     id: "semaphore/order",
-    title: "those who wait for a permit get it in the order in which they joined, and nobody overtakes them",
+    title: "waiters get permits in arrival order, and newcomers cannot overtake them",
     exempt: (guarantees) => withoutSemaphore(guarantees) ?? withoutOrder(guarantees),
     async run(context) {
       const peers = [await context.peer(), await context.peer()] as const;
@@ -31,7 +31,7 @@ export const semaphoreWaiting: readonly Law[] = [
         await running.shift()?.release();
         const newcomer = context.claim(peers[0], { key, limit: 2, join: false });
         for (const behind of [newcomer, ...queue.slice(place + 1).toReversed()]) {
-          assert.equal(await context.tryAcquire(behind), undefined, "a waiter was served before one that came earlier");
+          assert.equal(await context.tryAcquire(behind), undefined, "a waiter overtook an earlier waiter");
         }
         await context.acquireWithin(claim);
         running.push(claim);
@@ -40,7 +40,7 @@ export const semaphoreWaiting: readonly Law[] = [
   },
   {
     id: "semaphore/wakes",
-    title: "a permit that is given back, at any moment, wakes one who waits for it, and two wake two",
+    title: "releasing two permits wakes two waiters, whenever the releases happen",
     exempt: withoutSemaphore,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -54,7 +54,7 @@ export const semaphoreWaiting: readonly Law[] = [
         const serving = handledLater(
           Promise.all(waiters.map((waiter) => acquireInTurn(context, waiter, context.slack, what))),
         );
-        // In some rounds the claims certainly wait before the release.
+        // In some rounds, make sure that the claims are already waiting when the permits are released.
         if (round % 5 === 0) await sleep(20);
         const gone = leavers.map((holder) =>
           handledLater(sleep((round % 4) * Math.random()).then(() => holder.release())),
@@ -66,7 +66,7 @@ export const semaphoreWaiting: readonly Law[] = [
   },
   {
     id: "semaphore/push",
-    title: "who waits for a permit does not poll, and is served soon after one is given back",
+    title: "a semaphore waiter does not poll, and gets a permit soon after one is released",
     exempt: (guarantees) => withoutSemaphore(guarantees) ?? withPolling(guarantees),
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -78,14 +78,14 @@ export const semaphoreWaiting: readonly Law[] = [
       const next = handledLater(waiter.acquire(key, options));
       await sleep(3 * locks[0].ttl);
       const asked = watched.calls("tryAcquire");
-      assert.ok(asked <= 8, `${asked} tries while the holders renewed for three times their ttl`);
+      assert.ok(asked <= 8, `${asked} attempts while the holders renewed for three times their ttl`);
       assert.equal(await locks[0].release(), true, "a permit was lost although it was renewed");
       await settledWithin(context.slack, next, "the waiter, after the release");
     },
   },
   {
     id: "semaphore/sections",
-    title: "sections of several processes: never more than the limit, and as many as that",
+    title: "the concurrent critical sections of several processes reach the limit but never exceed it",
     exempt: withoutSemaphore,
     async run(context) {
       const peers = [await context.peer(), await context.peer(), await context.peer()];
@@ -98,9 +98,10 @@ export const semaphoreWaiting: readonly Law[] = [
           locks.withLock(key, { limit }, async () => {
             inside += 1;
             most = Math.max(most, inside);
-            assertExclusive(inside <= limit, `${inside} of at most ${limit} are in their sections`);
-            // The first holders stay until the limit is reached: more than that many want to enter.
-            await until(() => most === limit, timeout, "as many sections as the limit says");
+            assertExclusive(inside <= limit, `${inside} critical sections are running, but the limit is ${limit}`);
+            // The first holders stay until the limit is reached, which must happen because there are more callers than
+            // permits.
+            await until(() => most === limit, timeout, "reaching the limit");
             await sleep(2);
             inside -= 1;
           });

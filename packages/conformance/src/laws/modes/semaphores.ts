@@ -8,11 +8,11 @@ import { now } from "../../time/clock.js";
 
 const limit = 3;
 
-/** Laws about claims of a semaphore. */
+/** Tests of semaphore claims. */
 export const semaphores: readonly Law[] = [
   {
     id: "semaphore/limit",
-    title: "as many hold at the same time as the limit says, and the next enters when one of them leaves",
+    title: "a semaphore admits as many holders as its limit, and admits the next when one releases",
     exempt: withoutSemaphore,
     async run(context) {
       const peers = [await context.peer(), await context.peer()] as const;
@@ -21,21 +21,21 @@ export const semaphores: readonly Law[] = [
       const tokens: bigint[] = [];
       for (const holder of holders) tokens.push((await context.acquireWithin(holder)).token);
       const next = context.claim(peers[1], { key, limit });
-      assert.equal(await context.tryAcquire(next), undefined, "more hold than the limit says");
+      assert.equal(await context.tryAcquire(next), undefined, "there are more holders than the limit allows");
       for (const [place, holder] of holders.entries()) {
-        assert.equal(await context.tryAcquire(holder), tokens[place], "a permit was lost to another one");
+        assert.equal(await context.tryAcquire(holder), tokens[place], "a holder lost its permit to another claim");
       }
       await holders[1]?.release();
       await holders[1]?.release();
       await context.acquireWithin(next);
       await holders[1]?.release();
       const passing = context.claim(peers[0], { key, limit, join: false });
-      assert.equal(await context.tryAcquire(passing), undefined, "a permit was given back twice");
+      assert.equal(await context.tryAcquire(passing), undefined, "a repeated release freed a second permit");
     },
   },
   {
     id: "semaphore/tokens",
-    title: "permits have tokens of their own, and a permit asked for when another one has ended has a larger one",
+    title: "each permit has a unique token, which is larger than the tokens of permits released before its request",
     exempt: withoutSemaphore,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -45,8 +45,8 @@ export const semaphores: readonly Law[] = [
       for (let round = 0; round < 8; round++) {
         const claim = context.claim(round % 2 === 0 ? here : there, { key, limit });
         const { token } = await context.acquireWithin(claim);
-        assert.ok(token > ended, "a permit has a smaller token than one that ended before it was asked for");
-        // Holders of the same time may have tokens in another order than the one in which they came.
+        assert.ok(token > ended, "a permit has a smaller token than a permit that was released before its request");
+        // The tokens of concurrent holders need not follow their arrival order.
         for (const other of running) assert.notEqual(token, other.token, "two permits have the same token");
         running.push({ claim, token });
         const leaver = running.length === limit ? running.splice(round % limit, 1)[0] : undefined;
@@ -57,7 +57,7 @@ export const semaphores: readonly Law[] = [
   },
   {
     id: "semaphore/dead-permit",
-    title: "the permit of a dead holder comes back by its own time, and only that one",
+    title: "a dead holder's permit expires after its own ttl, without affecting other permits",
     exempt: withoutSemaphore,
     needsExpiry: true,
     async run(context) {
@@ -72,14 +72,14 @@ export const semaphores: readonly Law[] = [
       await acquireAfterExpiry(context, context.claim(peer, { key, limit: 2 }), end, context.lifetime(dead));
       assert.equal(await context.tryAcquire(alive), token);
       const more = context.claim(peer, { key, limit: 2, join: false });
-      assert.equal(await context.tryAcquire(more), undefined, "a dead holder's permit was given twice");
+      assert.equal(await context.tryAcquire(more), undefined, "a dead holder's permit was granted twice");
       context.comeBack(expiring);
-      assert.equal(await context.reportsHold(dead), false, "more say that they hold than the limit says");
+      assert.equal(await context.reportsHold(dead), false, "more claims report holding a permit than the limit allows");
     },
   },
   {
     id: "semaphore/other-limit",
-    title: "a limit other than the one in use for the key is refused, with a LockConfigError",
+    title: "a limit that differs from the limit in use for the key is rejected with a LockConfigError",
     exempt: withoutSemaphore,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -99,7 +99,7 @@ export const semaphores: readonly Law[] = [
         }
         await assert.rejects(locks.acquire(key, { limit: other }), hasCode("LOCK_CONFIG"));
         await assert.rejects(locks.tryAcquire(key, { limit: other }), hasCode("LOCK_CONFIG"));
-        assert.equal(await context.tryAcquire(holder), token, "another limit cost a hold");
+        assert.equal(await context.tryAcquire(holder), token, "a claim with a different limit ended the hold");
         await holder.release();
         const free = context.claim(there, { key, limit: other });
         await context.acquireWithin(free);
@@ -112,13 +112,13 @@ export const semaphores: readonly Law[] = [
   },
   {
     id: "semaphore/lost-reply",
-    title: "a permit whose first answer was lost is counted once",
+    title: "a permit whose first reply was lost is counted only once",
     exempt: withoutSemaphore,
     needs: ["openLinked"],
     async run(context) {
       const [linked, peer] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
-      // The answer that is lost must not be the greeting of the server.
+      // Open the connection first, so that the lost reply is not part of the handshake.
       const first = context.claim(linked, { key, limit: 2 });
       await context.acquireWithin(first);
       await first.release();
@@ -126,12 +126,12 @@ export const semaphores: readonly Law[] = [
       linked.link.dropReplies();
       await claim.tryAcquire(now() + context.slack).catch(() => {});
       linked.link.heal();
-      assert.ok(await context.tryAcquire(claim), "the claim holds and was told that it does not");
+      assert.ok(await context.tryAcquire(claim), "tryAcquire refused a claim that holds the lock");
       const [second, third] = [0, 1].map(() => context.claim(peer, { key, limit: 2, join: false })) as [Claim, Claim];
       await context.acquireWithin(second, context.slack, "the second permit");
-      assert.equal(await context.tryAcquire(third), undefined, "more hold than the limit says");
+      assert.equal(await context.tryAcquire(third), undefined, "there are more holders than the limit allows");
       await claim.release();
-      await context.acquireWithin(third, context.slack, "a permit that was given back");
+      await context.acquireWithin(third, context.slack, "a released permit");
     },
   },
 ];

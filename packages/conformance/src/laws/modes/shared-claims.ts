@@ -7,11 +7,11 @@ import { handledLater } from "../../time/deadlines.js";
 
 const shared = { mode: "shared" } as const;
 
-/** Laws about claims in shared mode. */
+/** Tests of claims in shared mode. */
 export const sharedClaims: readonly Law[] = [
   {
     id: "shared/together",
-    title: "readers hold at the same time; a writer is kept out by the last of them, and keeps all of them out",
+    title: "readers hold a lock together, any reader excludes a writer, and a writer excludes all readers",
     exempt: withoutShared,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -20,20 +20,20 @@ export const sharedClaims: readonly Law[] = [
       for (const reader of readers) await context.acquireWithin(reader);
       for (const reader of readers) {
         await context.assertTaken(there, key);
-        assert.ok(await context.tryAcquire(reader), "a reader beside other readers lost its hold");
+        assert.ok(await context.tryAcquire(reader), "a reader lost its hold to other readers");
         await reader.release();
       }
       const writer = context.claim(here, { key });
       await context.acquireWithin(writer);
       const late = context.claim(there, { key, ...shared, join: false });
-      assert.equal(await context.tryAcquire(late), undefined, "a reader was let in beside a writer");
+      assert.equal(await context.tryAcquire(late), undefined, "a reader got the lock while a writer held it");
       await writer.release();
       await context.acquireWithin(late);
     },
   },
   {
     id: "shared/own-release",
-    title: "the release of one reader, also a second one, leaves the others' holds alone",
+    title: "releasing one reader, even twice, does not affect the other readers",
     exempt: withoutShared,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -51,8 +51,7 @@ export const sharedClaims: readonly Law[] = [
   },
   {
     id: "shared/tokens",
-    title:
-      "readers have tokens of their own, larger than those of the writers before them, smaller than the next one's",
+    title: "each reader has a unique token between those of the previous and the next writer",
     exempt: withoutShared,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -62,7 +61,7 @@ export const sharedClaims: readonly Law[] = [
         const readers = [here, there].map((peer) => context.claim(peer, { key, ...shared }));
         const tokens: bigint[] = [];
         for (const reader of readers) tokens.push((await context.acquireWithin(reader)).token);
-        // Readers of the same time may have tokens in another order than the one in which they came.
+        // The tokens of concurrent readers need not follow their arrival order.
         assert.equal(new Set(tokens).size, tokens.length, "two readers have the same token");
         for (const token of tokens) assert.ok(token > last, "a reader got a smaller token than a writer before it");
         for (const reader of readers) await reader.release();
@@ -75,7 +74,7 @@ export const sharedClaims: readonly Law[] = [
   },
   {
     id: "shared/wakes-writer",
-    title: "the release of the last reader wakes the writer, whichever it is and whenever it comes",
+    title: "the last reader's release wakes the writer, whichever reader that is and whenever it releases",
     exempt: withoutShared,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -86,7 +85,7 @@ export const sharedClaims: readonly Law[] = [
         const writer = context.claim(round % 2 === 0 ? here : there, { key });
         const what = `the lock after the last reader, in round ${round},`;
         const serving = handledLater(acquireInTurn(context, writer, context.slack, what));
-        // In some rounds the writer certainly waits before the release.
+        // In some rounds, make sure that the writer is already waiting when the readers release.
         if (round % 5 === 0) await sleep(20);
         const gone = readers.map((reader) =>
           handledLater(sleep((round % 4) * Math.random()).then(() => reader.release())),

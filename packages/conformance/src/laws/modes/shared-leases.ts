@@ -6,11 +6,11 @@ import { now, sleep } from "../../time/clock.js";
 
 const shared = { mode: "shared" } as const;
 
-/** Laws about how long shared holds last. */
+/** Tests of how long shared holds last. */
 export const sharedLeases: readonly Law[] = [
   {
     id: "shared/dead-reader",
-    title: "a dead reader frees the lock by its own time, neither before it nor with that of others",
+    title: "a dead reader's hold expires after its own ttl, regardless of other readers",
     exempt: withoutShared,
     needsExpiry: true,
     async run(context) {
@@ -28,7 +28,7 @@ export const sharedLeases: readonly Law[] = [
   },
   {
     id: "shared/expiry",
-    title: "a writer that waits while readers leave is told when the one that died comes to its end",
+    title: "a waiting writer is woken when the last remaining reader, which is dead, expires",
     exempt: withoutShared,
     offer: "waitTurn",
     needsExpiry: true,
@@ -51,7 +51,7 @@ export const sharedLeases: readonly Law[] = [
   },
   {
     id: "shared/outlived",
-    title: "a reader that outlives a dead one keeps writers out, and not a moment longer than it holds",
+    title: "a reader that outlives a dead reader excludes writers until it releases, and no longer",
     exempt: withoutShared,
     needsExpiry: true,
     async run(context) {
@@ -74,7 +74,7 @@ export const sharedLeases: readonly Law[] = [
   },
   {
     id: "shared/renewed",
-    title: "a renewed reader is kept for its time from the renewal on, and then told that its hold ended",
+    title: "a renewed reader lasts for a full ttl from the renewal, and then reports that its hold has ended",
     exempt: withoutShared,
     needsExpiry: true,
     async run(context) {
@@ -92,7 +92,11 @@ export const sharedLeases: readonly Law[] = [
       const writer = context.claim(peer, { key });
       await acquireAfterExpiry(context, writer, end, context.lifetime(reader));
       context.comeBack(expiring);
-      assert.equal(await context.reportsHold(reader), false, "a reader says that it holds beside a writer");
+      assert.equal(
+        await context.reportsHold(reader),
+        false,
+        "a reader reports holding the lock while a writer holds it",
+      );
       if (!("certainUntil" in reader)) assert.equal(await reader.renew(context.ttl), false);
       await context.assertTaken(peer, key);
     },

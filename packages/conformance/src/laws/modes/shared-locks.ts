@@ -11,11 +11,11 @@ import { Stopwatch } from "../../time/stopwatch.js";
 
 const shared = { mode: "shared" } as const;
 
-/** Laws about locks in shared mode, as users see them. */
+/** Tests of shared mode through the public `Locks` API. */
 export const sharedLocks: readonly Law[] = [
   {
     id: "shared/push",
-    title: "who waits behind readers, or to read, does not poll, and is served soon after the release",
+    title: "waiting readers and writers do not poll, and get the lock soon after the release",
     exempt: (guarantees) => withoutShared(guarantees) ?? withPolling(guarantees),
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -28,7 +28,7 @@ export const sharedLocks: readonly Law[] = [
       const [toWrite, toRead] = [handledLater(waiter.acquire(read)), handledLater(waiter.acquire(written, shared))];
       await sleep(3 * writer.ttl);
       const asked = watched.calls("tryAcquire");
-      assert.ok(asked <= 16, `${asked} tries of two waiters while the holders renewed for three times their ttl`);
+      assert.ok(asked <= 16, `${asked} attempts of two waiters while the holders renewed for three times their ttl`);
       for (const lock of [...readers, writer]) {
         assert.equal(await lock.release(), true, "a hold was lost although it was renewed");
       }
@@ -37,7 +37,7 @@ export const sharedLocks: readonly Law[] = [
   },
   {
     id: "shared/sections",
-    title: "sections of several processes: writers are alone, readers among themselves",
+    title: "across several processes, a writer's critical section never overlaps any other",
     exempt: withoutShared,
     async run(context) {
       const peers = [await context.peer(), await context.peer(), await context.peer()];
@@ -49,14 +49,14 @@ export const sharedLocks: readonly Law[] = [
           if ((round + index) % 4 === 0) {
             await locks.withLock(key, async () => {
               writers += 1;
-              assertExclusive(readers === 0 && writers === 1, "a writer was not alone");
+              assertExclusive(readers === 0 && writers === 1, "a writer's critical section overlapped another");
               await sleep(1);
               writers -= 1;
             });
           } else {
             await locks.withLock(key, shared, async () => {
               readers += 1;
-              assertExclusive(writers === 0, "a reader was let in beside a writer");
+              assertExclusive(writers === 0, "a reader got the lock while a writer held it");
               await sleep(2);
               readers -= 1;
             });
@@ -68,7 +68,7 @@ export const sharedLocks: readonly Law[] = [
   },
   {
     id: "shared/upgrade",
-    title: "a reader that asks to write is refused at once: nobody waits for itself",
+    title: "a reader that requests the write lock is rejected immediately instead of deadlocking",
     exempt: withoutShared,
     async run(context) {
       const locks = await context.locks(await context.peer());
@@ -81,11 +81,11 @@ export const sharedLocks: readonly Law[] = [
         }
         lock.throwIfLost();
       });
-      assert.ok((await watch.elapsed()) < 5_000 + context.slack, "it was not refused at once");
+      assert.ok((await watch.elapsed()) < 5_000 + context.slack, "the upgrade was not rejected immediately");
       const joined = untilContended(locks);
       const reader = await locks.acquire(key, shared);
       const writer = handledLater(locks.acquire(key));
-      await settledWithin(2_000 + context.slack, joined, "being told to wait");
+      await settledWithin(2_000 + context.slack, joined, "the contended event");
       assert.equal(await reader.release(), true);
       await (await settledWithin(context.slack, writer, "the writer outside of the section")).release();
     },
@@ -111,7 +111,7 @@ export const sharedLocks: readonly Law[] = [
   },
   {
     id: "shared/inspect",
-    title: "inspect shows every reader with its token, and who waits behind them",
+    title: "inspect shows every reader with its token, and the waiters behind them",
     exempt: withoutShared,
     offer: "inspect",
     async run(context) {
@@ -129,7 +129,7 @@ export const sharedLocks: readonly Law[] = [
       const { holders = [], waiters } = (await here.provider.inspect?.(key)) ?? {};
       const shown = holders.map(({ owner, mode, fencingToken }) => ({ owner, mode, fencingToken }));
       assert.deepEqual(
-        shown.toSorted((one, other) => one.owner.localeCompare(other.owner)),
+        shown.toSorted((a, b) => a.owner.localeCompare(b.owner)),
         expected,
       );
       for (const { expiresIn = 1 } of holders) assert.ok(expiresIn > 0 && expiresIn <= context.longTtl);

@@ -12,11 +12,11 @@ import { ReaderStream } from "./reader-stream.js";
 const shared = { mode: "shared" } as const;
 const exempt = (guarantees: Guarantees) => withoutShared(guarantees) ?? withoutOrder(guarantees);
 
-/** Laws about the order in which readers and writers are served. */
+/** Tests of the order in which readers and writers get the lock. */
 export const sharedOrder: readonly Law[] = [
   {
     id: "shared/writer-first",
-    title: "a waiting writer is not overtaken by readers that come later",
+    title: "later readers do not overtake a waiting writer",
     exempt,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -30,11 +30,11 @@ export const sharedOrder: readonly Law[] = [
         context.claim(here, { key, ...shared, join: false }),
       ];
       for (const late of [waiting, passing]) {
-        assert.equal(await context.tryAcquire(late), undefined, "a reader went before a writer that waits");
+        assert.equal(await context.tryAcquire(late), undefined, "a reader overtook a waiting writer");
       }
-      assert.ok(await context.tryAcquire(reader), "a reader that holds lost its hold to a writer that waits");
+      assert.ok(await context.tryAcquire(reader), "a reader lost its hold to a waiting writer");
       await reader.release();
-      assert.equal(await context.tryAcquire(waiting), undefined, "a reader went before a writer whose turn it is");
+      assert.equal(await context.tryAcquire(waiting), undefined, "a reader overtook a writer whose turn it is");
       await context.acquireWithin(writer);
       await writer.release();
       await context.acquireWithin(waiting);
@@ -42,7 +42,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/enter-together",
-    title: "consecutive readers at the head of the queue enter together, and no one behind the next writer does",
+    title: "consecutive readers at the head of the queue enter together, but readers behind the next writer wait",
     exempt,
     async run(context) {
       const peers = [await context.peer(), await context.peer()] as const;
@@ -59,7 +59,11 @@ export const sharedOrder: readonly Law[] = [
       for (const reader of readers.slice(1)) {
         await reader.release();
         for (const behind of [last, writer]) {
-          assert.equal(await context.tryAcquire(behind), undefined, "let in beside a reader");
+          assert.equal(
+            await context.tryAcquire(behind),
+            undefined,
+            "a claim behind the readers got the lock while a reader held it",
+          );
         }
       }
       const called = listenForTurn(context, writer);
@@ -73,7 +77,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/leaver",
-    title: "a waiting writer that gives up, or dies, lets the readers behind it in",
+    title: "when a waiting writer leaves or dies, the readers behind it get the lock",
     exempt,
     needs: ["openLinked"],
     async run(context) {
@@ -87,8 +91,9 @@ export const sharedOrder: readonly Law[] = [
         const late = context.claim(peer, { key, ...shared });
         assert.equal(await context.tryAcquire(late), undefined);
         const told = listenForTurn(context, late);
-        if (gone === "released") await writer.release();
-        else {
+        if (gone === "released") {
+          await writer.release();
+        } else {
           linked.link.freeze();
           await reader.release();
         }
@@ -104,8 +109,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/dead-waiter",
-    title:
-      "a reader that died while it waited holds up neither the readers beside it nor the writer behind them for long",
+    title: "a reader that dies while waiting blocks other readers and the next writer only for a bounded time",
     exempt,
     needs: ["openLinked"],
     async run(context) {
@@ -130,8 +134,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/stream",
-    title:
-      "a writer behind a stream of readers that never ends gets in within two hold times of a reader, and readers go on after it",
+    title: "an endless stream of readers delays a writer by at most two read holds, and continues after the writer",
     exempt,
     async run(context) {
       const holdTime = Math.max(150, context.slack);
@@ -155,14 +158,14 @@ export const sharedOrder: readonly Law[] = [
           handledLater(writer.acquire(key)),
           `a writer behind a stream of readers`,
         );
-        assert.equal(stream.inside, 0, `a writer was let in beside a reader, after ${now() - since} ms`);
+        assert.equal(stream.inside, 0, `a writer got the lock while a reader held it, after ${now() - since} ms`);
         assert.equal(await lock.release(), true);
       }
     },
   },
 ];
 
-/** Makes claims of two processes wait in this order. */
+/** Queues one claim for each mode, in order, alternating between the two peers. */
 async function joinQueue(
   context: LawContext,
   peers: readonly [Parameters<LawContext["claim"]>[0], Parameters<LawContext["claim"]>[0]],

@@ -7,36 +7,41 @@ import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../cont
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 
-/** Laws about the recipe `leader`. */
+/** Tests of the `leader` recipe. */
 export const leaders: readonly Law[] = [
   {
     id: "leader/terms",
-    title:
-      "a leader that renews leads on beyond its lease, alone, and is followed when it resigns, with a larger token",
+    title: "a leader stays the only leader beyond its lease by renewing, and its successor gets a larger token",
     async run(context) {
       const key = context.key();
       const [one, other] = [await candidate(context, key), await candidate(context, key)];
       const term = await termOf(one);
       let followed = false;
-      const next = handledLater(termOf(other).finally(() => (followed = true)));
+      const next = handledLater(
+        termOf(other).finally(() => {
+          followed = true;
+        }),
+      );
       await sleep(1.3 * context.ttl);
       term.throwIfOver();
-      assert.equal(followed, false, "two lead at the same time");
+      assert.equal(followed, false, "there are two leaders at the same time");
       await term.resign();
       const { fencingToken } = await settledWithin(context.slack, next, "the next term");
-      assert.ok(fencingToken > term.fencingToken, "a term has no larger token than the one before it");
+      assert.ok(fencingToken > term.fencingToken, "a term's token is not larger than the previous term's");
     },
   },
   {
     id: "leader/vanished",
-    title: "the term of a leader that vanished is over before the next one begins, which is soon after its lease",
+    title: "a partitioned leader's term ends before the next term, which begins soon after the lease expires",
     needs: ["openLinked"],
     async run(context) {
       const key = context.key();
       const peer = await context.linkedPeer();
       const locks = await context.locks(peer);
       let renewedAt = now();
-      locks.on("renewed", ({ took }) => (renewedAt = now() - took));
+      locks.on("renewed", ({ took }) => {
+        renewedAt = now() - took;
+      });
       const term = await termOf(election(context, locks, key));
       const told = abortTime(term.signal);
       const eventLoop = new EventLoopMonitor(context);
@@ -52,15 +57,12 @@ export const leaders: readonly Law[] = [
       assertLossReportedFirst(toldAt, nextAt, eventLoop);
       if (context.harness.guarantees.alive !== "lease") return;
       const early = renewedAt + context.ttl - nextAt;
-      assert.ok(
-        early <= context.ttl / 100 + 2,
-        `the next term began ${Math.round(early)} ms before the lease was over`,
-      );
+      assert.ok(early <= context.ttl / 100 + 2, `the next term began ${Math.round(early)} ms before the lease expired`);
     },
   },
   {
     id: "leader/seen",
-    title: "everybody sees who leads, from one term to the next, and that nobody does",
+    title: "an observer sees the leader of each term, and sees when there is no leader",
     offer: "inspect",
     async run(context) {
       const key = context.key();
@@ -76,11 +78,11 @@ export const leaders: readonly Law[] = [
         const term = await termOf(await candidate(context, key, { owner, retry: context.ttl / 2 }));
         const leads = (holder: HolderStatus | undefined): boolean =>
           holder?.owner === owner && holder.fencingToken === term.fencingToken;
-        await until(async () => leads(await watcher.current()), 2 * context.slack, `telling that "${owner}" leads`);
-        await until(() => leads(seen), 2 * context.slack, `seeing that "${owner}" leads`);
+        await until(async () => leads(await watcher.current()), 2 * context.slack, `current() returning "${owner}"`);
+        await until(() => leads(seen), 2 * context.slack, `observe() yielding "${owner}"`);
         await term.resign();
       }
-      await until(() => seen === undefined, 2 * context.slack, "seeing that nobody leads");
+      await until(() => seen === undefined, 2 * context.slack, "observe() yielding no leader");
       over.abort();
       await observed;
     },
@@ -97,6 +99,6 @@ function election({ ttl }: LawContext, locks: Locks, key: string, options?: Lead
 
 async function termOf(of: Election): Promise<Term> {
   const { value } = await of.terms().next();
-  assert.ok(value, "a campaign ended by itself");
+  assert.ok(value, "the campaign ended without a term");
   return value;
 }

@@ -10,12 +10,12 @@ import { spawn } from "../../context/spawned-holder.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 
-/** Laws about the recipe `once`. */
+/** Tests of the `once` recipe. */
 export const onlyOnce: readonly Law[] = [
   {
     id: "once/one-a-tick",
     title:
-      "of all who come in one tick one runs, and nobody else before atLeast is over, although the task was over at once",
+      "only one caller runs in each tick, and no other runs before atLeast has passed, even if the task is instant",
     exempt: withoutLease,
     async run(context) {
       const key = context.key();
@@ -30,14 +30,14 @@ export const onlyOnce: readonly Law[] = [
           );
         }
       };
-      await settledWithin(atLeast + 2 * context.slack, Promise.all(fleet.map(work)), "the next one");
+      await settledWithin(atLeast + 2 * context.slack, Promise.all(fleet.map(work)), "the next run");
       const next = ran[1] ?? 0;
       assert.ok(next >= atLeast - 1, `ran again after ${Math.round(next)} of ${atLeast} ms`);
     },
   },
   {
     id: "once/next-tick",
-    title: "the next tick is not missed, however long the ttl of the one that ran, and although its locks were closed",
+    title: "the next tick is not missed, even if the previous runner had a long ttl and closed its locks",
     exempt: withoutLease,
     async run(context) {
       const key = context.key();
@@ -55,7 +55,7 @@ export const onlyOnce: readonly Law[] = [
   },
   {
     id: "once/dead-runner",
-    title: "a runner that vanished keeps the others out no longer than its ttl, and its task is told",
+    title: "a partitioned runner blocks other runners for at most its ttl, and its task is notified",
     exempt: withoutLease,
     needs: ["openLinked"],
     async run(context) {
@@ -74,7 +74,7 @@ export const onlyOnce: readonly Law[] = [
       const next = () => context.retryWhilePassing(() => once(other, key, { ttl }, () => "it runs"));
       await until(async () => (await next()) !== undefined, ttl + context.slack, "the next run");
       await assert.rejects(
-        settledWithin(context.slack, work, "the task of the one that vanished"),
+        settledWithin(context.slack, work, "the task of the partitioned runner"),
         hasCode("LOCK_LOST"),
       );
     },
@@ -82,7 +82,7 @@ export const onlyOnce: readonly Law[] = [
   {
     id: "once/in-process",
     title:
-      "where a hold ends with its process, once answers after the task, and the process keeps the others out until it closes its locks",
+      "if holds are tied to their process, once resolves after the task and blocks other runners until its locks close",
     exempt: withLease,
     async run(context) {
       const key = context.key();
@@ -96,7 +96,7 @@ export const onlyOnce: readonly Law[] = [
   },
   {
     id: "processes/once-exit",
-    title: "a process that ran once and closed ends at once, and its lock at atLeast",
+    title: "a process exits immediately after once and close, and its lock expires at atLeast",
     exempt: withoutLease,
     needs: ["spawn"],
     async run(context) {
@@ -107,17 +107,18 @@ export const onlyOnce: readonly Law[] = [
       const since = now();
       assert.equal(await runner.runOnce(key, options, "returns"), true);
       const next = handledLater(nextRuns(context, other, key, since, options.atLeast));
-      await settledWithin(timeout, runner.leave(), "the end of a process that ran once");
+      await settledWithin(timeout, runner.leave(), "the exit of a process that ran once");
       await next;
     },
   },
   {
     id: "processes/once-killed",
-    title: "a process that is killed after it ran once, at once or just before the next tick, costs nobody that tick",
+    title: "killing a process after its run, early or late in the tick, does not make others miss the next tick",
     exempt: withoutLease,
     needs: ["spawn"],
     async run(context) {
-      // With this ttl the test can tell: if the lock were renewed until its end, it would be free half a ttl after the tick at the earliest.
+      // This ttl makes the fault detectable: if the lock were renewed until its end, it would stay taken for at least
+      // half a ttl after the tick.
       const ttl = Math.max(context.ttl, 5 * context.slack);
       await Promise.all([
         killed(context, tickOf(context.longTtl, 3 * context.ttl), 0),
@@ -127,11 +128,12 @@ export const onlyOnce: readonly Law[] = [
   },
   {
     id: "processes/once-in-task",
-    title: "a process that is killed in its task keeps the others out until atLeast, and no longer",
+    title: "a process that is killed during its task blocks other runners until atLeast, and no longer",
     exempt: withoutLease,
     needs: ["spawn"],
     async run(context) {
-      // With this ttl the test can tell: if the lock were renewed for all of `atLeast`, it would be free a third of that after the tick.
+      // This ttl makes the fault detectable: if each renewal lasted for `atLeast`, the lock would stay taken for a
+      // third of that after the tick.
       const ttl = Math.max(context.ttl, 2 * context.slack);
       const options = tickOf(ttl, 4 * ttl);
       await Promise.all([killed(context, options, 0, "hangs"), killed(context, options, 0.6, "hangs")]);
@@ -140,14 +142,17 @@ export const onlyOnce: readonly Law[] = [
 ];
 
 /**
- * Returns options with which the lock ends at `atLeast`. Without `every`, a runner that got the lock late takes that for an outage, and keeps
- * it for seconds. A first connection can be slow enough for that.
+ * Returns options with which the lock expires at `atLeast`. Without `every`, a runner that got the lock late would
+ * assume an outage and keep the lock for seconds. A slow first connection is enough to trigger that.
  */
 function tickOf(ttl: number, atLeast: number): OnceOptions & { readonly atLeast: number } {
   return { ttl, atLeast, every: Math.ceil(atLeast / 0.9) };
 }
 
-/** Kills a process that ran the task after a part of `atLeast`. Asserts that the next one runs at the end of `atLeast`. */
+/**
+ * Runs the task in a child process, and kills it after `fraction` of `atLeast`. Asserts that the next run starts when
+ * `atLeast` has passed.
+ */
 async function killed(
   context: LawContext,
   options: OnceOptions & { readonly atLeast: number },
@@ -164,13 +169,17 @@ async function killed(
   await next;
 }
 
-/** Asserts that the next call of `once` runs when `atLeast` is over, neither before nor much later. */
+/** Asserts that the next run of `once` starts when `atLeast` has passed, neither earlier nor much later. */
 async function nextRuns(context: LawContext, locks: Locks, key: string, since: number, atLeast: number): Promise<void> {
   // The previous run may have begun at any time up to now.
   const latest = atLeast + 2 * context.slack;
   const next = () => context.retryWhilePassing(() => once(locks, key, { ttl: context.ttl }, () => now() - since));
   let ran: { readonly result: number } | undefined;
-  await until(async () => (ran = await next()) !== undefined, latest, "the next run");
+  const hasRun = async (): Promise<boolean> => {
+    ran = await next();
+    return ran !== undefined;
+  };
+  await until(hasRun, latest, "the next run");
   const after = ran?.result ?? 0;
   assert.ok(after >= atLeast - 1, `ran again after ${Math.round(after)} of ${atLeast} ms`);
 }

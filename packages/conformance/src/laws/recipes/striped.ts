@@ -6,11 +6,11 @@ import { until, settledWithin } from "../../time/deadlines.js";
 
 const stripes = 3;
 
-/** Laws about the recipe `striped`. */
+/** Tests of the `striped` recipe. */
 export const stripedLocks: readonly Law[] = [
   {
     id: "striped/side-by-side",
-    title: "as many sections run at the same time as there are stripes, one under each, and sell everything once",
+    title: "one critical section runs under each stripe concurrently, and every item is sold exactly once",
     async run(context) {
       const key = context.key();
       const stock = Array.from({ length: stripes }, () => 3);
@@ -21,9 +21,10 @@ export const stripedLocks: readonly Law[] = [
           const stripe = await context.retryWhilePassing(() =>
             counter.withAnyStripe(async (lock, part) => {
               assert.ok(!busy.has(part), "two sections run under one stripe");
-              most = Math.max(most, busy.add(part).size);
-              // The first holders stay until all have entered. A failure is asserted below, after everybody has left: an error here would leave the
-              // others waiting.
+              busy.add(part);
+              most = Math.max(most, busy.size);
+              // The first holders stay until all stripes are in use. A timeout is ignored here and asserted after the
+              // sale, because throwing now would leave the other callers waiting.
               if (round === 0) await until(() => most === stripes, context.slack, "all stripes").catch(() => {});
               const left = stock[part] ?? 0;
               await sleep(1);
@@ -35,7 +36,7 @@ export const stripedLocks: readonly Law[] = [
             }),
           );
           if (stripe === undefined) return;
-          sold++;
+          sold += 1;
         }
       };
       const counters = await Promise.all(
@@ -44,7 +45,7 @@ export const stripedLocks: readonly Law[] = [
       const sale = [...counters, ...counters].map(sell);
       await settledWithin(2_000 + 20 * context.slack, Promise.all(sale), "the sale");
       assert.equal(most, stripes, "sections under different stripes did not run at the same time");
-      assert.equal(sold, 3 * stripes, "something was sold twice, or not at all");
+      assert.equal(sold, 3 * stripes, "an item was sold twice, or not at all");
     },
   },
 ];

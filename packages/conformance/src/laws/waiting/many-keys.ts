@@ -6,12 +6,11 @@ import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
-/** Laws about taking several keys. */
+/** Tests of `acquireAll`, which acquires several keys. */
 export const manyKeys: readonly Law[] = [
   {
     id: "many-keys/any-order",
-    title:
-      "processes that want the same keys, in whatever order they name them, all get all of them, one after the other",
+    title: "processes that request the same keys in different orders all get them in turn, without a deadlock",
     async run(context) {
       const keys = keysOf(context);
       const orders = [keys, keys.toReversed(), [...keys.slice(1), ...keys]];
@@ -20,28 +19,29 @@ export const manyKeys: readonly Law[] = [
         const locks = await context.locks(await context.peer());
         for (let round = 0; round < 3; round++) {
           const set = await locks.acquireAll(order);
-          assertExclusive(++inside === 1, "two hold the same keys");
+          inside += 1;
+          assertExclusive(inside === 1, "two clients hold the same keys");
           await sleep(1);
           set.throwIfLost();
-          inside--;
+          inside -= 1;
           assert.equal(await set.release(), true);
         }
       };
-      await settledWithin(3_000 + 10 * context.slack, Promise.all(orders.map(work)), "all of them");
+      await settledWithin(3_000 + 10 * context.slack, Promise.all(orders.map(work)), "all processes");
     },
   },
   {
     id: "many-keys/kept",
-    title: "while the rest of several keys is waited for, those that are held are kept, however long it takes",
+    title: "acquireAll keeps the keys that it holds while it waits for the rest, however long that takes",
     async run(context) {
       const [locks, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
       const refused = untilContended(locks);
       const wanted = handledLater(locks.acquireAll([second, first], { ttl: context.ttl }));
-      await settledWithin(2_000 + context.slack, refused, "being told to wait");
+      await settledWithin(2_000 + context.slack, refused, "the contended event");
       for (const end = now() + 1.3 * context.ttl; now() < end; await sleep(context.ttl / 10)) {
-        assert.equal(await other.tryAcquire(first), undefined, "what is held was given to somebody else");
+        assert.equal(await other.tryAcquire(first), undefined, "a held key was granted to another client");
       }
       await busy.release();
       const set = await settledWithin(context.slack, wanted, "all of the keys");
@@ -51,7 +51,7 @@ export const manyKeys: readonly Law[] = [
   },
   {
     id: "many-keys/none",
-    title: "when the wait for several keys is given up, none of them is held, and no place in the queue is kept",
+    title: "an aborted acquireAll leaves no key held and no entry in a queue",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [locks, other] = [await context.locks(here), await context.locks(there)];
@@ -60,7 +60,7 @@ export const manyKeys: readonly Law[] = [
       const refused = untilContended(locks);
       const aborter = new AbortController();
       const wanted = handledLater(locks.acquireAll([first, second, last], { signal: aborter.signal }));
-      await settledWithin(2_000 + context.slack, refused, "being told to wait");
+      await settledWithin(2_000 + context.slack, refused, "the contended event");
       aborter.abort("enough");
       await assert.rejects(wanted, (reason) => reason === "enough");
       for (const key of [second, first]) await context.assertFree(there, key);
@@ -70,7 +70,7 @@ export const manyKeys: readonly Law[] = [
   },
   {
     id: "many-keys/lost",
-    title: "one of several keys that is lost while the rest is waited for is taken anew, with a larger token",
+    title: "if acquireAll loses a key while it waits for the rest, it reacquires the key with a larger token",
     offer: "forceRelease",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -80,14 +80,14 @@ export const manyKeys: readonly Law[] = [
       const refused = untilContended(locks);
       const lost = new Promise<bigint>((resolve) => locks.on("lost", ({ fencingToken }) => resolve(fencingToken)));
       const wanted = handledLater(locks.acquireAll([first, second], { ttl: context.ttl }));
-      await settledWithin(2_000 + context.slack, refused, "being told to wait");
+      await settledWithin(2_000 + context.slack, refused, "the contended event");
       assert.equal(await there.provider.forceRelease?.(first), true);
-      const token = await settledWithin(context.ttl + context.slack, lost, "being told of the loss");
+      const token = await settledWithin(context.ttl + context.slack, lost, "the lost event");
       await busy.release();
       const set = await settledWithin(2 * context.slack, wanted, "all of the keys");
       set.throwIfLost();
       await context.assertTaken(there, first);
-      assert.ok((set.locks[0]?.fencingToken ?? 0n) > token, "a key that was taken anew has no larger token");
+      assert.ok((set.locks[0]?.fencingToken ?? 0n) > token, "the reacquired key does not have a larger token");
       assert.equal(await set.release(), true);
     },
   },

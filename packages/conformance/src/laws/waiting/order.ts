@@ -7,11 +7,11 @@ import type { Law } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 
-/** Laws about the order in which waiters are served. */
+/** Tests of the order in which waiters get the lock. */
 export const order: readonly Law[] = [
   {
     id: "order/first-come",
-    title: "waiting claims are served in the order in which they joined",
+    title: "waiting claims get the lock in arrival order",
     exempt: withoutOrder,
     async run(context) {
       const { holder, queue } = await joinQueue(context, 5);
@@ -21,7 +21,7 @@ export const order: readonly Law[] = [
   },
   {
     id: "order/no-barging",
-    title: "a newcomer is not given a free lock that somebody waits for",
+    title: "a newcomer does not get a free lock while another claim is waiting for it",
     exempt: withoutOrder,
     async run(context) {
       const { key, holder, queue } = await joinQueue(context, 1);
@@ -29,7 +29,7 @@ export const order: readonly Law[] = [
       const peer = await context.peer();
       for (const join of [false, true]) {
         const newcomer = context.claim(peer, { key, join });
-        assert.equal(await context.tryAcquire(newcomer), undefined, "a newcomer went before the waiter");
+        assert.equal(await context.tryAcquire(newcomer), undefined, "a newcomer overtook the waiter");
         await newcomer.release();
       }
       await serve(context, queue);
@@ -37,7 +37,7 @@ export const order: readonly Law[] = [
   },
   {
     id: "order/place-kept",
-    title: "asking again does not cost a waiter its place",
+    title: "a waiter keeps its position in the queue when it retries",
     exempt: withoutOrder,
     async run(context) {
       const { holder, queue } = await joinQueue(context, 3);
@@ -49,7 +49,7 @@ export const order: readonly Law[] = [
   },
   {
     id: "order/leaver",
-    title: "waiters that give up, first, last or in between, are passed over",
+    title: "waiters that leave the front, middle or back of the queue are skipped",
     exempt: withoutOrder,
     async run(context) {
       const { holder, queue } = await joinQueue(context, 5);
@@ -64,7 +64,7 @@ export const order: readonly Law[] = [
   },
   {
     id: "order/processes",
-    title: "waiters of different processes are served in the order in which they came",
+    title: "waiters in different processes get the lock in arrival order",
     exempt: withoutOrder,
     async run(context) {
       const key = context.key();
@@ -75,7 +75,10 @@ export const order: readonly Law[] = [
       for (let place = 0; place < 5; place++) {
         const locks = await context.locks(await context.peer());
         const joined = untilContended(locks);
-        waits.push(handledLater(locks.withLock(key, async () => void served.push(place))));
+        const section = async (): Promise<void> => {
+          served.push(place);
+        };
+        waits.push(handledLater(locks.withLock(key, section)));
         await settledWithin(context.slack, joined, "joining the queue");
       }
       await lock.release();
@@ -85,18 +88,23 @@ export const order: readonly Law[] = [
   },
   {
     id: "order/short-waits",
-    title: "waiters that the server has just queued are served in their order, and before the last holder",
+    title: "recently queued waiters get the lock in arrival order, before the previous holder gets it again",
     needs: ["queued"],
     runsAlone: true,
     async run(context) {
       const key = context.key();
       const all: Locks[] = [];
       while (all.length < 4) all.push(await context.locks(await context.peer()));
-      // Connections are opened before anybody waits, so that the waits are short.
+      // Open all connections first, so that the waits are short.
       for (const locks of all) await locks.withLock(key, () => {});
       const [holder, ...waiters] = all as [Locks, ...Locks[]];
       const served: number[] = [];
-      const wait = (locks: Locks) => handledLater(locks.withLock(key, () => void served.push(all.indexOf(locks))));
+      const wait = (locks: Locks) =>
+        handledLater(
+          locks.withLock(key, () => {
+            served.push(all.indexOf(locks));
+          }),
+        );
       const lock = await holder.acquire(key);
       const waits: Promise<void>[] = [];
       for (const locks of waiters) {
@@ -111,7 +119,7 @@ export const order: readonly Law[] = [
   },
 ];
 
-/** Makes a holder, and claims of two processes that wait for it in this order. */
+/** Creates a holder and a queue of waiting claims that alternate between two peers. */
 async function joinQueue(context: LawContext, length: number): Promise<{ key: string; holder: Claim; queue: Claim[] }> {
   const peers = [await context.peer(), await context.peer()] as const;
   const key = context.key();
@@ -126,11 +134,11 @@ async function joinQueue(context: LawContext, length: number): Promise<{ key: st
   return { key, holder, queue };
 }
 
-/** Calls `tryAcquire` for everybody in the queue. Asserts that only the first gets the lock. */
+/** Drains the queue, and asserts at each step that only the first claim can get the lock. */
 async function serve(context: LawContext, queue: readonly Claim[]): Promise<void> {
   for (const [place, claim] of queue.entries()) {
     for (const behind of queue.slice(place + 1).toReversed()) {
-      assert.equal(await context.tryAcquire(behind), undefined, "a waiter was served before one that came earlier");
+      assert.equal(await context.tryAcquire(behind), undefined, "a waiter overtook an earlier waiter");
     }
     await context.acquireWithin(claim);
     await claim.release();

@@ -6,12 +6,12 @@ import { handledLater, settledWithin } from "../../time/deadlines.js";
 
 const again = { reentrant: true } as const;
 
-/** Laws about a section that asks for the lock that it holds. */
+/** Tests of critical sections that request the lock that they already hold. */
 export const reentry: readonly Law[] = [
   {
     id: "reentry/one-hold",
     title:
-      "a section inside of a section shares its hold: what it extends is extended for both, and ends with the outer",
+      "a nested critical section shares the outer hold: extend applies to both, and the hold ends with the outer section",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const locks = await context.locks(here);
@@ -31,12 +31,14 @@ export const reentry: readonly Law[] = [
   },
   {
     id: "reentry/left-running",
-    title: "what a section left running and comes after it waits like anybody else, for a hold with a larger token",
+    title: "work that outlives its critical section waits like any other caller, and gets a larger token",
     async run(context) {
       const [locks, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
       let go = (): void => {};
-      const released = new Promise<void>((resolve) => (go = resolve));
+      const released = new Promise<void>((resolve) => {
+        go = resolve;
+      });
       let child: Promise<bigint> | undefined;
       await locks.withLock(key, () => {
         child = handledLater(released.then(() => locks.withLock(key, again, (lock) => lock.fencingToken)));
@@ -44,11 +46,18 @@ export const reentry: readonly Law[] = [
       const stranger = await other.acquire(key);
       const refused = untilContended(locks);
       go();
-      await settledWithin(2_000 + context.slack, refused, "being told to wait");
+      await settledWithin(2_000 + context.slack, refused, "the contended event");
       stranger.throwIfLost();
       assert.equal(await stranger.release(), true);
-      const token = await settledWithin(context.slack, Promise.resolve(child), "what was left running");
-      assert.ok(token !== undefined && token > stranger.fencingToken, "it got a smaller token than the one before it");
+      const token = await settledWithin(
+        context.slack,
+        Promise.resolve(child),
+        "the work that outlived its critical section",
+      );
+      assert.ok(
+        token !== undefined && token > stranger.fencingToken,
+        "its token is not larger than the previous holder's",
+      );
     },
   },
 ];

@@ -5,11 +5,11 @@ import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
-/** Laws about waiting for a lock, and about ending the wait. */
+/** Tests of waiting for a lock, including timeouts and aborts. */
 export const waiting: readonly Law[] = [
   {
     id: "waiting/free-again",
-    title: "a lock that was given up is free at once, for this process and for others",
+    title: "a released lock is immediately available to the same process and to others",
     async run(context) {
       const peers = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -22,7 +22,7 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/try-once",
-    title: "tryAcquire and waitTimeout: 0 do not wait, and leave no place in the queue",
+    title: "tryAcquire and waitTimeout: 0 do not wait, and leave no entry in the queue",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [holder, other] = [await context.locks(here), await context.locks(there)];
@@ -37,7 +37,7 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/no-place",
-    title: "a claim that does not join leaves no place in the queue when it is refused",
+    title: "a refused claim with join: false leaves no entry in the queue",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -60,21 +60,26 @@ export const waiting: readonly Law[] = [
         const key = context.key();
         const lock = await holder.acquire(key, { owner: `holder of ${key}` });
         let told = false;
-        const stop = waiter.on("contended", () => (told = true));
+        const stop = waiter.on("contended", () => {
+          told = true;
+        });
         const [since, watch] = [now(), new Stopwatch()];
         await assert.rejects(waiter.acquire(key, { waitTimeout }), (error) => {
           const { code, holder: named = lock.key } = error as { readonly code?: unknown; readonly holder?: string };
-          // A call that got no answer in so short a time cannot know that the lock was not free.
-          assert.ok(code === "LOCK_TIMEOUT" || (!told && code === "LOCK_BACKEND"), `told ${String(error)}`);
-          assert.ok(named.endsWith(key), `"${named}" is said to hold it`);
+          // If no reply arrived within this short timeout, the call cannot know that the lock was contended.
+          assert.ok(
+            code === "LOCK_TIMEOUT" || (!told && code === "LOCK_BACKEND"),
+            `unexpected error: ${String(error)}`,
+          );
+          assert.ok(named.endsWith(key), `the error names the wrong holder, "${named}"`);
           return true;
         });
         stop();
         const waited = now() - since;
-        assert.ok(waited >= waitTimeout - 1, `gave up after ${waited} of ${waitTimeout} ms`);
+        assert.ok(waited >= waitTimeout - 1, `timed out after ${waited} of ${waitTimeout} ms`);
         assert.ok(
           (await watch.elapsed()) <= waitTimeout + Math.min(context.slack, 200),
-          `gave up after ${waited} of ${waitTimeout} ms`,
+          `timed out after ${waited} of ${waitTimeout} ms`,
         );
         await lock.release();
         await context.assertFree(here, key);
@@ -83,7 +88,7 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/late-grant",
-    title: "a lock that is given up as the wait for it ends goes to the waiter or stays free, never to nobody",
+    title: "a lock that is released just as a wait times out goes to the waiter or stays free, and never leaks",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [holder, waiter] = [await context.locks(here), await context.locks(there)];
@@ -100,7 +105,8 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/abandoned",
-    title: "a wait that is aborted at any moment rejects at once with the signal's reason and leaves nothing behind",
+    title:
+      "a wait that is aborted at any moment rejects immediately with the signal's reason and leaves nothing behind",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const [holder, waiter] = [await context.locks(here), await context.locks(there)];
@@ -128,7 +134,7 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/abort-in-section",
-    title: "the signal of a wait has no power over the hold that was won",
+    title: "aborting the wait's signal after the grant does not affect the hold",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
       const locks = await context.locks(here);
@@ -145,15 +151,16 @@ export const waiting: readonly Law[] = [
   },
   {
     id: "waiting/everybody-served",
-    title: "fifty waiters of five processes are all served",
+    title: "fifty waiters in five processes all get the lock",
     async run(context) {
       const key = context.key();
       let [inside, served] = [0, 0];
       const section = async (): Promise<void> => {
-        assert.equal(++inside, 1);
+        inside += 1;
+        assert.equal(inside, 1);
         await Promise.resolve();
-        served++;
-        inside--;
+        served += 1;
+        inside -= 1;
       };
       const waits: Promise<void>[] = [];
       const first = await context.locks(await context.peer());

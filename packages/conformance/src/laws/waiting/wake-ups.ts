@@ -6,11 +6,11 @@ import type { Law } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 
-/** Laws about `waitTurn`. */
+/** Tests of `waitTurn`. */
 export const wakeUps: readonly Law[] = [
   {
     id: "wake-ups/came-before",
-    title: "waitTurn returns when the turn came before it was called",
+    title: "waitTurn returns even if the lock was released before it was called",
     offer: "waitTurn",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -47,7 +47,7 @@ export const wakeUps: readonly Law[] = [
   },
   {
     id: "wake-ups/expiry",
-    title: "waitTurn returns soon after the hold of a dead holder ended",
+    title: "waitTurn returns soon after a dead holder's hold expires",
     needsExpiry: true,
     offer: "waitTurn",
     async run(context) {
@@ -59,7 +59,7 @@ export const wakeUps: readonly Law[] = [
       const end = askedAt + context.lifetime(dead);
       const waiter = context.claim(other, { key });
       while ((await context.tryAcquire(waiter)) === undefined) {
-        // A claim that asks late because no processor was free may be woken late too.
+        // A claim whose attempt was delayed by a busy CPU may also be woken late.
         await returns(
           Math.max(0, end - now()) + context.slack,
           (signal) => waiter.waitTurn?.(signal),
@@ -70,7 +70,7 @@ export const wakeUps: readonly Law[] = [
   },
   {
     id: "wake-ups/abort",
-    title: "waitTurn returns when its signal aborts, or had aborted before, and leaves no listener on it",
+    title: "waitTurn returns when its signal aborts or is already aborted, and removes its listener",
     offer: "waitTurn",
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -87,14 +87,14 @@ export const wakeUps: readonly Law[] = [
           Promise.resolve(waiter.waitTurn?.(aborter.signal)),
           "waitTurn, aborted",
         );
-        assert.equal(getEventListeners(aborter.signal, "abort").length, 0, "a listener is left on the signal");
+        assert.equal(getEventListeners(aborter.signal, "abort").length, 0, "a listener was left on the signal");
         await waiter.release();
       }
     },
   },
   {
     id: "wake-ups/push",
-    title: "a waiter does not poll: it asks a bounded number of times, and is served soon after the release",
+    title: "a waiter makes a bounded number of attempts instead of polling, and gets the lock soon after the release",
     exempt: withPolling,
     async run(context) {
       const [here, there] = [await context.peer(), await context.peer()];
@@ -105,7 +105,7 @@ export const wakeUps: readonly Law[] = [
       const next = handledLater(waiter.acquire(key));
       await sleep(3 * lock.ttl);
       const asked = watched.calls("tryAcquire");
-      assert.ok(asked <= 8, `${asked} tries while the holder renewed for three times its ttl`);
+      assert.ok(asked <= 8, `${asked} attempts while the holder renewed for three times its ttl`);
       lock.throwIfLost();
       assert.equal(await lock.release(), true);
       await settledWithin(context.slack, next, "the waiter, after the release");
@@ -113,7 +113,9 @@ export const wakeUps: readonly Law[] = [
   },
 ];
 
-/** Runs `wait` and asserts that it returns by itself within `ms`. Its signal is aborted at the end in any case. */
+/**
+ * Asserts that `wait` returns within `ms` without being aborted. Its signal is always aborted afterwards, to clean up.
+ */
 async function returns(
   ms: number,
   wait: (signal: AbortSignal) => Promise<void> | undefined,
