@@ -18,14 +18,14 @@ const numberFields = ["sessionTimeout", "tickTime"];
  * Throws a `LockConfigError` if an option is invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): ZooKeeperProvider {
-  const { url, tls, password, passwordFile, ...beside } = entry;
-  checkFields("entry", beside, [...optionFields, "tls", ...passwordFields]);
+  const { url, tls, password, passwordFile, ...entryOptions } = entry;
+  checkFields("entry", entryOptions, [...optionFields, "tls", ...passwordFields]);
   // `parseUrl` checks the types of the values.
   const { address, query } = parseUrl({ url, tls, password, passwordFile } as ZooKeeperServer);
   checkFields("url", query, optionFields);
-  const inQuery: Record<string, unknown> = { ...query };
-  for (const field of numberFields) if (field in query) inQuery[field] = Number(query[field]);
-  const options = mergeOptions(inQuery, beside);
+  const queryOptions: Record<string, unknown> = { ...query };
+  for (const field of numberFields) if (field in query) queryOptions[field] = Number(query[field]);
+  const options = mergeOptions(queryOptions, entryOptions);
   // `openProvider` checks the types of the values.
   return openProvider(address, { ...(options as ZooKeeperOptions), emit: (notice) => context.emit(notice) });
 }

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 
-export interface Door {
+export interface Forwarder {
   readonly port: number;
   /** Where it leads. */
-  to: number;
+  targetPort: number;
   /** What is done to whoever comes instead. */
   refuse: ((client: Socket) => void) | undefined;
   refused: number;
@@ -14,25 +14,25 @@ export interface Door {
 }
 
 /** One address, behind which another server may come. */
-export async function doorTo(to: number): Promise<Door> {
+export async function forwardTo(targetPort: number): Promise<Forwarder> {
   const clients = new Set<Socket>();
   const server = createServer((client) => {
     clients.add(client);
     client.on("error", () => {}).on("close", () => clients.delete(client));
-    if (door.refuse !== undefined) {
-      door.refused += 1;
-      return door.refuse(client);
+    if (forwarder.refuse !== undefined) {
+      forwarder.refused += 1;
+      return forwarder.refuse(client);
     }
-    const on = connect(door.to, "127.0.0.1");
-    on.on("error", () => {}).on("close", () => client.destroy());
-    client.on("close", () => on.destroy());
-    client.pipe(on).pipe(client);
+    const upstream = connect(forwarder.targetPort, "127.0.0.1");
+    upstream.on("error", () => {}).on("close", () => client.destroy());
+    client.on("close", () => upstream.destroy());
+    client.pipe(upstream).pipe(client);
   });
   const cut = () => {
     for (const client of clients) client.destroy();
   };
-  const door: Door = { port: await listening(server), to, refuse: undefined, refused: 0, cut };
-  return door;
+  const forwarder: Forwarder = { port: await listening(server), targetPort, refuse: undefined, refused: 0, cut };
+  return forwarder;
 }
 
 /** A peer that is no ZooKeeper, at a port of its own. */

@@ -7,26 +7,26 @@ import { now, sleep } from "../time/clock.js";
 import { settledWithin } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
 
-const run = crypto.randomUUID().slice(0, 8);
-let keys = 0;
+const runId = crypto.randomUUID().slice(0, 8);
+let keyCount = 0;
 
 /** A successful `tryAcquire`. */
 export interface Acquisition {
   readonly token: FencingToken;
   /** The `performance.now()` times just before and just after the call that returned the token. */
-  readonly askedAt: number;
+  readonly sentAt: number;
   readonly grantedAt: number;
 }
 
 /** Creates the peers, claims and locks of one test, and closes them when the test ends. */
-export class LawContext {
+export class TestContext {
   readonly harness: Harness;
   /** The ttl for holds and queue entries that the test expects to expire. */
   readonly ttl: number;
-  readonly slack: number;
-  readonly deadWaiter: number;
+  readonly slackMs: number;
+  readonly deadWaiterMs: number;
   /** The ttl for holds that must not expire during the test, however slow the machine is. */
-  readonly longTtl = 60_000;
+  readonly longTtlMs = 60_000;
   readonly #peers: Peer[] = [];
   readonly #claims: Claim[] = [];
   readonly #locks: Locks[] = [];
@@ -35,18 +35,18 @@ export class LawContext {
 
   /** `pace` multiplies all durations, to compensate for a busy machine. */
   constructor(harness: Harness, pace = 1) {
-    const { ttl = 400, slack = 300, deadWaiter = ttl } = harness.timing ?? {};
+    const { ttl = 400, slack: slackMs = 300, deadWaiter: deadWaiterMs = ttl } = harness.timing ?? {};
     this.harness = harness;
     // The harness opens a session with a fixed timeout, which `pace` cannot change.
     this.ttl = ttl * (harness.guarantees.alive === "session" ? 1 : pace);
-    this.slack = slack * pace;
-    this.deadWaiter = deadWaiter * pace;
+    this.slackMs = slackMs * pace;
+    this.deadWaiterMs = deadWaiterMs * pace;
   }
 
   /** Returns a new key that no other test uses. */
   key(): string {
-    keys += 1;
-    return `${this.harness.name}-${run}-${keys}`;
+    keyCount += 1;
+    return `${this.harness.name}-${runId}-${keyCount}`;
   }
 
   peer(): Promise<Peer>;
@@ -72,11 +72,11 @@ export class LawContext {
   /**
    * Makes the peer look dead to the server. A lease needs no action here, because the test simply stops renewing it.
    */
-  goSilent(peer: Peer): void {
+  simulateCrash(peer: Peer): void {
     if (this.harness.guarantees.alive !== "lease") (peer as LinkedPeer).link.freeze();
   }
 
-  comeBack(peer: Peer): void {
+  recover(peer: Peer): void {
     if (this.harness.guarantees.alive !== "lease") (peer as LinkedPeer).link.heal();
   }
 
@@ -84,7 +84,7 @@ export class LawContext {
     const claim = peer.provider.claim({
       id: crypto.randomUUID(),
       owner: "conformance",
-      ttl: this.longTtl,
+      ttl: this.longTtlMs,
       mode: "exclusive",
       limit: 1,
       join: true,
@@ -112,17 +112,17 @@ export class LawContext {
 
   /** Calls the claim's `tryAcquire`, and retries it after retryable errors. */
   tryAcquire(claim: Claim): Promise<FencingToken | undefined> {
-    return this.retryWhilePassing(() =>
-      settledWithin(5_000 + this.slack, claim.tryAcquire(now() + 5_000), "tryAcquire"),
+    return this.retryTransientErrors(() =>
+      settledWithin(5_000 + this.slackMs, claim.tryAcquire(now() + 5_000), "tryAcquire"),
     );
   }
 
   /** Retries the call after retryable errors, for up to `slackMs`. */
-  async retryWhilePassing<Value>(call: () => Promise<Value>): Promise<Value> {
-    const watch = new Stopwatch();
+  async retryTransientErrors<Value>(call: () => Promise<Value>): Promise<Value> {
+    const stopwatch = new Stopwatch();
     for (;;) {
       // Check the time before the call, so that a slow call that fails still gets one retry.
-      const isLast = await watch.passed(this.slack);
+      const isLast = await stopwatch.passed(this.slackMs);
       try {
         return await call();
       } catch (error) {
@@ -133,14 +133,14 @@ export class LawContext {
   }
 
   /** Polls `tryAcquire` until the claim holds the lock. Rejects with an `AssertionError` after the timeout. */
-  async acquireWithin(claim: Claim, timeout: number = this.slack, what = "the lock"): Promise<Acquisition> {
-    const watch = new Stopwatch();
+  async acquireWithin(claim: Claim, timeoutMs: number = this.slackMs, what = "the lock"): Promise<Acquisition> {
+    const stopwatch = new Stopwatch();
     for (;;) {
-      const askedAt = now();
+      const sentAt = now();
       const token = await this.tryAcquire(claim);
       const grantedAt = now();
-      if (token !== undefined) return { token, askedAt, grantedAt };
-      assert.ok(!(await watch.passed(timeout)), `${what} was not acquired within ${Math.round(timeout)} ms`);
+      if (token !== undefined) return { token, sentAt, grantedAt };
+      assert.ok(!(await stopwatch.passed(timeoutMs)), `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
       await sleep(5);
     }
   }
@@ -155,28 +155,28 @@ export class LawContext {
    * Asserts that a new claim gets the lock within the timeout without queueing. Releases it and resolves with its
    * token.
    */
-  async assertFree(peer: Peer, key: string, timeout: number = this.slack): Promise<FencingToken> {
-    const stranger = this.claim(peer, { key, join: false });
-    const { token } = await this.acquireWithin(stranger, timeout, "a lock that should be free");
-    await stranger.release();
+  async assertFree(peer: Peer, key: string, timeoutMs: number = this.slackMs): Promise<FencingToken> {
+    const outsider = this.claim(peer, { key, join: false });
+    const { token } = await this.acquireWithin(outsider, timeoutMs, "a lock that should be free");
+    await outsider.release();
     return token;
   }
 
   async assertTaken(peer: Peer, key: string): Promise<void> {
-    const stranger = this.claim(peer, { key, join: false });
-    const token = await this.tryAcquire(stranger);
-    await stranger.release();
+    const outsider = this.claim(peer, { key, join: false });
+    const token = await this.tryAcquire(outsider);
+    await outsider.release();
     assert.equal(token, undefined, "a held lock was granted to another claim");
   }
 
   /** Returns how many milliseconds the server keeps this hold after its holder crashes. */
-  lifetime(claim: Claim, asked: number = this.ttl): number {
-    return claim.ttl ?? asked;
+  lifetimeMs(claim: Claim, requestedTtl: number = this.ttl): number {
+    return claim.ttl ?? requestedTtl;
   }
 
   /** Returns the `performance.now()` time until which the claim may rely on its hold. */
-  certainUntil(claim: Claim, askedAt: number, asked: number = this.ttl): number {
-    return "certainUntil" in claim ? claim.certainUntil() : askedAt + this.lifetime(claim, asked);
+  certainUntil(claim: Claim, sentAt: number, requestedTtl: number = this.ttl): number {
+    return "certainUntil" in claim ? claim.certainUntil() : sentAt + this.lifetimeMs(claim, requestedTtl);
   }
 
   async end(): Promise<void> {

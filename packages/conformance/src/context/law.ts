@@ -1,6 +1,6 @@
 import type { Guarantees } from "@dlock/core";
 import type { Harness, Offer } from "../harness/harness.js";
-import type { LawContext } from "./law-context.js";
+import type { TestContext } from "./law-context.js";
 
 /** An optional part of the harness, which not every backend can provide. */
 type HarnessFeature =
@@ -15,7 +15,7 @@ type HarnessFeature =
   | "quorum";
 
 /** A property that every provider must have, with the code that checks it. */
-export interface Law {
+export interface ConformanceTest {
   /** Stays the same across releases, so that users can filter by it. */
   readonly id: string;
   /** The property, stated as a sentence. */
@@ -31,17 +31,17 @@ export interface Law {
   readonly exempt?: ((guarantees: Guarantees) => string | undefined) | undefined;
   /** True if the test would disturb concurrent tests, or they would disturb its measurements. */
   readonly runsAlone?: boolean | undefined;
-  readonly run: (context: LawContext) => Promise<void>;
+  readonly run: (context: TestContext) => Promise<void>;
 }
 
 /** Returns why the test does not apply to the backend, or `undefined` if it applies. */
-export function skipReason(law: Law, harness: Harness): string | undefined {
-  const exemption = law.exempt?.(harness.guarantees);
+export function skipReason(test: ConformanceTest, harness: Harness): string | undefined {
+  const exemption = test.exempt?.(harness.guarantees);
   if (exemption !== undefined) return `guarantees ${exemption}`;
-  if (law.offer !== undefined && !offers(harness, law.offer)) return `provider offers no ${law.offer}`;
-  const parting: readonly HarnessFeature[] =
-    law.needsExpiry && harness.guarantees.alive !== "lease" ? ["openLinked"] : [];
-  const missing = [...(law.needs ?? []), ...parting].find((ability) => !hasFeature(harness, ability));
+  if (test.offer !== undefined && !offers(harness, test.offer)) return `provider offers no ${test.offer}`;
+  const expiryFeatures: readonly HarnessFeature[] =
+    test.needsExpiry && harness.guarantees.alive !== "lease" ? ["openLinked"] : [];
+  const missing = [...(test.needs ?? []), ...expiryFeatures].find((feature) => !hasFeature(harness, feature));
   return missing === undefined ? undefined : `harness has no ${missing}`;
 }
 
@@ -50,8 +50,8 @@ export function offers(harness: Harness, offer: Offer): boolean {
   return (offer === "waitTurn" && harness.guarantees.waiting === "push") || (harness.offers ?? []).includes(offer);
 }
 
-function hasFeature(harness: Harness, ability: HarnessFeature): boolean {
-  switch (ability) {
+function hasFeature(harness: Harness, feature: HarnessFeature): boolean {
+  switch (feature) {
     case "server.restart":
       return harness.server?.restart !== undefined;
     case "server.failover":
@@ -64,6 +64,6 @@ function hasFeature(harness: Harness, ability: HarnessFeature): boolean {
     case "queued":
     case "aliases":
     case "quorum":
-      return harness[ability] !== undefined;
+      return harness[feature] !== undefined;
   }
 }

@@ -5,8 +5,8 @@ export async function nameInFailure(name: string, work: () => Promise<void>): Pr
   try {
     await work();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const reason = error instanceof Error ? error.message : String(error);
     const shown = name.length > 100 ? `${name.slice(0, 50)} … ${name.slice(-20)}` : name;
-    throw new assert.AssertionError({ message: `${JSON.stringify(shown)}: ${why}` });
+    throw new assert.AssertionError({ message: `${JSON.stringify(shown)}: ${reason}` });
   }
 }

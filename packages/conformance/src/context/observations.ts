@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Lock, Locks, Signal } from "@dlock/core";
 import { now } from "../time/clock.js";
-import type { LawContext } from "./law-context.js";
+import type { TestContext } from "./law-context.js";
 
 /** Resolves with the time at which the signal aborts. */
 export function abortTime(signal: Signal): Promise<number> {
@@ -28,9 +28,9 @@ export class EventLoopMonitor {
   readonly #ticks: number[] = [];
 
   /** Records until the test ends. */
-  constructor(law: LawContext) {
+  constructor(context: TestContext) {
     const timer = setInterval(() => this.#ticks.push(now()), 3);
-    law.finally(() => clearInterval(timer));
+    context.finally(() => clearInterval(timer));
   }
 
   /** Returns true if the event loop ran between the two times. */
@@ -43,12 +43,12 @@ export class EventLoopMonitor {
  * Asserts that the holder was notified of its loss before the next holder got the lock. A late notification is excused
  * if the event loop was blocked.
  */
-export function assertLossReportedFirst(toldAt: number, grantedAt: number, eventLoop: EventLoopMonitor): void {
-  const late = Math.round(toldAt - grantedAt);
+export function assertLossReportedFirst(notifiedAt: number, grantedAt: number, eventLoop: EventLoopMonitor): void {
+  const lateMs = Math.round(notifiedAt - grantedAt);
   assert.equal(
-    eventLoop.wasRunning(grantedAt, toldAt),
+    eventLoop.wasRunning(grantedAt, notifiedAt),
     false,
-    `the next holder was granted the lock ${late} ms before the previous holder was notified of its loss`,
+    `the next holder was granted the lock ${lateMs} ms before the previous holder was notified of its loss`,
   );
 }
 

@@ -4,17 +4,20 @@ import type { Claim } from "@dlock/core/adapter";
 import { now, sleep } from "../time/clock.js";
 import { handledLater, settledWithin } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
-import type { LawContext } from "./law-context.js";
+import type { TestContext } from "./law-context.js";
 
 /**
  * Starts `waitTurn` on each claim that has it. Returns a function that waits until all of those calls have returned.
  */
-export function listenForTurn(context: LawContext, ...claims: readonly Claim[]): (timeout?: number) => Promise<void> {
-  const over = new AbortController();
-  context.finally(() => over.abort());
-  const turns = claims.map((claim) => handledLater(Promise.resolve(claim.waitTurn?.(over.signal))));
-  return async (timeout = context.slack) => {
-    await settledWithin(timeout, Promise.all(turns), "waitTurn");
+export function listenForTurn(
+  context: TestContext,
+  ...claims: readonly Claim[]
+): (timeoutMs?: number) => Promise<void> {
+  const controller = new AbortController();
+  context.finally(() => controller.abort());
+  const turns = claims.map((claim) => handledLater(Promise.resolve(claim.waitTurn?.(controller.signal))));
+  return async (timeoutMs = context.slackMs) => {
+    await settledWithin(timeoutMs, Promise.all(turns), "waitTurn");
   };
 }
 
@@ -23,20 +26,20 @@ export function listenForTurn(context: LawContext, ...claims: readonly Claim[]):
  * `AssertionError` after the timeout.
  */
 export async function acquireInTurn(
-  context: LawContext,
+  context: TestContext,
   claim: Claim,
-  timeout: number,
+  timeoutMs: number,
   what: string,
 ): Promise<FencingToken> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   for (;;) {
     const token = await context.tryAcquire(claim);
     if (token !== undefined) return token;
-    const left = timeout - (await watch.elapsed());
-    assert.ok(left > 0, `${what} was not acquired within ${Math.round(timeout)} ms`);
+    const remainingMs = timeoutMs - (await stopwatch.elapsed());
+    assert.ok(remainingMs > 0, `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
     // Wait for at least the slack. A claim that is woken at the last moment is still in time, and gets one more
     // attempt.
-    if (claim.waitTurn) await listenForTurn(context, claim)(Math.max(left, context.slack));
+    if (claim.waitTurn) await listenForTurn(context, claim)(Math.max(remainingMs, context.slackMs));
     else await sleep(5);
   }
 }
@@ -46,18 +49,23 @@ export async function acquireInTurn(
  * from now.
  */
 export async function acquireAfterExpiry(
-  context: LawContext,
+  context: TestContext,
   claim: Claim,
-  end: number,
-  lifetime: number,
+  expiresAt: number,
+  lifetimeMs: number,
 ): Promise<void> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   // To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl.
-  for (const sure = end - lifetime / 100 - 2; now() < sure; await sleep(Math.min(5, sure - now()))) {
+  for (
+    const validUntil = expiresAt - lifetimeMs / 100 - 2;
+    now() < validUntil;
+    await sleep(Math.min(5, validUntil - now()))
+  ) {
     const token = await context.tryAcquire(claim);
-    if (token !== undefined)
-      return assert.ok(now() >= sure, `the lock was granted ${Math.round(sure - now())} ms too early`);
+    if (token !== undefined) {
+      return assert.ok(now() >= validUntil, `the lock was granted ${Math.round(validUntil - now())} ms too early`);
+    }
   }
-  const left = Math.max(0, lifetime + context.slack - (await watch.elapsed()));
-  await acquireInTurn(context, claim, left, "the lock of a dead holder");
+  const remainingMs = Math.max(0, lifetimeMs + context.slackMs - (await stopwatch.elapsed()));
+  await acquireInTurn(context, claim, remainingMs, "the lock of a dead holder");
 }

@@ -111,7 +111,7 @@ async function main(): Promise<void> {
     process.send?.(message);
   };
   // Exit with the parent, so that no holder process is left behind.
-  const orphaned = (): void => process.exit(1);
+  const onOrphaned = (): void => process.exit(1);
   process.on("message", (request: HolderRequest) => {
     Promise.resolve(request)
       .then((accepted) => execute(holder, accepted))
@@ -119,13 +119,13 @@ async function main(): Promise<void> {
         (value) => {
           respond({ id: request.id, value });
           // Without the IPC channel, only a leaked handle can keep the process alive.
-          if (request.command === "leave") process.off("disconnect", orphaned).disconnect();
+          if (request.command === "leave") process.off("disconnect", onOrphaned).disconnect();
         },
         (error: Error & { code?: string }) =>
           respond({ id: request.id, error: { code: error.code, message: error.message } }),
       );
   });
-  process.on("disconnect", orphaned);
+  process.on("disconnect", onOrphaned);
   process.send?.("ready");
 }
 

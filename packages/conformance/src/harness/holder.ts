@@ -61,10 +61,10 @@ function connectHolder(child: ChildProcess, ready: () => void): Holder {
   const pending = new Map<number, PendingResponse>();
   let uncaught: Error | undefined;
   // Also wait for `disconnect`, so that every message that the process sent before its exit has been read.
-  const gone = Promise.all([once(child, "exit"), once(child, "disconnect")]);
+  const exited = Promise.all([once(child, "exit"), once(child, "disconnect")]);
   let requests = 0;
   const end = async (): Promise<void> => {
-    await gone;
+    await exited;
     if (uncaught) throw uncaught;
   };
   child.on("message", (response: HolderResponse | UncaughtReport | "ready") => {
@@ -78,7 +78,7 @@ function connectHolder(child: ChildProcess, ready: () => void): Holder {
     if (response.error) waiter?.reject(Object.assign(new Error(response.error.message), { code: response.error.code }));
     else waiter?.resolve(response.value);
   });
-  void gone.then(() => {
+  void exited.then(() => {
     for (const waiter of pending.values()) waiter.reject(uncaught ?? new Error("the holder process has exited"));
   });
   const send = <Value>(command: HolderRequest["command"], ...args: readonly unknown[]): Promise<Value> =>

@@ -1,4 +1,4 @@
-import type { Law } from "../context/law.js";
+import type { ConformanceTest } from "../context/law.js";
 import { brokenConnections } from "../laws/faults/broken-connections.js";
 import { cleanup } from "../laws/faults/cleanup.js";
 import { clientProcesses } from "../laws/faults/client-processes.js";
@@ -35,7 +35,7 @@ import { reentry } from "../laws/waiting/reentry.js";
 import { waiting } from "../laws/waiting/waiting.js";
 import { wakeUps } from "../laws/waiting/wake-ups.js";
 
-const lawsByArea: readonly Law[] = [
+const testsByArea: readonly ConformanceTest[] = [
   ...guarantees,
   ...exclusion,
   ...leases,
@@ -74,6 +74,6 @@ const lawsByArea: readonly Law[] = [
 ];
 
 /** Tests that run alone come last, because they would block the other tests in a concurrent runner. */
-export const allLaws: readonly Law[] = lawsByArea.toSorted(
+export const allTests: readonly ConformanceTest[] = testsByArea.toSorted(
   (a, b) => Number(a.runsAlone ?? false) - Number(b.runsAlone ?? false),
 );

@@ -1,10 +1,10 @@
-import { LawContext } from "../context/law-context.js";
-import { skipReason, type Law } from "../context/law.js";
+import { TestContext } from "../context/law-context.js";
+import { skipReason, type ConformanceTest } from "../context/law.js";
 import type { Harness } from "../harness/harness.js";
 import { settledWithin } from "../time/deadlines.js";
 import { judge } from "../time/judge.js";
-import { allLaws } from "./all-laws.js";
-import { LawScheduler } from "./law-scheduler.js";
+import { allTests } from "./all-laws.js";
+import { TestScheduler } from "./law-scheduler.js";
 
 /** A conformance test that is bound to one backend and ready to run. */
 export interface LawTest {
@@ -32,7 +32,7 @@ export interface LawTest {
  * All backends share one scheduler, because a test that blocks the event loop would also disturb another backend's
  * tests.
  */
-const scheduler = new LawScheduler();
+const scheduler = new TestScheduler();
 
 /**
  * Returns all conformance tests for a backend, in a stable order. Use this instead of `conformance` to run them without
@@ -49,27 +49,29 @@ const scheduler = new LawScheduler();
  * ```
  */
 export function laws(harness: Harness): readonly LawTest[] {
-  return allLaws.map((law) => {
+  return allTests.map((test) => {
     const { ttl = 400, slack = 300 } = harness.timing ?? {};
     const limit = 30_000 + 100 * (ttl + slack);
     const attempt = (pace = 1): Promise<void> =>
-      scheduler.run(law.runsAlone ?? false, () => settledWithin(limit * pace, runLaw(law, harness, pace), law.title));
+      scheduler.run(test.runsAlone ?? false, () =>
+        settledWithin(limit * pace, runTest(test, harness, pace), test.title),
+      );
     return {
-      id: law.id,
-      title: law.title,
-      skip: skipReason(law, harness),
+      id: test.id,
+      title: test.title,
+      skip: skipReason(test, harness),
       limit,
       // Holds are renewed every third of their ttl. No test depends on anything shorter than that or the slack.
-      run: () => judge(Math.min(ttl / 3, slack), law.title, attempt),
+      run: () => judge(Math.min(ttl / 3, slack), test.title, attempt),
       attempt,
     };
   });
 }
 
-async function runLaw(law: Law, harness: Harness, pace: number): Promise<void> {
-  const context = new LawContext(harness, pace);
+async function runTest(test: ConformanceTest, harness: Harness, pace: number): Promise<void> {
+  const context = new TestContext(harness, pace);
   try {
-    await law.run(context);
+    await test.run(context);
   } finally {
     await context.end();
   }

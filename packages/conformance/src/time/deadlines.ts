@@ -7,27 +7,27 @@ import { Stopwatch } from "./stopwatch.js";
  * timeout.
  */
 export async function settledWithin<Value>(ms: number, promise: PromiseLike<Value>, what: string): Promise<Value> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let over = false;
-  const late = new Promise<never>((_, reject) => {
-    const look = async (): Promise<void> => {
-      const left = ms - (await watch.elapsed());
-      if (over) return;
-      if (left > 0) wait(left);
+  let isSettled = false;
+  const timedOut = new Promise<never>((_, reject) => {
+    const checkTimeout = async (): Promise<void> => {
+      const remainingMs = ms - (await stopwatch.elapsed());
+      if (isSettled) return;
+      if (remainingMs > 0) wait(remainingMs);
       else reject(new assert.AssertionError({ message: `${what}: not within ${Math.round(ms)} ms` }));
     };
-    const wait = (left: number): void => {
+    const wait = (remainingMs: number): void => {
       timer = setTimeout(() => {
-        look().catch(reject);
-      }, left);
+        checkTimeout().catch(reject);
+      }, remainingMs);
     };
     wait(ms);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timedOut]);
   } finally {
-    over = true;
+    isSettled = true;
     clearTimeout(timer);
   }
 }
@@ -46,9 +46,9 @@ export function handledLater<Value>(promise: Promise<Value>): Promise<Value> {
  * towards the timeout.
  */
 export async function until(condition: () => boolean | Promise<boolean>, ms: number, what: string): Promise<void> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   while (!(await condition())) {
-    assert.ok(!(await watch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
+    assert.ok(!(await stopwatch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
     await sleep(5);
   }
 }

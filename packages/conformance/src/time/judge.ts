@@ -4,12 +4,12 @@ import { Overlap } from "./overlap.js";
 import { longestStall } from "./stall.js";
 
 /** The last attempt counts even after a stall, or a machine that stalls constantly would never produce a result. */
-const attempts = 5;
+const maxAttempts = 5;
 /**
  * Holds the minimum pace. A runner that retries failed tests itself sets this variable, which disables the retries
  * here.
  */
-const variable = "DLOCK_PACE";
+const paceVariable = "DLOCK_PACE";
 /** The normal timeouts are long enough for a machine that is up to this many times slower. */
 const tolerableSlowness = 3;
 
@@ -23,19 +23,21 @@ const tolerableSlowness = 3;
  */
 export async function judge<Value>(bound: number, what: string, run: (pace: number) => Promise<Value>): Promise<Value> {
   const monitor = StallMonitor.get();
-  const given = Number(process.env[variable] ?? 0);
-  let pace = Math.max(1, given, Math.floor(monitor.slowness() / tolerableSlowness));
+  const configuredPace = Number(process.env[paceVariable] ?? 0);
+  let pace = Math.max(1, configuredPace, Math.floor(monitor.slowness() / tolerableSlowness));
   for (let attempt = 1; ; attempt++, pace++) {
     const from = now();
     try {
       return await run(pace);
     } catch (error) {
-      if (error instanceof Overlap || given > 0) throw error;
+      if (error instanceof Overlap || configuredPace > 0) throw error;
       const stall = longestStall(await monitor.stalls(from, now()));
-      if (stall <= bound * pace || attempt === attempts) throw error;
-      const [said = ""] = String(error).split("\n");
-      monitor.note(`${what} (${said.slice(0, 200)})`);
-      process.stderr.write(`dlock: retrying after the machine stalled for ${Math.round(stall)} ms: ${what}: ${said}\n`);
+      if (stall <= bound * pace || attempt === maxAttempts) throw error;
+      const [firstLine = ""] = String(error).split("\n");
+      monitor.note(`${what} (${firstLine.slice(0, 200)})`);
+      process.stderr.write(
+        `dlock: retrying after the machine stalled for ${Math.round(stall)} ms: ${what}: ${firstLine}\n`,
+      );
     }
   }
 }

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Beats, hostNow } from "./stall-monitor.js";
 
 /** The time between two heartbeats. */
-const interval = 20;
+const intervalMs = 20;
 /** Timer delays up to this length are normal and are not recorded. */
-const tolerance = 4;
+const toleranceMs = 4;
 
 /**
  * The main loop of the stall monitor process. It records how late it wakes up, which is the delay that any sleeping
@@ -20,16 +20,16 @@ async function beat({ last, stalls }: Beats): Promise<never> {
   const file = openSync(last, "w");
   let working = 0;
   for (let before = hostNow(); ;) {
-    await sleep(interval);
+    await sleep(intervalMs);
     const at = hostNow();
     const span = at - before;
     // A single sample of the runnable threads is noisy, so smooth the samples with an EWMA.
     working += (runnable() - working) / 5;
     const share = Math.min(1, availableParallelism() / Math.max(working, 1));
-    const late = span - interval;
+    const late = span - intervalMs;
     const lost = Math.max(late, span * (1 - share));
-    if (lost > tolerance) {
-      appendFileSync(stalls, `${[at, late > tolerance ? late : 0, lost].map((ms) => ms.toFixed(3)).join(" ")}\n`);
+    if (lost > toleranceMs) {
+      appendFileSync(stalls, `${[at, late > toleranceMs ? late : 0, lost].map((ms) => ms.toFixed(3)).join(" ")}\n`);
     }
     // Write the time after the stall, so that a reader who sees this time also finds all earlier stalls.
     writeSync(file, `${at.toFixed(3).padStart(24)} ${process.pid}`, 0);

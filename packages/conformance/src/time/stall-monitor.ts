@@ -6,7 +6,7 @@ import { now, sleep } from "./clock.js";
 import { stalledTime, type Stall } from "./stall.js";
 
 /** Holds the folder of the running monitor, so that child processes share it. */
-const variable = "DLOCK_STALL_MONITOR";
+const folderVariable = "DLOCK_STALL_MONITOR";
 
 /** Returns the time in milliseconds on a monotonic clock that all processes on the host share. */
 export function hostNow(): number {
@@ -38,23 +38,23 @@ export class StallMonitor {
   readonly #folder: string;
   readonly #beats: Beats;
   readonly #stalls: Readonly<Record<StallKind, Stall[]>> = { sleepers: [], workers: [] };
-  #read = 0;
-  #rest = "";
+  #readOffset = 0;
+  #partialLine = "";
 
   private constructor(folder: string) {
     this.#folder = folder;
     this.#beats = { last: join(folder, "last"), stalls: join(folder, "stalls") };
   }
 
-  static #one: StallMonitor | undefined;
+  static #instance: StallMonitor | undefined;
 
   /** Returns the monitor from the inherited environment, or starts a new one that exits with this process. */
   static get(): StallMonitor {
-    const folder = process.env[variable] ?? StallMonitor.#start();
-    const known = StallMonitor.#one;
+    const folder = process.env[folderVariable] ?? StallMonitor.#start();
+    const known = StallMonitor.#instance;
     if (known && known.#folder === folder) return known;
-    StallMonitor.#one = new StallMonitor(folder);
-    return StallMonitor.#one;
+    StallMonitor.#instance = new StallMonitor(folder);
+    return StallMonitor.#instance;
   }
 
   static #start(): string {
@@ -67,7 +67,7 @@ export class StallMonitor {
     child.unref();
     // Bun's IPC channel has no `unref`.
     child.channel?.unref?.();
-    process.env[variable] = folder;
+    process.env[folderVariable] = folder;
     process.once("exit", () => {
       child.kill();
       rmSync(folder, { recursive: true, force: true });
@@ -80,7 +80,7 @@ export class StallMonitor {
    * `performance.now()`.
    */
   async stalls(from: number, to: number, whose: StallKind = "workers"): Promise<readonly Stall[]> {
-    await this.#beaten(to);
+    await this.#waitForHeartbeat(to);
     this.#catchUp();
     return this.#stalls[whose].filter((stall) => stall.to > from && stall.from < to);
   }
@@ -99,8 +99,8 @@ export class StallMonitor {
   }
 
   /** Records that a test was retried because of a stall. */
-  note(judgement: string): void {
-    appendFileSync(join(this.#folder, "again"), `${judgement}\n`);
+  note(description: string): void {
+    appendFileSync(join(this.#folder, "again"), `${description}\n`);
   }
 
   /** Returns the records that `note` made in all processes that share this monitor. */
@@ -112,22 +112,22 @@ export class StallMonitor {
    * Waits for a heartbeat after `moment`. Stops waiting after 2 seconds, because the monitor process may have been
    * killed.
    */
-  async #beaten(moment: number): Promise<void> {
-    const wanted = moment + hostNow() - now();
+  async #waitForHeartbeat(moment: number): Promise<void> {
+    const hostMoment = moment + hostNow() - now();
     for (const end = now() + 2_000; now() < end; await sleep(5)) {
-      if (Number.parseFloat(read(this.#beats.last)) >= wanted) return;
+      if (Number.parseFloat(read(this.#beats.last)) >= hostMoment) return;
     }
   }
 
   #catchUp(): void {
-    const { text, end } = readFrom(this.#beats.stalls, this.#read);
-    this.#read = end;
-    const lines = (this.#rest + text).split("\n");
-    this.#rest = lines.pop() ?? "";
-    const ahead = hostNow() - now();
+    const { text, end } = readFrom(this.#beats.stalls, this.#readOffset);
+    this.#readOffset = end;
+    const lines = (this.#partialLine + text).split("\n");
+    this.#partialLine = lines.pop() ?? "";
+    const clockOffsetMs = hostNow() - now();
     for (const line of lines) {
       const [at = 0, late = 0, lost = 0] = line.split(" ").map(Number);
-      const to = at - ahead;
+      const to = at - clockOffsetMs;
       if (late > 0) this.#stalls.sleepers.push({ from: to - late, to });
       this.#stalls.workers.push({ from: to - lost, to });
     }

@@ -14,12 +14,12 @@ export function stalledTime(stalls: readonly Stall[], from: number, to: number):
  * than the second stall.
  */
 export function longestStall(stalls: readonly Stall[]): number {
-  let [most, run, end] = [0, 0, -Infinity];
+  let [maxConcurrent, run, end] = [0, 0, -Infinity];
   for (const { from, to } of stalls) {
     const lost = to - from;
     run = from - end <= lost ? run + lost : lost;
-    most = Math.max(most, run);
+    maxConcurrent = Math.max(maxConcurrent, run);
     end = to;
   }
-  return most;
+  return maxConcurrent;
 }

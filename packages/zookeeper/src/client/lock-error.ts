@@ -25,15 +25,15 @@ export function toLockError(error: unknown, key?: string): LockError {
     const { field, actual, expected, detail } = error.cause;
     return new LockConfigError(field, actual, `${expected}; ${detail}`, key, error);
   }
-  const about = key === undefined ? "" : ` for "${key}"`;
-  const known = error instanceof ZooKeeperError ? error : undefined;
-  const remedy = known && remedies[known.reason];
+  const forKey = key === undefined ? "" : ` for "${key}"`;
+  const zooKeeperError = error instanceof ZooKeeperError ? error : undefined;
+  const remedy = zooKeeperError && remedies[zooKeeperError.reason];
   const message = (isError(error) ? error.message : String(error)) + (remedy === undefined ? "" : `; ${remedy}`);
-  return new LockBackendError(`zookeeper failed${about}: ${message}`, {
+  return new LockBackendError(`zookeeper failed${forKey}: ${message}`, {
     key,
     cause: error,
-    retryable: known?.retryable ?? false,
-    noEffect: known?.noEffect,
+    retryable: zooKeeperError?.retryable ?? false,
+    noEffect: zooKeeperError?.noEffect,
   });
 }
 

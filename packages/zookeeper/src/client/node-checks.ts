@@ -1,9 +1,9 @@
-import { failedWith, refusal } from "./protocol/zookeeper-error.js";
+import { failedWith, replyError } from "./protocol/zookeeper-error.js";
 
 /** A path may take 3 kB, and a server accepts requests of up to 1 MiB. */
-const maxNodes = 200;
+const maxNodesPerRequest = 200;
 /** The error code for a check that the server skipped because an earlier check in the same transaction failed. */
-const notChecked = -2;
+const notCheckedCode = -2;
 
 interface Caller {
   readonly resolve: () => void;
@@ -21,7 +21,7 @@ export type CheckNodes = (paths: readonly string[]) => Promise<readonly number[]
  */
 export class NodeChecks {
   readonly #checkNodes: CheckNodes;
-  readonly #repeated = new Set<{ readonly path: string; readonly gone: () => void }>();
+  readonly #repeated = new Set<{ readonly path: string; readonly onGone: () => void }>();
   /** The callers that the next batch will serve, by path. */
   #waiting = new Map<string, Caller[]>();
 
@@ -30,7 +30,7 @@ export class NodeChecks {
   }
 
   /** True if no node is registered for repeated checks. */
-  get idle(): boolean {
+  get isIdle(): boolean {
     return this.#repeated.size === 0;
   }
 
@@ -38,8 +38,8 @@ export class NodeChecks {
    * Includes the node in every `checkRepeated` until the returned function is called. Calls `onGone` once if the node
    * no longer exists.
    */
-  repeat(path: string, gone: () => void): () => void {
-    const entry = { path, gone };
+  repeat(path: string, onGone: () => void): () => void {
+    const entry = { path, onGone };
     this.#repeated.add(entry);
     return () => {
       this.#repeated.delete(entry);
@@ -51,7 +51,7 @@ export class NodeChecks {
       this.check(entry.path).catch((error: unknown) => {
         if (!failedWith(error, "NO_NODE") || !this.#repeated.has(entry)) return;
         this.#repeated.delete(entry);
-        entry.gone();
+        entry.onGone();
       });
     }
   }
@@ -72,22 +72,24 @@ export class NodeChecks {
   #flush(): void {
     const waiting = [...this.#waiting];
     this.#waiting = new Map();
-    for (let from = 0; from < waiting.length; from += maxNodes) void this.#settle(waiting.slice(from, from + maxNodes));
+    for (let from = 0; from < waiting.length; from += maxNodesPerRequest) {
+      void this.#settle(waiting.slice(from, from + maxNodesPerRequest));
+    }
   }
 
   async #settle(waiting: readonly (readonly [string, readonly Caller[]])[]): Promise<void> {
     try {
       const codes = await this.#checkNodes(waiting.map(([path]) => path));
-      const left = waiting.filter((_, index) => codes[index] === notChecked);
+      const skipped = waiting.filter((_, index) => codes[index] === notCheckedCode);
       for (const [index, [path, callers]] of waiting.entries()) {
         const code = codes[index] ?? 0;
         for (const { resolve, reject } of callers) {
           if (code === 0) resolve();
-          else if (code !== notChecked) reject(refusal(code, `check ${path}`));
+          else if (code !== notCheckedCode) reject(replyError(code, `check ${path}`));
         }
       }
       // Retry the checks that the server skipped. The failed check is not among them, so the recursion terminates.
-      if (left.length > 0) await this.#settle(left);
+      if (skipped.length > 0) await this.#settle(skipped);
     } catch (error) {
       for (const [, callers] of waiting) for (const { reject } of callers) reject(error);
     }

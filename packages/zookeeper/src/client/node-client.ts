@@ -12,7 +12,7 @@ import {
 } from "./protocol/operation.js";
 import { RequestWriter } from "./protocol/request-writer.js";
 import { readStat, type Stat } from "./protocol/stat.js";
-import { ignoring, refusal } from "./protocol/zookeeper-error.js";
+import { ignoring, replyError } from "./protocol/zookeeper-error.js";
 import { type Watch, Watches } from "./watches.js";
 
 /** The result of `getAcl`. */
@@ -29,7 +29,7 @@ export abstract class NodeClient {
   protected readonly watches: Watches = new Watches();
 
   /** Sends the operation. `onSuccess` is called before any later frame from the server is handled. */
-  protected abstract call<Result>(operation: Operation<Result>, succeeded?: () => void): Promise<Result>;
+  protected abstract call<Result>(operation: Operation<Result>, onSuccess?: () => void): Promise<Result>;
 
   /** Resolves with the node's path and `czxid`. The default ACL gives all permissions to all clients. */
   create(
@@ -44,26 +44,26 @@ export abstract class NodeClient {
       kind,
       acl,
     );
-    return this.call(write(`create ${path}`, request, (answer, czxid) => ({ path: answer.text(), czxid })));
+    return this.call(write(`create ${path}`, request, (reply, czxid) => ({ path: reply.text(), czxid })));
   }
 
   /** Sets the watch only if the call resolves. */
   getChildren(path: string, watch?: Watch): Promise<{ readonly children: readonly string[]; readonly stat: Stat }> {
-    return this.#read("getChildren", path, watch, (answer) => ({
-      children: answer.list(() => answer.text()),
-      stat: readStat(answer),
+    return this.#read("getChildren", path, watch, (reply) => ({
+      children: reply.list(() => reply.text()),
+      stat: readStat(reply),
     }));
   }
 
   /** Sets the watch only if the call resolves. */
   getData(path: string, watch?: Watch): Promise<{ readonly data: Uint8Array; readonly stat: Stat }> {
-    return this.#read("getData", path, watch, (answer) => ({ data: answer.data(), stat: readStat(answer) }));
+    return this.#read("getData", path, watch, (reply) => ({ data: reply.data(), stat: readStat(reply) }));
   }
 
   /** The server omits password hashes from the ACL unless this client has permission to see them. */
   getAcl(path: string): Promise<NodeAcl> {
     const request = new RequestWriter(codes.getAcl).text(path);
-    return this.call(query(`getAcl ${path}`, request, (answer) => ({ acl: readAcl(answer), stat: readStat(answer) })));
+    return this.call(query(`getAcl ${path}`, request, (reply) => ({ acl: readAcl(reply), stat: readStat(reply) })));
   }
 
   /** Resolves with `undefined` if the node does not exist. */
@@ -84,11 +84,11 @@ export abstract class NodeClient {
   }
 
   /** Atomically deletes the node and creates an ephemeral node at `newPath`. */
-  async replace(path: string, by: string, data: Uint8Array, acl: readonly Acl[]): Promise<void> {
-    const results = await this.call(replace(path, by, data, acl));
+  async replace(path: string, newPath: string, data: Uint8Array, acl: readonly Acl[]): Promise<void> {
+    const results = await this.call(replace(path, newPath, data, acl));
     // The steps before the failed step report code 0.
     const failed = results.find((code) => code !== 0);
-    if (failed !== undefined) throw refusal(failed, `replace ${path}`);
+    if (failed !== undefined) throw replyError(failed, `replace ${path}`);
   }
 
   /** Makes later reads see everything that the leader has committed so far. */
@@ -99,7 +99,7 @@ export abstract class NodeClient {
   /** Resolves with the paths of this session's ephemeral nodes. Rejects with `UNIMPLEMENTED` on servers before 3.6. */
   getEphemerals(): Promise<readonly string[]> {
     const request = new RequestWriter(codes.getEphemerals).text("/");
-    return this.call(query("getEphemerals", request, (answer) => answer.list(() => answer.text())));
+    return this.call(query("getEphemerals", request, (reply) => reply.list(() => reply.text())));
   }
 
   /** Removes the watch from every path. */

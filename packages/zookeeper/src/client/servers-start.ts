@@ -2,7 +2,7 @@
  * Identifies the period between two restarts of the servers. A session keeps the same object until it sees evidence of
  * a restart, so incarnations can be compared by identity.
  */
-export interface ServersStart {
+export interface ServerIncarnation {
   /**
    * The leader's epoch, or the start time of a standalone server. It is `undefined` if the server has lost
    * transactions, which means that it was restored from a backup at an unknown time.
@@ -23,11 +23,14 @@ interface ServerView {
  * Returns `previous` if the servers have not restarted, and a new incarnation otherwise. A new session has no
  * `previous`.
  */
-export function serversStart(before: ServersStart | undefined, { zxid, lastZxid, session }: ServerView): ServersStart {
+export function nextIncarnation(
+  previous: ServerIncarnation | undefined,
+  { zxid, lastZxid, session }: ServerView,
+): ServerIncarnation {
   // The upper 32 bits of a zxid are the leader's epoch. Every restart of an ensemble elects a leader with a new epoch.
   const epoch = zxid >> 32n;
-  if (before !== undefined && epoch === lastZxid >> 32n && zxid > lastZxid) return before;
+  if (previous !== undefined && epoch === lastZxid >> 32n && zxid > lastZxid) return previous;
   if (epoch > 0n) return { id: epoch };
   // A standalone server has no epoch, but its session ids contain its start time in the 40 bits above the lowest 16.
-  return { id: before === undefined ? BigInt.asUintN(40, session >> 16n) : undefined };
+  return { id: previous === undefined ? BigInt.asUintN(40, session >> 16n) : undefined };
 }

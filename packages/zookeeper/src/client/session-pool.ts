@@ -15,14 +15,14 @@ const idleMs = 5_000;
  */
 export class SessionPool {
   readonly #create: () => SharedSession;
-  readonly #first: SharedSession;
+  readonly #primary: SharedSession;
   /** Maps each overflow session to the monotonic time at which it was last chosen. */
-  readonly #further = new Map<SharedSession, number>();
+  readonly #overflow = new Map<SharedSession, number>();
   #isClosed = false;
 
   constructor(create: () => SharedSession) {
     this.#create = create;
-    this.#first = create();
+    this.#primary = create();
   }
 
   /** The reason why one of the sessions is disconnected, or `undefined` if all are connected. */
@@ -32,7 +32,7 @@ export class SessionPool {
 
   /** Any open session, which may be disconnected at the moment. */
   get live(): Session | undefined {
-    return this.#first.live ?? this.#all.find(({ live }) => live !== undefined)?.live;
+    return this.#primary.live ?? this.#all.find(({ live }) => live !== undefined)?.live;
   }
 
   /**
@@ -44,22 +44,23 @@ export class SessionPool {
     if (this.#isClosed) {
       return Promise.reject(new ZooKeeperError("CLOSED", "this provider is closed", { noEffect: true }));
     }
-    if (bytes === 0 || hasRoom(this.#first, bytes)) return this.#first.ready(deadline);
-    const shared = Array.from(this.#further.keys()).find((one) => hasRoom(one, bytes)) ?? this.#grow(bytes);
+    if (bytes === 0 || hasRoom(this.#primary, bytes)) return this.#primary.ready(deadline);
+    const shared =
+      Array.from(this.#overflow.keys()).find((candidate) => hasRoom(candidate, bytes)) ?? this.#grow(bytes);
     if (shared === undefined) return Promise.reject(tooManyNodes());
-    this.#further.set(shared, monotonicNow());
+    this.#overflow.set(shared, monotonicNow());
     return shared.ready(deadline);
   }
 
   /** Rejects further calls, runs `beforeClose`, and then closes all sessions. */
-  async close(lastWork: () => Promise<void>): Promise<void> {
+  async close(beforeClose: () => Promise<void>): Promise<void> {
     this.#isClosed = true;
-    await lastWork();
+    await beforeClose();
     await Promise.all(this.#all.map((shared) => shared.close()));
   }
 
   get #all(): readonly SharedSession[] {
-    return [this.#first, ...this.#further.keys()];
+    return [this.#primary, ...this.#overflow.keys()];
   }
 
   #grow(bytes: number): SharedSession | undefined {
@@ -74,12 +75,12 @@ export class SessionPool {
       await delay(idleMs, { background: true });
     } while (!this.#isClosed && !this.#isIdle(shared));
     if (this.#isClosed) return;
-    this.#further.delete(shared);
+    this.#overflow.delete(shared);
     await shared.close();
   }
 
   #isIdle(shared: SharedSession): boolean {
-    const chosenAt = this.#further.get(shared) ?? 0;
+    const chosenAt = this.#overflow.get(shared) ?? 0;
     // Claims may be waiting for a session that is connecting, and have not reserved their bytes yet.
     if (monotonicNow() - chosenAt < idleMs || shared.isOpening) return false;
     const { live } = shared;

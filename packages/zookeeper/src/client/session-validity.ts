@@ -11,9 +11,9 @@ export interface SendTime {
   readonly suspendedSince: boolean;
 }
 
-interface AnsweredRequest {
+interface CompletedRequest {
   readonly sentAt: SendTime;
-  readonly answeredAt: number;
+  readonly repliedAt: number;
 }
 
 /**
@@ -28,16 +28,16 @@ interface AnsweredRequest {
  */
 export class SessionValidity {
   #renewedAt: SendTime | undefined;
-  #timeout = 0;
-  readonly #answered: AnsweredRequest[] = [];
-  readonly #tickTime: number | undefined;
+  #timeoutMs = 0;
+  readonly #completed: CompletedRequest[] = [];
+  readonly #tickTimeMs: number | undefined;
 
   /**
    * If the ensemble's tick time is unknown, it is assumed to be half the session timeout, which is the longest tick
    * that the servers' default limits allow.
    */
-  constructor(tickTime: number | undefined) {
-    this.#tickTime = tickTime;
+  constructor(tickTimeMs: number | undefined) {
+    this.#tickTimeMs = tickTimeMs;
   }
 
   /**
@@ -50,32 +50,37 @@ export class SessionValidity {
   /** The monotonic time until which the session is guaranteed to be alive, or `-Infinity` if there is no guarantee. */
   get until(): number {
     if (this.#renewedAt === undefined || this.isSuspended) return Number.NEGATIVE_INFINITY;
-    return this.#renewedAt.at + this.#timeout - driftMargin(this.#timeout);
+    return this.#renewedAt.at + this.#timeoutMs - driftMargin(this.#timeoutMs);
   }
 
   /** Records that the leader restarted the session's timeout after `sentAt`, as it does on every connect. */
-  renewed(sentAt: SendTime, timeout: number): void {
+  recordRenewal(sentAt: SendTime, timeoutMs: number): void {
     if (this.#renewedAt !== undefined && !this.isSuspended && this.#renewedAt.at >= sentAt.at) return;
     this.#renewedAt = sentAt;
-    this.#timeout = timeout;
+    this.#timeoutMs = timeoutMs;
   }
 
   /** Records a reply from any server as a candidate for request A. */
-  answered(sentAt: SendTime, answeredAt: number, timeout: number): void {
-    const last = this.#answered.at(-1);
-    if (last !== undefined && sentAt.at - last.sentAt.at < timeout / 50) return;
-    this.#answered.push({ sentAt, answeredAt });
-    while (this.#answered[0] !== undefined && this.#answered[0].sentAt.at < sentAt.at - timeout) this.#answered.shift();
+  recordReply(sentAt: SendTime, repliedAt: number, timeoutMs: number): void {
+    const last = this.#completed.at(-1);
+    if (last !== undefined && sentAt.at - last.sentAt.at < timeoutMs / 50) return;
+    this.#completed.push({ sentAt, repliedAt });
+    while (this.#completed[0] !== undefined && this.#completed[0].sentAt.at < sentAt.at - timeoutMs) {
+      this.#completed.shift();
+    }
   }
 
   /** Records a successful request through the leader (request B), which may prove an earlier renewal. */
-  confirmed(sentAt: SendTime, timeout: number): void {
+  recordLeaderReply(sentAt: SendTime, timeoutMs: number): void {
     // Half a tick is enough in theory, but the leader may be late. Allow a whole tick unless that would use up too much
     // of the timeout.
-    const gap = Math.min(this.#tickTime ?? Number.POSITIVE_INFINITY, Math.max(timeout / 4, (this.#tickTime ?? 0) / 2));
-    const reported = this.#answered.findLastIndex(({ answeredAt }) => answeredAt <= sentAt.at - gap);
-    const request = this.#answered[reported];
-    if (request !== undefined) this.renewed(request.sentAt, timeout);
-    this.#answered.splice(0, reported);
+    const gapMs = Math.min(
+      this.#tickTimeMs ?? Number.POSITIVE_INFINITY,
+      Math.max(timeoutMs / 4, (this.#tickTimeMs ?? 0) / 2),
+    );
+    const reportedIndex = this.#completed.findLastIndex(({ repliedAt }) => repliedAt <= sentAt.at - gapMs);
+    const request = this.#completed[reportedIndex];
+    if (request !== undefined) this.recordRenewal(request.sentAt, timeoutMs);
+    this.#completed.splice(0, reportedIndex);
   }
 }

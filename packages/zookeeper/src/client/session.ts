@@ -1,15 +1,15 @@
 import type { ConnectionOptions } from "node:tls";
 import { type Instant, monotonicNow, onAbort } from "@dlock/core/adapter";
-import { Connections } from "./connection/connections.js";
+import { ConnectionManager } from "./connection/connections.js";
 import { EphemeralBudget } from "./ephemeral-budget.js";
 import { NodeChecks } from "./node-checks.js";
 import { NodeClient } from "./node-client.js";
 import { check, type Operation } from "./protocol/operation.js";
 import { unavailable, ZooKeeperError } from "./protocol/zookeeper-error.js";
 import { ReadyWaiters } from "./ready-waiters.js";
-import type { ServersStart } from "./servers-start.js";
+import type { ServerIncarnation } from "./servers-start.js";
 import { SessionValidity } from "./session-validity.js";
-import { ClosedBeforeGreeting } from "./transport/connection-error.js";
+import { ClosedBeforeConnectResponse } from "./transport/connection-error.js";
 import type { Credentials } from "./transport/credentials.js";
 import { describeServerState, findMismatch } from "./transport/server-probe.js";
 import type { Server } from "./transport/server.js";
@@ -18,7 +18,7 @@ import type { Server } from "./transport/server.js";
 export interface SessionOptions {
   readonly servers: readonly Server[];
   /** The session timeout to request. The server may negotiate a different value: see `Session.timeoutMs`. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   readonly auth?: readonly Credentials[] | undefined;
   /** See `ConnectionConfig`. */
   readonly sasl?: boolean | undefined;
@@ -28,9 +28,9 @@ export interface SessionOptions {
   readonly tickTime?: number | undefined;
 }
 
-const closeTimeout = 1_000;
+const closeTimeoutMs = 1_000;
 /** How long `close` waits for a reconnect that is in progress. */
-const reconnectGrace = 300;
+const reconnectGraceMs = 300;
 
 /**
  * A session with a ZooKeeper ensemble. Requests are pipelined, and their replies arrive in order. Requests are not
@@ -41,28 +41,28 @@ const reconnectGrace = 300;
  */
 export class Session extends NodeClient {
   readonly budget: EphemeralBudget = new EphemeralBudget();
-  readonly #connections: Connections;
+  readonly #connections: ConnectionManager;
   readonly #validity: SessionValidity;
   readonly #checks: NodeChecks;
   readonly #lost = new AbortController();
-  readonly #listeners = new Set<(connected: boolean) => void>();
+  readonly #listeners = new Set<(isConnected: boolean) => void>();
   readonly #waiters = new ReadyWaiters();
 
-  private constructor({ servers, timeout, auth = [], sasl, tls, tickTime }: SessionOptions) {
+  private constructor({ servers, timeoutMs, auth = [], sasl, tls, tickTime }: SessionOptions) {
     super();
     this.#validity = new SessionValidity(tickTime);
-    this.#connections = new Connections(
+    this.#connections = new ConnectionManager(
       servers,
-      Math.round(timeout),
+      Math.round(timeoutMs),
       { auth, sasl, tls },
       {
-        connected: (sentAt) => this.#connected(sentAt),
-        disconnected: () => this.#tellListeners(false),
-        answered: (sentAt) => this.#validity.answered(sentAt, monotonicNow(), this.timeout),
-        refused: (cause, isFinal) => this.#refused(cause, isFinal),
-        watchFired: (path) => this.watches.fire(path),
-        heartbeatDue: () => this.#beat(),
-        ended: (reason) => this.#ended(reason),
+        onConnected: (sentAt) => this.#onConnected(sentAt),
+        onDisconnected: () => this.#notifyListeners(false),
+        onReply: (sentAt) => this.#validity.recordReply(sentAt, monotonicNow(), this.timeoutMs),
+        onRoundFailed: (cause, isFinal) => this.#onRoundFailed(cause, isFinal),
+        onWatchEvent: (path) => this.watches.fire(path),
+        onHeartbeatDue: () => this.#sendHeartbeat(),
+        onEnded: (reason) => this.#onEnded(reason),
       },
     );
     this.#checks = new NodeChecks((paths) => this.call(check(paths)));
@@ -74,18 +74,18 @@ export class Session extends NodeClient {
    */
   static async open(options: SessionOptions, until: number, signal?: AbortSignal): Promise<Session> {
     const session = new Session(options);
-    const giveUp = () =>
+    const stop = () =>
       session.#connections.stop(new ZooKeeperError("CLOSED", "the client closed the session", { noEffect: true }));
     void session.#connections.open();
-    const stopListening = signal && onAbort(signal, giveUp);
+    const stopListening = signal && onAbort(signal, stop);
     try {
       await session.ready(until);
     } catch (error) {
-      giveUp();
+      stop();
       const { cause: fault } = error as Error;
       const mismatch = await findMismatch(fault, options.servers, options.tls);
       if (mismatch) throw unavailable("TLS_FAILED", "no session", mismatch);
-      if (!(fault instanceof ClosedBeforeGreeting) || options.tls) throw error;
+      if (!(fault instanceof ClosedBeforeConnectResponse) || options.tls) throw error;
       throw unavailable("CONNECTION_LOSS", await describeServerState(fault.server), fault);
     } finally {
       stopListening?.();
@@ -99,8 +99,8 @@ export class Session extends NodeClient {
   }
 
   /** The session timeout that was negotiated with the server. */
-  get timeout(): number {
-    return this.#connections.timeout;
+  get timeoutMs(): number {
+    return this.#connections.timeoutMs;
   }
 
   /**
@@ -112,29 +112,29 @@ export class Session extends NodeClient {
   }
 
   /** The incarnation of the connected servers, or `undefined` while there is no connection. */
-  get start(): ServersStart | undefined {
-    return this.#connections.start;
+  get incarnation(): ServerIncarnation | undefined {
+    return this.#connections.incarnation;
   }
 
   /** The session may still be alive while this is false. */
-  get connected(): boolean {
-    return this.#connections.connected;
+  get isConnected(): boolean {
+    return this.#connections.isConnected;
   }
 
   /** True if a request can be sent, in which case `ready` resolves immediately. */
   get isReady(): boolean {
     // `isConnected` stays true until a broken socket emits `close`. A caller that retried immediately on that basis
     // would starve the event loop, and the event would never arrive.
-    return this.#connections.ready && !this.#validity.isSuspended;
+    return this.#connections.isReady && !this.#validity.isSuspended;
   }
 
   /** The reason why the session is disconnected, or `undefined` while it is connected. */
   get lastError(): Error | undefined {
-    return this.connected ? undefined : this.#connections.lastError;
+    return this.isConnected ? undefined : this.#connections.lastError;
   }
 
   /** Calls the listener whenever `isConnected` changes. Returns a function that removes the listener. */
-  onConnection(listener: (connected: boolean) => void): () => void {
+  onConnection(listener: (isConnected: boolean) => void): () => void {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
@@ -147,7 +147,7 @@ export class Session extends NodeClient {
     if (this.isReady) return;
     // The connection works, so the machine must have been suspended. Only a reconnect proves immediately that the
     // session is still alive.
-    if (this.#connections.ready) this.#connections.drop(new Error("the machine was suspended"));
+    if (this.#connections.isReady) this.#connections.drop(new Error("the machine was suspended"));
     await this.#waiters.wait(until, () =>
       unavailable("CONNECTION_LOSS", "no server was ready in time", this.#connections.lastError),
     );
@@ -173,55 +173,55 @@ export class Session extends NodeClient {
    * Checks the node with every heartbeat until the returned function is called. Calls `onGone` once if the node no
    * longer exists.
    */
-  keepChecking(path: string, gone: () => void): () => void {
-    return this.#checks.repeat(path, gone);
+  keepChecking(path: string, onGone: () => void): () => void {
+    return this.#checks.repeat(path, onGone);
   }
 
   /**
    * Closes the session, on the server too if a server is reachable. It is safe to call in any state and never rejects.
    */
   async close(): Promise<void> {
-    await this.ready(monotonicNow() + reconnectGrace).catch(() => {});
-    await this.#connections.close(monotonicNow() + closeTimeout);
+    await this.ready(monotonicNow() + reconnectGraceMs).catch(() => {});
+    await this.#connections.close(monotonicNow() + closeTimeoutMs);
   }
 
-  protected override call<Result>(operation: Operation<Result>, succeeded?: () => void): Promise<Result> {
+  protected override call<Result>(operation: Operation<Result>, onSuccess?: () => void): Promise<Result> {
     return this.#connections.call(operation, (sentAt) => {
-      if (operation.throughLeader) this.#validity.confirmed(sentAt, this.timeout);
-      succeeded?.();
+      if (operation.isThroughLeader) this.#validity.recordLeaderReply(sentAt, this.timeoutMs);
+      onSuccess?.();
     });
   }
 
-  #connected(sentAt: Instant): void {
-    this.#validity.renewed(sentAt, this.timeout);
+  #onConnected(sentAt: Instant): void {
+    this.#validity.recordRenewal(sentAt, this.timeoutMs);
     this.#waiters.settle();
-    this.#tellListeners(true);
-    this.#beat();
+    this.#notifyListeners(true);
+    this.#sendHeartbeat();
     // Restoring many watches in one request would run into size limits. Fire them instead, so that their owners read
     // the nodes and set the watches again.
     this.watches.fireAll();
   }
 
   /** Keeps the session alive. Node checks go through the leader, so they also extend `certainUntil`. */
-  #beat(): void {
-    if (this.#checks.idle) this.exists("/").catch(() => {});
+  #sendHeartbeat(): void {
+    if (this.#checks.isIdle) this.exists("/").catch(() => {});
     else this.#checks.checkRepeated();
   }
 
-  #refused(cause: Error | undefined, isFinal: boolean): void {
+  #onRoundFailed(cause: Error | undefined, isFinal: boolean): void {
     this.#waiters.settle(
       unavailable(isFinal ? "TLS_FAILED" : "CONNECTION_LOSS", "could not open a session on any server", cause),
     );
   }
 
-  #ended(reason: ZooKeeperError): void {
+  #onEnded(reason: ZooKeeperError): void {
     this.#lost.abort(reason);
     this.#waiters.settle(reason);
-    this.#tellListeners(false);
+    this.#notifyListeners(false);
     this.watches.fireAll();
   }
 
-  #tellListeners(connected: boolean): void {
-    for (const listener of this.#listeners) listener(connected);
+  #notifyListeners(isConnected: boolean): void {
+    for (const listener of this.#listeners) listener(isConnected);
   }
 }

@@ -12,10 +12,10 @@ import { Session, type SessionOptions } from "./session.js";
 import { ClosedInHandshake } from "./transport/connection-error.js";
 
 /** How long to retry the first connect when servers abort the TLS handshake, because they may still be starting. */
-const startTimeout = 10_000;
-const retryDelay = 200;
+const startupTimeoutMs = 10_000;
+const retryDelayMs = 200;
 /** See `reportDeadline`. */
-const reportMargin = 20;
+const reportMarginMs = 20;
 
 /**
  * A session that the claims of a provider share. It is opened on first use and reopened after it is lost. Its timeout
@@ -27,7 +27,7 @@ export class SharedSession {
   readonly #backoff: ConnectBackoff;
   readonly #options: SessionOptions;
   readonly #emit: ProviderContext["emit"];
-  readonly #reconnected: (session: Session) => void;
+  readonly #onReconnect: (session: Session) => void;
   #session: Session | undefined;
   #opening: Promise<void> | undefined;
   #attempt: Promise<void> | undefined;
@@ -36,10 +36,10 @@ export class SharedSession {
   readonly #closing = new AbortController();
 
   /** `onReconnect` is called when an existing session reconnects, before any claim can use the new connection. */
-  constructor(options: SessionOptions, emit: ProviderContext["emit"], reconnected: (session: Session) => void) {
+  constructor(options: SessionOptions, emit: ProviderContext["emit"], onReconnect: (session: Session) => void) {
     this.#options = options;
     this.#emit = emit;
-    this.#reconnected = reconnected;
+    this.#onReconnect = onReconnect;
     this.#backoff = ConnectBackoff.to(options.servers.map(({ host, port }) => `${host}:${port}`).join());
   }
 
@@ -61,9 +61,9 @@ export class SharedSession {
   async ready(deadline: number): Promise<Session> {
     if (this.#session?.isReady && !this.closed) return this.#session;
     const until = Math.max(reportDeadline(deadline), Math.min(deadline, monotonicNow() + 1));
-    const late = () => unavailable("CONNECTION_LOSS", "timed out waiting for a session", this.lastError);
+    const timeoutError = () => unavailable("CONNECTION_LOSS", "timed out waiting for a session", this.lastError);
     for (;;) {
-      const session = await withDeadline(() => this.#current(), until, late, { background: true });
+      const session = await withDeadline(() => this.#current(), until, timeoutError, { background: true });
       try {
         await session.ready(until);
         return session;
@@ -102,12 +102,12 @@ export class SharedSession {
 
   async #open(): Promise<void> {
     this.triedAt = monotonicNow();
-    const session = await this.#openBy(monotonicNow() + startTimeout);
+    const session = await this.#openBy(monotonicNow() + startupTimeoutMs);
     this.#session = session;
     this.#openError = undefined;
-    session.onConnection((connected) => {
-      if (!connected) return;
-      this.#reconnected(session);
+    session.onConnection((isConnected) => {
+      if (!isConnected) return;
+      this.#onReconnect(session);
       this.#emit({ code: "RECONNECTED", message: "reconnected to ZooKeeper and resumed the session" });
     });
     onAbort(session.lost, () => {
@@ -120,20 +120,20 @@ export class SharedSession {
     for (;;) {
       try {
         // Ignore the callers' deadlines here. With slow servers, a shorter limit would restart the login forever.
-        const openUntil = monotonicNow() + Math.max(startTimeout, this.#options.timeout);
+        const openUntil = monotonicNow() + Math.max(startupTimeoutMs, this.#options.timeoutMs);
         return await Session.open(this.#options, openUntil, this.#closing.signal);
       } catch (error) {
         const { cause } = error as Error;
-        const refused = failedWith(error, "AUTH_FAILED") ? (error as Error) : undefined;
-        this.#openError = isError(cause) ? cause : refused;
+        const authError = failedWith(error, "AUTH_FAILED") ? (error as Error) : undefined;
+        this.#openError = isError(cause) ? cause : authError;
         // For the first session, these errors mean a wrong configuration. If an earlier session worked with the same
         // configuration, treat them as an outage.
         if (this.#session !== undefined && failedWith(error, "TLS_FAILED", "AUTH_FAILED")) {
           throw unavailable("CONNECTION_LOSS", "no session", this.#openError);
         }
         const mayBeStarting = this.#session === undefined && cause instanceof ClosedInHandshake;
-        if (!mayBeStarting || this.closed || monotonicNow() + retryDelay >= until) throw error;
-        await sleep(retryDelay, undefined, { signal: this.#closing.signal }).catch(() => {});
+        if (!mayBeStarting || this.closed || monotonicNow() + retryDelayMs >= until) throw error;
+        await sleep(retryDelayMs, undefined, { signal: this.#closing.signal }).catch(() => {});
       }
     }
   }
@@ -144,5 +144,5 @@ export class SharedSession {
  * caller times out and would never see the reason.
  */
 export function reportDeadline(deadline: number): number {
-  return deadline - reportMargin;
+  return deadline - reportMarginMs;
 }

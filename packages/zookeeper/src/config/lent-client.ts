@@ -8,7 +8,7 @@ const accepted = "{ url }, or a client from createClient() of node-zookeeper-cli
 /**
  * The contents of node-zookeeper-client's `client.connectionManager`. The library has no public API for these settings.
  */
-interface ConnectionManager {
+interface ClientInternals {
   readonly servers: readonly { readonly host: string; readonly port: string | number }[];
   readonly chrootPath: string | undefined;
   readonly credentials: readonly Credentials[];
@@ -22,8 +22,8 @@ export function isClient(where: unknown): boolean {
 
 /** Reads the settings of a node-zookeeper-client without calling it. Throws a `LockConfigError` for any other client. */
 export function readClient(client: object): { readonly address: EnsembleAddress; readonly sessionTimeout: number } {
-  const { connectionManager: manager } = client as { readonly connectionManager?: Partial<ConnectionManager> };
-  if (!isConnectionManager(manager)) throw new LockConfigError("where", client, accepted);
+  const { connectionManager: manager } = client as { readonly connectionManager?: Partial<ClientInternals> };
+  if (!isClientInternals(manager)) throw new LockConfigError("where", client, accepted);
   const { servers, chrootPath: chroot = "", credentials, options } = manager;
   const hosts = servers.map(({ host, port }) => `${host}:${port}`).join(",");
   if (!isValidChroot(chroot.split("/").slice(1))) {
@@ -40,7 +40,7 @@ export function readClient(client: object): { readonly address: EnsembleAddress;
   return { address, sessionTimeout: Math.trunc(Number(options.sessionTimeout)) };
 }
 
-function isConnectionManager(manager: Partial<ConnectionManager> | undefined): manager is ConnectionManager {
+function isClientInternals(manager: Partial<ClientInternals> | undefined): manager is ClientInternals {
   const { servers, chrootPath, credentials, options } = manager ?? {};
   const hasChroot = manager != null && "chrootPath" in manager && ["string", "undefined"].includes(typeof chrootPath);
   return hasChroot && Array.isArray(servers) && Array.isArray(credentials) && options?.sessionTimeout !== undefined;

@@ -56,7 +56,7 @@ export interface Settings {
 /** The options that can also be set in the query of a URL. */
 export const optionFields: readonly string[] = ["sessionTimeout", "tickTime", "order", "curator", "acl", "sasl"];
 /** The protocol encodes durations as signed 32-bit integers. */
-const maxTime = 2 ** 31 - 1;
+const maxDurationMs = 2 ** 31 - 1;
 
 /**
  * The credentials of a session. Reusing `EnsembleAddress` would make the public declarations depend on Node's types.
@@ -82,8 +82,8 @@ export function checkOptions(
     acl = sasl === undefined ? "open" : "creator",
     emit = () => {},
   } = options;
-  checkTime("sessionTimeout", sessionTimeout);
-  if (tickTime !== undefined) checkTime("tickTime", tickTime);
+  checkDuration("sessionTimeout", sessionTimeout);
+  if (tickTime !== undefined) checkDuration("tickTime", tickTime);
   checkOneOf("order", order, ["fifo", "none"] as const);
   checkOneOf("curator", curator, ["mutex", "read-write", "kazoo"] as const);
   if (curator === "kazoo" && order === "none") {
@@ -107,7 +107,7 @@ function checkSasl(sasl: unknown, auth: Identity["auth"]): void {
   }
 }
 
-function checkTime(field: string, value: unknown): void {
-  if (Number.isInteger(value) && (value as number) > 0 && (value as number) <= maxTime) return;
-  throw new LockConfigError(field, value, `a whole number of ms from 1 to ${maxTime}`);
+function checkDuration(field: string, value: unknown): void {
+  if (Number.isInteger(value) && (value as number) > 0 && (value as number) <= maxDurationMs) return;
+  throw new LockConfigError(field, value, `a whole number of ms from 1 to ${maxDurationMs}`);
 }

@@ -63,16 +63,18 @@ export function parseUrl({ tls, ...entry }: ServerEntry): {
  * Returns `user:password`, or a function that resolves with it if `readPassword` supplies the password. A colon in the
  * user name is rejected, because ZooKeeper splits at the first colon and would see a different user.
  */
-function credentialsOf(url: unknown, userinfo: string, read: ReadSecret | undefined): string | ReadSecret {
+function credentialsOf(url: unknown, userinfo: string, readPassword: ReadSecret | undefined): string | ReadSecret {
   const [user = "", ...password] = userinfo.split(":");
   const name = decodeUrlPart(url, user);
-  if (name === "" || name.includes(":") || (password.length === 0 && read === undefined)) {
+  if (name === "" || name.includes(":") || (password.length === 0 && readPassword === undefined)) {
     return refuseUrl(
       url,
-      read ? "user@ before the host, to name the user for the password" : "user:password before the @",
+      readPassword ? "user@ before the host, to name the user for the password" : "user:password before the @",
     );
   }
-  return read ? async () => `${name}:${await read()}` : `${name}:${decodeUrlPart(url, password.join(":"))}`;
+  return readPassword
+    ? async () => `${name}:${await readPassword()}`
+    : `${name}:${decodeUrlPart(url, password.join(":"))}`;
 }
 
 function chrootOf(url: unknown, path: string): string {

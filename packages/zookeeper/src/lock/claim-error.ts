@@ -8,7 +8,7 @@ interface ClaimErrorOptions {
 }
 
 /** Creates a retryable `LockBackendError`. `problem` completes a sentence that starts with "zookeeper". */
-export function claimError(key: string, what: string, options: ClaimErrorOptions = {}): LockBackendError {
-  const why = options.cause ? `: ${messageOf(options.cause)}` : "";
-  return new LockBackendError(`zookeeper ${what} for "${key}"${why}`, { ...options, key, retryable: true });
+export function claimError(key: string, problem: string, options: ClaimErrorOptions = {}): LockBackendError {
+  const causeSuffix = options.cause ? `: ${messageOf(options.cause)}` : "";
+  return new LockBackendError(`zookeeper ${problem} for "${key}"${causeSuffix}`, { ...options, key, retryable: true });
 }

@@ -4,7 +4,7 @@ import type { Session } from "../client/session.js";
 import { type RememberedNode, rememberNode } from "./own-nodes.js";
 
 /** The state that the parts of a claim share: its session, its fencing token, and whether it was released or lost. */
-export class ClaimLife {
+export class ClaimState {
   /** Set when the lock is granted. */
   token: FencingToken | undefined;
   /**
@@ -41,7 +41,7 @@ export class ClaimLife {
     return this.#lost.aborted;
   }
 
-  get holds(): boolean {
+  get isHolding(): boolean {
     return this.token !== undefined && !this.isReleased && !this.isLost;
   }
 
@@ -51,14 +51,14 @@ export class ClaimLife {
   }
 
   /** Binds the claim to the session and reserves the node's bytes there. Must be called before the node is created. */
-  begin(session: Session, node: RememberedNode & { readonly maxBytes: number }): void {
+  bindToSession(session: Session, node: RememberedNode & { readonly maxBytes: number }): void {
     this.#session = session;
     this.#freeBytes = session.budget.reserve(node.maxBytes);
     const forgetNode = rememberNode(session, node);
-    const stopListening = session.onConnection((connected) => {
+    const stopListening = session.onConnection((isConnected) => {
       if (session.lost.aborted) {
-        this.sessionLost();
-      } else if (!connected) {
+        this.onSessionLost();
+      } else if (!isConnected) {
         // A waiting claim sends no requests. Without a new attempt, it would not notice that the servers are unreachable.
         this.wakeUp.now();
       }
@@ -77,7 +77,7 @@ export class ClaimLife {
     this.#session = undefined;
   }
 
-  sessionLost(): void {
+  onSessionLost(): void {
     if (!this.canChangeSession) this.lose(this.#session?.lost.reason);
   }
 

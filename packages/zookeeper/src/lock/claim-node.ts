@@ -4,7 +4,7 @@ import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
-import type { ClaimLife } from "./claim-life.js";
+import type { ClaimState } from "./claim-life.js";
 import { NodeIdentity, type NodeLocation, type NodeSpec } from "./node-identity.js";
 import type { RememberedNode } from "./own-nodes.js";
 import { removeWhenAllowed } from "./stuck-nodes.js";
@@ -15,23 +15,23 @@ export class ClaimNode implements RememberedNode {
   readonly maxBytes: number;
   readonly #lockPath: string;
   readonly #spec: NodeSpec;
-  readonly #life: ClaimLife;
+  readonly #state: ClaimState;
   #identity: NodeIdentity;
   #location: NodeLocation | undefined;
   #isRevoked = false;
   /** True if a request that changes the node has an unknown outcome. */
   #isUncertain = false;
   /** The monotonic time just before the create request was sent. */
-  #madeAt = 0;
+  #createSentAt = 0;
   #stopChecking: () => void = () => {};
   /** The downgrade in progress. Until it settles, the node may have either its old or its new name. */
   #downgrading: Promise<void> | undefined;
 
-  constructor(lockPath: string, spec: NodeSpec, life: ClaimLife) {
+  constructor(lockPath: string, spec: NodeSpec, state: ClaimState) {
     this.maxBytes = pathBytes(lockPath) + 1 + maxNameBytes;
     this.#lockPath = lockPath;
     this.#spec = spec;
-    this.#life = life;
+    this.#state = state;
     this.#identity = new NodeIdentity(lockPath, spec);
   }
 
@@ -75,10 +75,12 @@ export class ClaimNode implements RememberedNode {
    */
   async create(session: Session): Promise<void> {
     const { name, data } = this.#identity;
-    this.#madeAt = monotonicNow();
+    this.#createSentAt = monotonicNow();
     const kind = this.isSole ? "ephemeral" : "ephemeral-sequential";
-    const made = await this.#change(session.create(`${this.#lockPath}/${name}`, data, { kind, acl: this.#spec.acl }));
-    this.#location = { name: made.path.slice(this.#lockPath.length + 1), czxid: made.czxid };
+    const created = await this.#trackOutcome(
+      session.create(`${this.#lockPath}/${name}`, data, { kind, acl: this.#spec.acl }),
+    );
+    this.#location = { name: created.path.slice(this.#lockPath.length + 1), czxid: created.czxid };
   }
 
   /**
@@ -96,10 +98,10 @@ export class ClaimNode implements RememberedNode {
    * Estimates the leader's current Unix time in milliseconds from the node's `ctime`. Rejects with `NO_NODE` if the
    * node is gone.
    */
-  async clock(session: Session): Promise<number> {
+  async leaderTime(session: Session): Promise<number> {
     const stat = await session.exists(this.path);
     if (stat === undefined) throw new ZooKeeperError("NO_NODE", `${this.path} is gone`, { noEffect: true });
-    return stat.ctime + (monotonicNow() - this.#madeAt);
+    return stat.ctime + (monotonicNow() - this.#createSentAt);
   }
 
   /**
@@ -170,10 +172,10 @@ export class ClaimNode implements RememberedNode {
    * the session's `certainUntil`.
    */
   keepChecking(session: Session): void {
-    const gone = (): void => this.#life.lose(new Error("the node of the claim is gone"));
-    const stop = session.keepChecking(this.path, gone);
-    const stopChecks = this.isSole ? this.#watchSole(session, gone, stop) : stop;
-    const stopListening = onAbort(this.#life.lost, stopChecks);
+    const onGone = (): void => this.#state.lose(new Error("the node of the claim is gone"));
+    const stop = session.keepChecking(this.path, onGone);
+    const stopChecks = this.isSole ? this.#watchSole(session, onGone, stop) : stop;
+    const stopListening = onAbort(this.#state.lost, stopChecks);
     const stopBoth = (): void => {
       stopListening();
       stopChecks();
@@ -209,10 +211,10 @@ export class ClaimNode implements RememberedNode {
     try {
       await retryOnConnectionLoss(session, () => this.#becomeReader(session));
     } catch (error) {
-      if (failedWith(error, "NO_NODE", "SESSION_LOST")) this.#life.lose(error);
+      if (failedWith(error, "NO_NODE", "SESSION_LOST")) this.#state.lose(error);
       throw error;
     }
-    if (this.#life.holds) this.keepChecking(session);
+    if (this.#state.isHolding) this.keepChecking(session);
   }
 
   async #becomeReader(session: Session): Promise<void> {
@@ -222,12 +224,12 @@ export class ClaimNode implements RememberedNode {
     if (parseQueueNode(location.name)?.mode === "shared") return session.checkNode(this.path);
     const { guid, data } = this.#identity;
     const name = downgradedName(guid, location, this.#spec.markers);
-    await this.#change(session.replace(this.path, `${this.#lockPath}/${name}`, data, this.#spec.acl));
+    await this.#trackOutcome(session.replace(this.path, `${this.#lockPath}/${name}`, data, this.#spec.acl));
     this.#location = { ...location, name };
   }
 
   /** Awaits a write, and marks the node as uncertain if the write fails with an unknown outcome. */
-  async #change<Value>(request: Promise<Value>): Promise<Value> {
+  async #trackOutcome<Value>(request: Promise<Value>): Promise<Value> {
     try {
       return await request;
     } catch (error) {
@@ -253,21 +255,21 @@ export class ClaimNode implements RememberedNode {
    * Watches the sole node. Heartbeat checks compare only the path, so they would mistake another claim's sole node for
    * this claim's node.
    */
-  #watchSole(session: Session, gone: () => void, stopChecks: () => void): () => void {
+  #watchSole(session: Session, onGone: () => void, stopChecks: () => void): () => void {
     let isWatched = true;
-    const look = async (): Promise<void> => {
+    const checkOwner = async (): Promise<void> => {
       // If this claim's node was already gone when the watch was set, the watch may be on another claim's node.
       if (!isWatched) return;
-      const find = () => this.#identity.findSole(session, this.#location, changed);
-      if ((await retryOnConnectionLoss(session, find)) === undefined) gone();
+      const find = () => this.#identity.findSole(session, this.#location, onChange);
+      if ((await retryOnConnectionLoss(session, find)) === undefined) onGone();
     };
-    const changed = (): void => {
-      look().catch(() => {});
+    const onChange = (): void => {
+      checkOwner().catch(() => {});
     };
-    changed();
+    onChange();
     return () => {
       isWatched = false;
-      session.unwatch(changed);
+      session.unwatch(onChange);
       stopChecks();
     };
   }

@@ -1,6 +1,6 @@
 import type { Finding, LockStatus } from "@dlock/core";
 import type { EnsembleAddress } from "../config/url.js";
-import { askForStatus } from "../client/transport/server-probe.js";
+import { requestStatus } from "../client/transport/server-probe.js";
 
 /** Reports each server's version and mode, and each lock that is held by a non-ephemeral node and so never expires. */
 export async function diagnoseEnsemble(
@@ -10,10 +10,10 @@ export async function diagnoseEnsemble(
   const findings: Finding[] = [];
   // The status command is sent in plaintext, so skip it if the servers use TLS.
   for (const server of tls === undefined ? servers : []) {
-    const answer = String((await askForStatus(server)) ?? "");
+    const reply = String((await requestStatus(server)) ?? "");
     const name = `${server.host}:${server.port}`;
-    const [, version] = /^Zookeeper version: ([\d.]+)/.exec(answer) ?? [];
-    const [, mode] = /^Mode: ([\w-]+)/m.exec(answer) ?? [];
+    const [, version] = /^Zookeeper version: ([\d.]+)/.exec(reply) ?? [];
+    const [, mode] = /^Mode: ([\w-]+)/m.exec(reply) ?? [];
     const unknown = `${name} does not report its status. Start the server, or add srvr to its 4lw.commands.whitelist`;
     findings.push(
       version === undefined

@@ -49,9 +49,9 @@ export class NodeIdentity {
   async findSole(
     session: Session,
     known: NodeLocation | undefined,
-    changed?: Watch,
+    onChange?: Watch,
   ): Promise<NodeLocation | undefined> {
-    const node = await session.getData(`${this.#lockPath}/${soleNodeName}`, changed).catch(ignoring("NO_NODE"));
+    const node = await session.getData(`${this.#lockPath}/${soleNodeName}`, onChange).catch(ignoring("NO_NODE"));
     if (node?.stat.ephemeralOwner !== session.id) return undefined;
     const { czxid } = node.stat;
     // Prefer the czxid once it is known, because other clients may have changed the data.
@@ -60,8 +60,8 @@ export class NodeIdentity {
   }
 
   async #findSequential(session: Session): Promise<NodeLocation | undefined> {
-    const listed = await session.getChildren(this.#lockPath).catch(ignoring("NO_NODE"));
-    const names = listed?.children.filter((child) => child.startsWith(`_c_${this.guid}-`)) ?? [];
+    const listing = await session.getChildren(this.#lockPath).catch(ignoring("NO_NODE"));
+    const names = listing?.children.filter((child) => child.startsWith(`_c_${this.guid}-`)) ?? [];
     // Any client can see the guid and create nodes with it, so the owning session must match too.
     const stats = await Promise.all(names.map((name) => session.exists(`${this.#lockPath}/${name}`)));
     for (const [index, name] of names.entries()) {

@@ -10,14 +10,14 @@ export interface RememberedNode {
   readonly pathPrefix: string | undefined;
 }
 
-const nodesOf = new WeakMap<Session, Set<RememberedNode>>();
+const nodesBySession = new WeakMap<Session, Set<RememberedNode>>();
 /** Sessions whose servers do not support `getEphemerals`. */
-const unaware = new WeakSet<Session>();
+const unsupportedSessions = new WeakSet<Session>();
 
 /** Protects the node from `removeOrphanedNodes` until the returned function is called. */
 export function rememberNode(session: Session, node: RememberedNode): () => void {
-  const nodes = nodesOf.get(session) ?? new Set();
-  nodesOf.set(session, nodes.add(node));
+  const nodes = nodesBySession.get(session) ?? new Set();
+  nodesBySession.set(session, nodes.add(node));
   return () => {
     nodes.delete(node);
   };
@@ -30,16 +30,16 @@ export function rememberNode(session: Session, node: RememberedNode): () => void
  * This runs after every reconnect, because a restore cannot be detected reliably: a leader election raises the zxid
  * above those of the lost transactions. Never rejects.
  */
-export async function removeGhosts(session: Session): Promise<void> {
-  if (unaware.has(session)) return;
+export async function removeOrphanedNodes(session: Session): Promise<void> {
+  if (unsupportedSessions.has(session)) return;
   try {
     const paths = await session.getEphemerals();
-    const own = new Set(Array.from(nodesOf.get(session) ?? [], ({ pathPrefix }) => pathPrefix));
-    const ghosts = paths.filter((path) => !own.has(path) && !own.has(path.replace(/(_c_[\da-f-]{36})-[^/]*$/, "$1")));
-    await Promise.allSettled(ghosts.map((path) => session.delete(path, -1)));
+    const own = new Set(Array.from(nodesBySession.get(session) ?? [], ({ pathPrefix }) => pathPrefix));
+    const orphans = paths.filter((path) => !own.has(path) && !own.has(path.replace(/(_c_[\da-f-]{36})-[^/]*$/, "$1")));
+    await Promise.allSettled(orphans.map((path) => session.delete(path, -1)));
   } catch (error) {
     // Servers before 3.6 reject the request and disconnect, so do not send it again. Any other failure is retried after
     // the next reconnect.
-    if (failedWith(error, "UNIMPLEMENTED")) unaware.add(session);
+    if (failedWith(error, "UNIMPLEMENTED")) unsupportedSessions.add(session);
   }
 }

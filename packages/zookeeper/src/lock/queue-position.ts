@@ -4,7 +4,7 @@ import type { Namespace } from "./namespace/namespace.js";
 import { otherLibraryOf } from "./queue/markers.js";
 import { type QueueNode, soleNodeName } from "./queue/queue-node.js";
 import { type QueueSnapshot, readQueue } from "./queue/queue-snapshot.js";
-import { findStanding } from "./queue/standing.js";
+import { findPosition } from "./queue/standing.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import type { NodeAcl } from "../client/node-client.js";
 import type { Session } from "../client/session.js";
@@ -12,14 +12,14 @@ import type { ClaimNode } from "./claim-node.js";
 import { QueueWatch } from "./queue-watch.js";
 
 /** Signals that the queue changed during the read, so the claim must read it again. */
-export const lookAgain: unique symbol = Symbol("read again");
+export const readAgain: unique symbol = Symbol("read again");
 const lockNodeMissing = Symbol("the lock node is missing");
 
 /**
  * A claim's entry in the queue of its lock. It joins the queue, determines whether the claim holds the lock, and
  * otherwise watches the node that blocks it.
  */
-export class QueuePosition {
+export class QueueEntry {
   readonly #deployment: Deployment;
   readonly #wakeUp: WakeUp;
   readonly #namespace: Namespace;
@@ -50,25 +50,27 @@ export class QueuePosition {
    * wait until `wakeUp` fires. Rejects with `NO_NODE` if the claim's node is gone, and with a `LockConfigError` if the
    * lock is in use with a different limit.
    */
-  async look(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
+  async poll(session: Session): Promise<QueueSnapshot | undefined | typeof readAgain> {
     this.#wakeUp.asking();
     const { isSole } = this.#node;
     const snapshot = await (this.#node.location === undefined ? this.#enter(session) : this.#read(session));
-    if (snapshot === lookAgain) return lookAgain;
+    if (snapshot === readAgain) return readAgain;
     // Another claim owns the sole node.
     if (snapshot === undefined) return this.#waitFor(session, soleNodeName);
-    const standing = await findStanding(session, this.#lockPath, snapshot.nodes, {
+    const position = await findPosition(session, this.#lockPath, snapshot.nodes, {
       ...this.#request,
       name: this.#node.location?.name,
       isSole,
     });
-    if (standing === undefined) {
+    if (position === undefined) {
       throw new ZooKeeperError("NO_NODE", `${this.#node.path} is gone`, { noEffect: true });
     }
-    const { before, behind, blocker } = standing;
+    const { before, behind, blocker } = position;
     const { join, limit } = this.#request;
     // Checking the neighbours is enough: if a queue mixes naming schemes, two adjacent nodes differ somewhere.
-    for (const neighbour of [before.at(-1), behind[0]]) if (neighbour?.limit === 1) this.#warnOfMix(neighbour.name);
+    for (const neighbour of [before.at(-1), behind[0]]) {
+      if (neighbour?.limit === 1) this.#warnOfMixedNames(neighbour.name);
+    }
     if (blocker === undefined) {
       // Wake the next claim, which may now be the first waiter for a permit and must then watch all holders.
       if (limit > 1 && behind.length > 0) this.#node.touch(session).catch(() => {});
@@ -103,7 +105,7 @@ export class QueuePosition {
    * Joins the queue. Empty lock nodes count towards a quota, so after `QUOTA_EXCEEDED` this sweeps them and retries
    * once.
    */
-  async #enter(session: Session, mayRetry = true): Promise<QueueSnapshot | undefined | typeof lookAgain> {
+  async #enter(session: Session, mayRetry = true): Promise<QueueSnapshot | undefined | typeof readAgain> {
     try {
       return await this.#createNodes(session);
     } catch (error) {
@@ -121,7 +123,7 @@ export class QueuePosition {
    * Even a claim that will not wait creates its node first. Reading first would cost an uncontended lock two round
    * trips, and a lagging server could show a free lock as taken.
    */
-  async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof lookAgain> {
+  async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof readAgain> {
     const first = await this.#createNode(session);
     if (first !== lockNodeMissing) return first;
     const created = this.#namespace.createLockNode(session, this.#lockPath);
@@ -134,7 +136,7 @@ export class QueuePosition {
       if (this.#node.location === undefined) this.vacate();
     }
     await created;
-    return lookAgain;
+    return readAgain;
   }
 
   async #createNode(session: Session): Promise<QueueSnapshot | undefined | typeof lockNodeMissing> {
@@ -171,13 +173,13 @@ export class QueuePosition {
   /** Reads the lock node's ACL if `acl: "creator"` requires a check. The request is sent synchronously. */
   async #readAcl(session: Session): Promise<NodeAcl | undefined> {
     const isKnown = this.#checkedFor !== undefined && this.#checkedFor === this.#node.location?.czxid;
-    return this.#namespace.ownership === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
+    return this.#namespace.aclChecker === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
   }
 
   async #checkAcl(session: Session, acl: NodeAcl | undefined): Promise<void> {
     const { path, location } = this.#node;
     if (acl === undefined || location === undefined) return;
-    await this.#namespace.ownership?.checkLockNode(session, { path, czxid: location.czxid }, acl, this.#request.key);
+    await this.#namespace.aclChecker?.checkLockNode(session, { path, czxid: location.czxid }, acl, this.#request.key);
     this.#checkedFor = location.czxid;
   }
 
@@ -185,7 +187,7 @@ export class QueuePosition {
    * Warns if a node follows another library's naming scheme. dlock waits for all nodes, but that library may not wait
    * for this claim's node.
    */
-  #warnOfMix(name: string): void {
+  #warnOfMixedNames(name: string): void {
     const { curator } = this.#deployment.settings;
     const other = otherLibraryOf(name, curator);
     if (other === undefined) return;
@@ -201,13 +203,13 @@ export class QueuePosition {
     session: Session,
     node: string | undefined,
     before?: readonly QueueNode[],
-  ): Promise<undefined | typeof lookAgain> {
+  ): Promise<undefined | typeof readAgain> {
     if (!this.#request.join) return undefined;
     // A semaphore waiter relies on its predecessor to wake it, but that process may have crashed. As a fallback, the
     // waiter also polls, less often the further back it is in the queue.
     const waiters = before && node !== undefined ? Math.max(1, before.length - this.#request.limit) : 0;
-    if (waiters > 0) this.#wakeUp.in(((waiters * session.timeout) / 6) * (0.5 + Math.random() / 2));
+    if (waiters > 0) this.#wakeUp.in(((waiters * session.timeoutMs) / 6) * (0.5 + Math.random() / 2));
     const isSet = await (before ? this.#watch.setForPermit(session, node, before) : this.#watch.set(session, node));
-    return isSet ? undefined : lookAgain;
+    return isSet ? undefined : readAgain;
   }
 }

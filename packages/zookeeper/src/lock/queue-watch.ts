@@ -10,17 +10,17 @@ const anyNode = "";
 export class QueueWatch {
   readonly #lockPath: string;
   readonly #wakeUp: WakeUp;
-  readonly #sessionless: (path: string) => void;
+  readonly #onPersistentNode: (path: string) => void;
   /** The name of the watched node, or `anyNode`. */
   #watched: string | undefined;
   /** True if the session may still have this watch registered. */
   #wasSet = false;
 
   /** `onPersistentNode` is called with the path of a watched node that is not ephemeral and so never expires. */
-  constructor(lockPath: string, wakeUp: WakeUp, sessionless: (path: string) => void) {
+  constructor(lockPath: string, wakeUp: WakeUp, onPersistentNode: (path: string) => void) {
     this.#lockPath = lockPath;
     this.#wakeUp = wakeUp;
-    this.#sessionless = sessionless;
+    this.#onPersistentNode = onPersistentNode;
   }
 
   /**
@@ -33,11 +33,11 @@ export class QueueWatch {
     this.#watched = name;
     this.#wasSet = true;
     try {
-      if (name === anyNode) await session.getChildren(this.#lockPath, this.#fired);
+      if (name === anyNode) await session.getChildren(this.#lockPath, this.#onFired);
       else {
         const path = `${this.#lockPath}/${name}`;
-        const { stat } = await session.getData(path, this.#fired);
-        if (stat.ephemeralOwner === 0n) this.#sessionless(path);
+        const { stat } = await session.getData(path, this.#onFired);
+        if (stat.ephemeralOwner === 0n) this.#onPersistentNode(path);
       }
       return true;
     } catch (error) {
@@ -56,19 +56,19 @@ export class QueueWatch {
    */
   async setForPermit(session: Session, node: string | undefined, before: readonly QueueNode[]): Promise<boolean> {
     const watched = this.set(session, node);
-    const listed = session.getChildren(this.#lockPath);
-    const [isSet, { children }] = await Promise.all([watched, listed]);
+    const listing = session.getChildren(this.#lockPath);
+    const [isSet, { children }] = await Promise.all([watched, listing]);
     const present = new Set(queueNodesIn(children).map(({ name }) => name));
     return isSet && before.every(({ name }) => present.has(name));
   }
 
   remove(session: Session): void {
     // `unwatch` scans all watches of the session, so skip it when possible.
-    if (this.#wasSet) session.unwatch(this.#fired);
+    if (this.#wasSet) session.unwatch(this.#onFired);
     this.#watched = undefined;
   }
 
-  readonly #fired = (): void => {
+  readonly #onFired = (): void => {
     this.#watched = undefined;
     this.#wakeUp.now();
   };

@@ -17,7 +17,7 @@ import { toLockError } from "../client/lock-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import { diagnoseEnsemble } from "./ensemble-findings.js";
-import { removeGhosts } from "./own-nodes.js";
+import { removeOrphanedNodes } from "./own-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 /**
@@ -30,7 +30,7 @@ export function openProvider(
 ): SessionProvider {
   const settings = checkOptions(options, address, defaultSessionTimeoutMs);
   const deployment = new Deployment(address, settings, (session) => {
-    void removeGhosts(session);
+    void removeOrphanedNodes(session);
   });
   return new SessionProvider(address, deployment);
 }
@@ -65,8 +65,8 @@ class SessionProvider implements LockProvider {
 
   inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
     return this.#withLock(key, (session, lockPath) => {
-      const look = async () => ({ key, ...(await this.#inspector.inspect(session, lockPath, options)) });
-      return retryOnConnectionLoss(session, look, monotonicNow() + defaultBackendTimeout);
+      const read = async () => ({ key, ...(await this.#inspector.inspect(session, lockPath, options)) });
+      return retryOnConnectionLoss(session, read, monotonicNow() + defaultBackendTimeout);
     });
   }
 

@@ -3,7 +3,7 @@ import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 
-const longestPause = 60_000;
+const maxBackoffMs = 60_000;
 
 /** Maps the paths under one lock node to the functions that return their bytes to the session's budget. */
 type Siblings = Map<string, () => void>;
@@ -27,10 +27,14 @@ export function removeWhenAllowed(session: Session, path: string): void {
 }
 
 async function removeAll(session: Session, nodes: Map<string, Siblings>): Promise<void> {
-  for (let pause = 1_000; nodes.size > 0 && !session.lost.aborted; pause = Math.min(2 * pause, longestPause)) {
-    await delay(pause, { background: true, signal: session.lost });
+  for (
+    let backoffMs = 1_000;
+    nodes.size > 0 && !session.lost.aborted;
+    backoffMs = Math.min(2 * backoffMs, maxBackoffMs)
+  ) {
+    await delay(backoffMs, { background: true, signal: session.lost });
     for (const [lockPath, paths] of nodes) {
-      const areAllRemoved = await removeThese(session, paths);
+      const areAllRemoved = await removeSiblings(session, paths);
       if (areAllRemoved) nodes.delete(lockPath);
     }
   }
@@ -38,7 +42,7 @@ async function removeAll(session: Session, nodes: Map<string, Siblings>): Promis
 }
 
 /** Stops and resolves with false at the first failure, because the lock node's ACL applies to all its children. */
-async function removeThese(session: Session, paths: Siblings): Promise<boolean> {
+async function removeSiblings(session: Session, paths: Siblings): Promise<boolean> {
   for (const [path, freeBytes] of paths) {
     try {
       await session.delete(path, -1);

@@ -15,10 +15,10 @@ import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import { Acquisition } from "./acquisition.js";
 import { claimError } from "./claim-error.js";
-import { ClaimLife } from "./claim-life.js";
+import { ClaimState } from "./claim-life.js";
 import { ClaimNode } from "./claim-node.js";
 import { markersOf } from "./queue/markers.js";
-import { QueuePosition } from "./queue-position.js";
+import { QueueEntry } from "./queue-position.js";
 
 /**
  * A claim on a lock, represented by an ephemeral node in the lock's queue. `SessionClaim` documents its members. It
@@ -30,12 +30,12 @@ export class ZooKeeperClaim implements SessionClaim {
   readonly downgrade?: () => Promise<boolean>;
   readonly #namespace: Namespace;
   readonly #request: ClaimRequest;
-  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.lateError(), {
+  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.timeoutError(), {
     withdraw: () => this.#acquisition.withdraw(),
   });
-  readonly #life = new ClaimLife(this.#steps.released);
+  readonly #state = new ClaimState(this.#steps.released);
   readonly #node: ClaimNode;
-  readonly #position: QueuePosition;
+  readonly #queueEntry: QueueEntry;
   readonly #acquisition: Acquisition;
 
   constructor(deployment: Deployment, request: ClaimRequest) {
@@ -49,18 +49,18 @@ export class ZooKeeperClaim implements SessionClaim {
       markers: markersOf[settings.curator],
     };
     const lockPath = namespace.lockPath(request.key);
-    this.#node = new ClaimNode(lockPath, spec, this.#life);
-    this.#position = new QueuePosition(deployment, lockPath, request, this.#node, this.#life.wakeUp);
+    this.#node = new ClaimNode(lockPath, spec, this.#state);
+    this.#queueEntry = new QueueEntry(deployment, lockPath, request, this.#node, this.#state.wakeUp);
     this.#acquisition = new Acquisition(deployment, request, {
       node: this.#node,
-      position: this.#position,
-      life: this.#life,
+      queueEntry: this.#queueEntry,
+      state: this.#state,
     });
     if (settings.order === "fifo" && request.limit === 1) this.downgrade = this.#downgrade.bind(this);
   }
 
   get lost(): Signal {
-    return this.#life.lost;
+    return this.#state.lost;
   }
 
   get revoked(): boolean {
@@ -68,12 +68,12 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   get ttl(): number | undefined {
-    return this.#life.session?.timeout;
+    return this.#state.session?.timeoutMs;
   }
 
   certainUntil(): number {
-    const { session, holds } = this.#life;
-    return session !== undefined && holds ? session.certainUntil() : Number.NEGATIVE_INFINITY;
+    const { session, isHolding } = this.#state;
+    return session !== undefined && isHolding ? session.certainUntil() : Number.NEGATIVE_INFINITY;
   }
 
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
@@ -81,7 +81,7 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   waitTurn(signal: Signal): Promise<void> {
-    return this.#life.wakeUp.wait(signal);
+    return this.#state.wakeUp.wait(signal);
   }
 
   async renew(ttl: number): Promise<boolean> {
@@ -93,17 +93,17 @@ export class ZooKeeperClaim implements SessionClaim {
     return this.#verified(this.#request.ttl, async (session) => {
       await this.#node.verify(session);
       // Every later node has a larger czxid, and so a larger token.
-      await this.#namespace.tokenOffset.raise(session, floor - (await this.#position.oldestCzxid(session)));
+      await this.#namespace.tokenOffset.raise(session, floor - (await this.#queueEntry.oldestCzxid(session)));
     });
   }
 
   release(): Promise<void> {
-    const left = this.#steps.release(() => this.#leave());
+    const released = this.#steps.release(() => this.#leave());
     this.#node.stopChecking();
-    this.#life.wakeUp.now();
+    this.#state.wakeUp.now();
     // A claim without a session has sent nothing and now never will, so do not wait for an attempt that is still
     // connecting.
-    return this.#life.session === undefined ? Promise.resolve() : left;
+    return this.#state.session === undefined ? Promise.resolve() : released;
   }
 
   /**
@@ -117,29 +117,29 @@ export class ZooKeeperClaim implements SessionClaim {
   /** If the call times out, the downgrade continues in the background until its outcome is known. */
   #downgrade(): Promise<boolean> {
     const { key, ttl } = this.#request;
-    const late = () => claimError(key, "did not answer in time");
+    const timeoutError = () => claimError(key, "did not answer in time");
     return this.#whileHeld((session) =>
-      withDeadline(() => this.#node.downgrade(session), callDeadline(ttl), late, { background: false }),
+      withDeadline(() => this.#node.downgrade(session), callDeadline(ttl), timeoutError, { background: false }),
     );
   }
 
   /** Runs `work` if the claim holds the lock. Resolves with true if it still holds the lock afterwards. */
   async #whileHeld(work: (session: Session) => Promise<void>): Promise<boolean> {
-    const life = this.#life;
-    const { session } = life;
-    if (session === undefined || !life.holds) return false;
+    const state = this.#state;
+    const { session } = state;
+    if (session === undefined || !state.isHolding) return false;
     try {
       await work(session);
     } catch (error) {
-      if (failedWith(error, "NO_NODE", "SESSION_LOST")) life.lose(error);
-      else if (life.holds) throw toLockError(error, this.#request.key);
+      if (failedWith(error, "NO_NODE", "SESSION_LOST")) state.lose(error);
+      else if (state.isHolding) throw toLockError(error, this.#request.key);
     }
-    return life.holds;
+    return state.isHolding;
   }
 
   /** Handles a node that the server does not allow this session to delete. */
-  async #leaveBehind(session: Session): Promise<void> {
-    if (this.#namespace.ownership === undefined && !this.#node.isSole) {
+  async #handleUndeletableNode(session: Session): Promise<void> {
+    if (this.#namespace.aclChecker === undefined && !this.#node.isSole) {
       // Another user created the lock node. Retry in the background, because closing the session would end its other holds
       // too. That is not safe for a sole node, whose name another claim may reuse.
       this.#node.abandon(session);
@@ -150,19 +150,19 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   async #leave(): Promise<void> {
-    const life = this.#life;
+    const state = this.#state;
     await this.#node.settled();
-    const { session } = life;
+    const { session } = state;
     try {
       // If the session or the claim is lost, the servers have deleted the node or soon will.
-      if (session?.lost.aborted === false && !life.isLost) await this.#position.leave(session);
-      else this.#position.vacate();
+      if (session?.lost.aborted === false && !state.isLost) await this.#queueEntry.leave(session);
+      else this.#queueEntry.vacate();
     } catch (error) {
       if (session === undefined || session.lost.aborted) return;
-      if (failedWith(error, "NO_AUTH")) await this.#leaveBehind(session);
+      if (failedWith(error, "NO_AUTH")) await this.#handleUndeletableNode(session);
       throw toLockError(error, this.#request.key);
     } finally {
-      life.end(this.#node);
+      state.end(this.#node);
     }
   }
 }

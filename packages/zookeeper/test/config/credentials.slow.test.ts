@@ -2,7 +2,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
 import { name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { doorTo } from "../door.js";
+import { forwardTo } from "../door.js";
 
 const digestOnly = { "enforce.auth.enabled": "true", "enforce.auth.schemes": "digest" };
 const saslOnly = {
@@ -77,8 +77,8 @@ describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user a
     await using others = await createLocks(strict.url.replace("//", "//me:pw@"));
     for (let n = 0; n < 20; n++) await others.withLock(name(), () => undefined);
     await others.close();
-    const door = await doorTo(open.port);
-    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${door.port}`, sessionTimeout: 4_000 });
+    const forwarder = await forwardTo(open.port);
+    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${forwarder.port}`, sessionTimeout: 4_000 });
     onTestFinished(() => locks.close());
     const told: string[] = [];
     locks.on("backendFailed", ({ error }) => void told.push(String(error)));
@@ -90,15 +90,15 @@ describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user a
     waiting.catch(() => {});
     await until(async () => (await locks.inspect(key)).waiters.length === 1);
 
-    door.to = strict.port;
-    door.cut();
+    forwarder.targetPort = strict.port;
+    forwarder.cut();
     await until(() => told.join().includes("requires credentials"));
     const message = expect.stringContaining("requires credentials") as string;
     const refused = { code: "LOCK_BACKEND", retryable: true, message };
     await expect(locks.tryAcquire(name())).rejects.toMatchObject(refused);
 
-    door.to = open.port;
-    door.cut();
+    forwarder.targetPort = open.port;
+    forwarder.cut();
     await holder.release();
     await (await waiting).release();
   });

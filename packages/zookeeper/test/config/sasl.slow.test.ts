@@ -60,7 +60,7 @@ describe.runIf(isSelected("zookeeper"))("a server that requires SASL", async () 
     const chroot = new URL(url).pathname;
     await win(open(url, { sasl: "digest-md5", acl }).claim("key"));
     const auth = [{ scheme: "digest", auth: "app:hunter2" }];
-    const session = await openSession(zookeeper.port, { auth, sasl: true, timeout: 10_000 });
+    const session = await openSession(zookeeper.port, { auth, sasl: true, timeoutMs: 10_000 });
     const { children } = await session.getChildren(`${chroot}/key`);
     for (const path of [chroot, `${chroot}/%offset`, `${chroot}/key`, `${chroot}/key/${children[0]}`]) {
       expect((await session.getAcl(path)).acl).toEqual([{ perms: 31, ...owner }]);

@@ -13,7 +13,7 @@ import {
 import { name, paced, sleep, took, until } from "@dlock/testbed/kit";
 import { zookeeperProvider, type ZooKeeperServer } from "@dlock/zookeeper";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { doorTo, listening } from "../door.js";
+import { forwardTo, listening } from "../door.js";
 
 interface Secured extends TlsPort {
   readonly zookeeper: StartedZooKeeper;
@@ -259,26 +259,26 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     test.each(["acquire", "tryAcquire", "inspect", "connect"] as const)(
       "may be about to start: %s tries again, and comes in",
       async (call) => {
-        const door = await doorTo(right.port);
-        door.refuse = refuse;
-        const where = { url: `zookeeper://127.0.0.1:${door.port}`, tls: { ca: authority.ca } };
+        const forwarder = await forwardTo(right.port);
+        forwarder.refuse = refuse;
+        const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
         const locks = await locksAt(where);
         const outcome: Promise<unknown> =
           call === "connect" ? createLocks(where, { connect: true }) : locks[call](name());
         let over = false;
         outcome.catch(() => {}).finally(() => (over = true));
-        await until(() => door.refused >= 3);
+        await until(() => forwarder.refused >= 3);
         expect(over).toBe(false);
-        door.refuse = undefined;
+        forwarder.refuse = undefined;
         const came = await outcome;
         if (call === "connect") await (came as Locks).close();
       },
     );
 
     test("and never speaks it is told of with both that it may be", async () => {
-      const door = await doorTo(right.port);
-      door.refuse = refuse;
-      const where = { url: `zookeeper://127.0.0.1:${door.port}`, tls: { ca: authority.ca } };
+      const forwarder = await forwardTo(right.port);
+      forwarder.refuse = refuse;
+      const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
       const locks = await locksAt(where);
       const message = expect.stringMatching(/aborted the TLS handshake: it is not ready yet, or that port does not/);
       const options = { backendTimeout: 1_000 };
@@ -289,7 +289,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         // Waits as long as a session may take.
         expect(locks.inspect("key")).rejects.toMatchObject(error),
       ]);
-      expect(door.refused).toBeGreaterThan(3);
+      expect(forwarder.refused).toBeGreaterThan(3);
     });
   });
 
@@ -410,8 +410,8 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   const outage = async (pace: number): Promise<void> => {
     const hurried = pace * 8_000;
     const rideOut = async (port: number, reason: RegExp, sessionTimeout: number): Promise<void> => {
-      const door = await doorTo(right.port);
-      const where = { url: `zookeeper://127.0.0.1:${door.port}`, tls: { ca: authority.ca } };
+      const forwarder = await forwardTo(right.port);
+      const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
       const [holder, waiter] = [await locksAt(where, { sessionTimeout }), await locksAt(where, { sessionTimeout })];
       const key = name();
       const lock = await holder.acquire(key, { ttl: sessionTimeout });
@@ -421,8 +421,8 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       waiting.catch(() => {});
       const hasty = waiter.acquire(key, { backendTimeout: hurried }).catch((error: unknown) => error);
       await until(async () => (await holder.inspect(key)).waiters.length === 2);
-      door.to = port;
-      door.cut();
+      forwarder.targetPort = port;
+      forwarder.cut();
       const error = { code: "LOCK_BACKEND", retryable: true, message: expect.stringMatching(reason) };
       await Promise.all([
         hasty.then((outcome) => expect(outcome).toMatchObject(error)),
@@ -430,8 +430,8 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       ]);
       expect(told.join()).toMatch(reason);
       expect(lock.signal.aborted).toBe(sessionTimeout < hurried);
-      door.to = right.port;
-      door.cut();
+      forwarder.targetPort = right.port;
+      forwarder.cut();
       await lock.release();
       await (await waiting).release();
       // Side by side: it waits for what was asked in the outage and may still arrive.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { markedOffset, markOf, startIn } from "../../src/lock/namespace/offset-mark.js";
+import { markedOffset, markOf, markedIncarnation } from "../../src/lock/namespace/offset-mark.js";
 
 describe("a marked offset", () => {
   test.each([0n, 1n, 1_798_009_724_312_041n, -5n, -123_456_789n])(
@@ -7,7 +7,7 @@ describe("a marked offset", () => {
     (least) => {
       for (const start of [0n, 7n, 9_999n, 123_456_789n]) {
         const offset = markedOffset(least, start);
-        expect(startIn(offset)).toBe(markOf(start));
+        expect(markedIncarnation(offset)).toBe(markOf(start));
         expect(offset).toBeGreaterThanOrEqual(least);
         expect(offset).toBeLessThan(least + 100_000n);
         expect(markedOffset(offset, start)).toBe(offset);
@@ -16,6 +16,6 @@ describe("a marked offset", () => {
   );
 
   test("an offset that somebody wrote by hand has no mark", () => {
-    expect(startIn(10n ** 15n)).toBeUndefined();
+    expect(markedIncarnation(10n ** 15n)).toBeUndefined();
   });
 });

@@ -3,7 +3,7 @@ import { createLocks, type Lock, type LockProvider } from "@dlock/core";
 import { isSelected, startZooKeeperEnsemble } from "@dlock/testbed";
 import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { doorTo } from "../door.js";
+import { forwardTo } from "../door.js";
 import { opener } from "../side.js";
 
 describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
@@ -62,15 +62,15 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
   test("a server that stands still behind the only address costs no hold", async () => {
     const [follower, ...others] = await ensemble.followers();
     if (follower === undefined) throw new Error("there is no follower");
-    const door = await doorTo(follower.port);
+    const forwarder = await forwardTo(follower.port);
     const sessionTimeout = 6_000;
-    const { provider } = open(`zookeeper://127.0.0.1:${door.port}`, { sessionTimeout, tickTime: undefined });
+    const { provider } = open(`zookeeper://127.0.0.1:${forwarder.port}`, { sessionTimeout, tickTime: undefined });
     const lock = await (await locksOf(provider)).acquire(name());
     // At the connect, a session is certain for longer than later.
     await sleep(sessionTimeout);
     await follower.server.pause();
     onTestFinished(() => follower.server.resume());
-    door.to = (others[0] ?? (await ensemble.leader())).port;
+    forwarder.targetPort = (others[0] ?? (await ensemble.leader())).port;
     await sleep(sessionTimeout);
     lock.throwIfLost();
   });

@@ -29,7 +29,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
 
   const open = opener((close) => onTestFinished(close));
   const openSession = sessionOpener((close) => onTestFinished(close));
-  const stranger = (): Promise<Session> => openSession(zookeeper.port, { timeout: 20_000 });
+  const stranger = (): Promise<Session> => openSession(zookeeper.port, { timeoutMs: 20_000 });
   const nodesOf = async (key: string) => (await zookeeper.tree.paths()).filter((path) => path.startsWith(`/${key}/`));
 
   describe.each(["persistent", "ephemeral"] as const)("whose nodes are %s", (kind) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { toLockError } from "../../src/client/lock-error.js";
-import { refusal } from "../../src/client/protocol/zookeeper-error.js";
+import { replyError } from "../../src/client/protocol/zookeeper-error.js";
 
 describe("a refusal by the server", () => {
   test.each([
@@ -14,7 +14,7 @@ describe("a refusal by the server", () => {
     [-5, "MARSHALLING_ERROR", { retryable: true, noEffect: false }],
     [-1, "SYSTEM_ERROR", { retryable: true, noEffect: false }],
   ])("%d is told by its name: %s", (code, name, expected) => {
-    const error = toLockError(refusal(code, "create /a"), "key");
+    const error = toLockError(replyError(code, "create /a"), "key");
     expect(error).toMatchObject({ code: "LOCK_BACKEND", key: "key", ...expected });
     expect(error.message).toContain(`${name}: create /a`);
   });

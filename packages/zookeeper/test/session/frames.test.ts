@@ -2,7 +2,7 @@ import jute from "node-zookeeper-client/lib/jute/index.js";
 import { describe, expect, test } from "vitest";
 import { NodeClient } from "../../src/client/node-client.js";
 import { openAcl } from "../../src/client/protocol/acl.js";
-import { authRequest, loginRequest, newSession, readGreeting } from "../../src/client/protocol/login.js";
+import { authRequest, connectRequest, newSession, readConnectResponse } from "../../src/client/protocol/login.js";
 import { closeSession, type Operation } from "../../src/client/protocol/operation.js";
 
 const bytes = Buffer.from("some data");
@@ -42,16 +42,16 @@ function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
 }
 
 describe("dlock speaks as node-zookeeper-client does", () => {
-  test.each([newSession(30_000), { id: 0x12_3456_789a_bcden, password: Buffer.from("0123456789abcdef"), timeout: 7 }])(
-    "it asks for the session $id, and says in one more byte that it is to be no read-only one",
-    (ticket) => {
-      const { id, password, timeout } = ticket;
-      const theirs = record("ConnectRequest", 0, long(0n), timeout, long(id), Buffer.from(password));
-      const expected = Buffer.concat([new jute.Request(null, theirs).toBuffer(), Buffer.from([0])]);
-      expected.writeInt32BE(expected.length - 4, 0);
-      expect(loginRequest(ticket)).toEqual(expected);
-    },
-  );
+  test.each([
+    newSession(30_000),
+    { id: 0x12_3456_789a_bcden, password: Buffer.from("0123456789abcdef"), timeoutMs: 7 },
+  ])("it asks for the session $id, and says in one more byte that it is to be no read-only one", (ticket) => {
+    const { id, password, timeoutMs: timeout } = ticket;
+    const theirs = record("ConnectRequest", 0, long(0n), timeout, long(id), Buffer.from(password));
+    const expected = Buffer.concat([new jute.Request(null, theirs).toBuffer(), Buffer.from([0])]);
+    expected.writeInt32BE(expected.length - 4, 0);
+    expect(connectRequest(ticket)).toEqual(expected);
+  });
 
   test("it reads the same from a greeting", () => {
     const greeting = Buffer.alloc(4 + 36);
@@ -62,7 +62,7 @@ describe("dlock speaks as node-zookeeper-client does", () => {
     greeting.write("0123456789abcdef", 24);
     const theirs = record("ConnectResponse");
     theirs.deserialize(greeting, 4);
-    const { timeout, id, password } = readGreeting(greeting);
+    const { timeoutMs: timeout, id, password } = readConnectResponse(greeting);
     expect(theirs).toMatchObject({ timeOut: timeout, sessionId: long(id), passwd: Buffer.from(password) });
   });
 

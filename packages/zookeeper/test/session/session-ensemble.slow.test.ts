@@ -25,11 +25,11 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     if (follower === undefined) throw new Error("no follower");
     for (let round = 0; round < 4; round++) {
       const tickTime = round % 2 === 0 ? undefined : 100;
-      const session = await open(follower.port, { timeout: 1_000, tickTime });
+      const session = await open(follower.port, { timeoutMs: 1_000, tickTime });
       // It asks nothing of the leader, and so is answered.
-      const onlooker = await open(follower.port, { timeout: 10_000 });
+      const onlooker = await open(follower.port, { timeoutMs: 10_000 });
       const path = await kept(session);
-      const elsewhere = await open(leader.port, { timeout: 10_000 });
+      const elsewhere = await open(leader.port, { timeoutMs: 10_000 });
       await onlooker.sync("/");
       await elsewhere.sync("/");
       await sleep(300 + round * 37);
@@ -68,13 +68,13 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     const [toLeader, toOther] = [await leader.link(), await other.link()];
     onTestFinished(async () => void (await Promise.all([toLeader.close(), toOther.close()])));
     toLeader.cut();
-    const session = await open([toLeader.port, toOther.port], { timeout: 3_000 });
+    const session = await open([toLeader.port, toOther.port], { timeoutMs: 3_000 });
     const path = await kept(session);
     ensemble.depose(leader);
     onTestFinished(() => ensemble.around(leader).heal());
     toOther.cut();
     await until(async () => (await ensemble.leader()) !== leader, 5_000);
-    const elsewhere = await open(other.port, { timeout: 10_000 });
+    const elsewhere = await open(other.port, { timeoutMs: 10_000 });
     // A third of a session after the election, the old leader is all that can be reached.
     await sleep(1_000);
     expect(await elsewhere.exists(path)).toBeDefined();
@@ -107,7 +107,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
   async function withFollower(): Promise<Session> {
     const ports = ensemble.nodes.map(({ port }) => port);
     for (;;) {
-      const session = await open(ports, { timeout: 3_000 });
+      const session = await open(ports, { timeoutMs: 3_000 });
       if ((await (await serverOf(session)).role()) === "follower") return session;
       await session.close();
     }
@@ -121,7 +121,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
 
   test("a session survives the death of the leader, with its nodes", async () => {
     const ports = ensemble.nodes.map(({ port }) => port);
-    const session = await open(ports, { timeout: 10_000 });
+    const session = await open(ports, { timeoutMs: 10_000 });
     const path = await kept(session);
     const leader = await ensemble.leader();
     await leader.server.kill();

@@ -48,15 +48,15 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     link.freeze();
     for (let n = 0; n < 3; n++) {
       // However long the session is to last.
-      const session = await open([link.port, zookeeper.port], { timeout: 30_000 }, 5_000);
-      expect(session.connected).toBe(true);
+      const session = await open([link.port, zookeeper.port], { timeoutMs: 30_000 }, 5_000);
+      expect(session.isConnected).toBe(true);
     }
   });
 
   test("a session leaves a server that stays silent long before its callers give up, however long it lasts", async () => {
     const [link, other] = [await linked(), await linked()];
     other.cut();
-    const session = await open([link.port, other.port], { timeout: 30_000 });
+    const session = await open([link.port, other.port], { timeoutMs: 30_000 });
     const { id } = session;
     other.heal();
     link.freeze();
@@ -71,11 +71,11 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session asks nothing later: what is asked while it is disconnected is rejected at once, and never sent", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 10_000 });
+    const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
     link.cut();
-    await until(() => !session.connected);
+    await until(() => !session.isConnected);
     const asked = [
       session.create(`${path}/n-`, bytes(""), { kind: "ephemeral-sequential" }),
       session.checkNode(path),
@@ -90,7 +90,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session leaves no call without an answer when its connection breaks: nobody knows what became of it", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 10_000 });
+    const session = await open(link.port, { timeoutMs: 10_000 });
     link.freeze("replies");
     const path = name();
     const asked = [session.create(path, bytes(""), { kind: "persistent" }), session.checkNode("/")];
@@ -104,20 +104,20 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session leaves a server that stands still, before its session could expire", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout });
+    const session = await open(link.port, { timeoutMs: timeout });
     const since = performance.now();
     link.freeze();
     await expect(session.exists("/")).rejects.toMatchObject(unknown);
     expect(performance.now() - since).toBeGreaterThan(timeout / 3);
     expect(performance.now() - since).toBeLessThan(timeout);
-    expect(session.connected).toBe(false);
+    expect(session.isConnected).toBe(false);
     expect(session.lost.aborted).toBe(false);
   });
 
   test("a session goes to another server when its own stands still, and keeps a certain session", async () => {
     const [one, two] = [await linked(), await linked()];
     for (let n = 0; n < 2; n++) {
-      const session = await open([one.port, two.port], { timeout: 1_500 });
+      const session = await open([one.port, two.port], { timeoutMs: 1_500 });
       const path = name();
       await session.create(path, bytes(""), { kind: "ephemeral" });
       session.keepChecking(path, () => {});
@@ -138,7 +138,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session goes on after an answer that broke off in the middle", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 10_000 });
+    const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
     await session.create(path, bytes("some data"), { kind: "ephemeral" });
     for (let n = 0; n < 3; n++) {
@@ -153,13 +153,13 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session tells watches of what happened while it was disconnected", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 10_000 });
+    const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
     const watch = vi.fn();
     await session.getData(path, watch);
     link.cut();
-    await until(() => !session.connected);
+    await until(() => !session.isConnected);
     await zookeeper.tree.remove(path);
     expect(watch).not.toHaveBeenCalled();
     link.heal();
@@ -171,7 +171,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session needs no request for its watches after a reconnect, however many there are", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 10_000 });
+    const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name() + "x".repeat(200);
     await session.create(path, bytes(""), { kind: "persistent" });
     const fired = vi.fn();
@@ -188,7 +188,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session that expired is lost for good, and nobody waits for it any more", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 400 });
+    const session = await open(link.port, { timeoutMs: 400 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
     const [watch, told, gone] = [vi.fn(), vi.fn(), vi.fn()];
@@ -216,7 +216,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session that reaches no server for two timeouts is lost", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 300 });
+    const session = await open(link.port, { timeoutMs: 300 });
     link.cut();
     await sleep(400);
     expect(session.lost.aborted).toBe(false);
@@ -226,7 +226,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
 
   test("a session survives a restart of the server that takes longer than its timeout, with its nodes", async () => {
     const link = await linked();
-    const session = await open(link.port, { timeout: 6_000 });
+    const session = await open(link.port, { timeoutMs: 6_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
     link.cut();
@@ -242,7 +242,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
   });
 
   test("a session keeps its connection when the process stood still for a while that the session outlived", async () => {
-    const session = await open(zookeeper.port, { timeout: 6_000 });
+    const session = await open(zookeeper.port, { timeoutMs: 6_000 });
     // Longer than the two thirds of the timeout for which a server may be silent. The rest is for a busy machine.
     const standStill = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_200);
     const told = vi.fn();
@@ -275,13 +275,13 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       disconnected: async (link) => {
         const session = await open(link.port);
         link.cut();
-        await until(() => !session.connected);
+        await until(() => !session.isConnected);
         return session;
       },
       "whose new connection is not greeted": async (link) => {
         const session = await open(link.port);
         link.cut();
-        await until(() => !session.connected);
+        await until(() => !session.isConnected);
         link.freeze();
         link.heal();
         link.freeze();
@@ -294,7 +294,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
         return session;
       },
       expired: async (link) => {
-        const session = await open(link.port, { timeout: 200 });
+        const session = await open(link.port, { timeoutMs: 200 });
         link.freeze();
         await sleep(400);
         link.heal();
@@ -322,7 +322,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
         const link = await linked();
         if (n % 2 === 1) link.delay(2);
         await Session.open(
-          { servers: [{ host: "127.0.0.1", port: link.port }], timeout },
+          { servers: [{ host: "127.0.0.1", port: link.port }], timeoutMs: timeout },
           performance.now() + n / 2,
         ).then(
           (session) => session.close(),
@@ -391,7 +391,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       };
       await expect(session.exists("/a")).rejects.toMatchObject(refused);
       await expect(session.create("/a", bytes(""), { kind: "persistent" })).rejects.toMatchObject(refused);
-      expect(session.connected).toBe(true);
+      expect(session.isConnected).toBe(true);
       expect(peer.greeted()).toBe(1);
     });
 
@@ -425,7 +425,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     const link = await Proxy.start(port);
     onTestFinished(() => link.close());
     sound = true;
-    const session = await open(link.port, { auth: [{ scheme: "digest", auth: "me:secret" }], timeout: 5_000 });
+    const session = await open(link.port, { auth: [{ scheme: "digest", auth: "me:secret" }], timeoutMs: 5_000 });
     sound = false;
     link.cut();
     link.heal();

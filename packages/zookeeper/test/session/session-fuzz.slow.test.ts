@@ -29,7 +29,7 @@ async function useSession(port: number, openTimeout = 600, pace = 1): Promise<"u
   const auth = [{ scheme: "digest", auth: "me:secret" }];
   let session: Session;
   try {
-    session = await Session.open({ servers, timeout, auth }, monotonicNow() + openTimeout);
+    session = await Session.open({ servers, timeoutMs: timeout, auth }, monotonicNow() + openTimeout);
   } catch {
     return "not opened";
   }

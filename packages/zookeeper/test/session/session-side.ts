@@ -17,7 +17,7 @@ export function opener(onClose: (close: () => Promise<void>) => void) {
     openTimeout = 5_000,
   ): Promise<Session> => {
     const servers = [port].flat().map((each) => ({ host: "127.0.0.1", port: each }));
-    const session = await Session.open({ servers, timeout: 1_000, ...options }, monotonicNow() + openTimeout);
+    const session = await Session.open({ servers, timeoutMs: 1_000, ...options }, monotonicNow() + openTimeout);
     onClose(() => session.close());
     return session;
   };

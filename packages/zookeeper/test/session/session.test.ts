@@ -19,10 +19,10 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   afterAll(() => zookeeper?.stop());
 
   test("a session has the timeout that the server grants, not the one asked for", async () => {
-    const short = await open(zookeeper.port, { timeout: 1 });
-    expect(short.timeout).toBe(200);
-    const long = await open(zookeeper.port, { timeout: 10_000_000 });
-    expect(long.timeout).toBe(60_000);
+    const short = await open(zookeeper.port, { timeoutMs: 1 });
+    expect(short.timeoutMs).toBe(200);
+    const long = await open(zookeeper.port, { timeoutMs: 10_000_000 });
+    expect(long.timeoutMs).toBe(60_000);
   });
 
   test("makes, reads, changes and removes nodes", async () => {
@@ -65,7 +65,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     await expect(session.create(`${path}/o`, bytes(""), { kind: "persistent", acl: odd })).rejects.toEqual(
       refused("INVALID_ACL"),
     );
-    expect(session.connected).toBe(true);
+    expect(session.isConnected).toBe(true);
   });
 
   test("a session replaces a node by an ephemeral one, or does neither", async () => {
@@ -102,11 +102,11 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     const long = session.create(name(), Buffer.alloc(1_100_000), { kind: "persistent" });
     await expect(long).rejects.toMatchObject({ reason: "BAD_ARGUMENTS", noEffect: true });
     await session.exists("/");
-    expect(session.connected).toBe(true);
+    expect(session.isConnected).toBe(true);
   });
 
   test("a session makes containers, which go when they are empty, also after the server has read its log again", async () => {
-    const session = await open(zookeeper.port, { timeout: 20_000 });
+    const session = await open(zookeeper.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "container" });
     const child = await session.create(`${path}/n-`, bytes(""), { kind: "ephemeral-sequential" });
@@ -177,7 +177,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     const link = await zookeeper.link();
     onTestFinished(() => link.close());
     link.delay(50);
-    const session = await open(link.port, { timeout: 20_000 });
+    const session = await open(link.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
     const order: string[] = [];
@@ -241,7 +241,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
 
   describe("its checks of nodes", () => {
     test("checks tell which nodes are there, in one request for all", async () => {
-      const session = await open(zookeeper.port, { timeout: 20_000 });
+      const session = await open(zookeeper.port, { timeoutMs: 20_000 });
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
       const asked = [path, `${path}/a`, "/", `${path}/b`, path];
@@ -256,7 +256,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     });
 
     test("repeated checks tell once when a node is gone, and end when they are stopped", async () => {
-      const session = await open(zookeeper.port, { timeout: 400 });
+      const session = await open(zookeeper.port, { timeoutMs: 400 });
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
       const [gone, unasked] = [vi.fn(), vi.fn()];
@@ -272,7 +272,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     });
 
     test("repeated checks keep a session certain for more than half of its timeout, many timeouts long", async () => {
-      const session = await open(zookeeper.port, { timeout: 1_000 });
+      const session = await open(zookeeper.port, { timeoutMs: 1_000 });
       const path = name();
       await session.create(path, bytes(""), { kind: "ephemeral" });
       session.keepChecking(path, () => {});
@@ -281,7 +281,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
         least = Math.min(least, session.certainUntil() - performance.now());
       }
       expect(least).toBeGreaterThan(450);
-      expect(session.connected).toBe(true);
+      expect(session.isConnected).toBe(true);
     });
   });
 
@@ -299,7 +299,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("a session gets no more certain by reads: only by what went through the leader", async () => {
-    const session = await open(zookeeper.port, { timeout: 1_000 });
+    const session = await open(zookeeper.port, { timeoutMs: 1_000 });
     const opened = performance.now();
     for (const end = opened + 600; performance.now() < end; await sleep(20)) await session.exists("/");
     expect(session.certainUntil()).toBeLessThanOrEqual(opened + 1_000);
@@ -308,7 +308,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("a session outlives what it is asked for by far when nobody asks anything", async () => {
-    const session = await open(zookeeper.port, { timeout: 400 });
+    const session = await open(zookeeper.port, { timeoutMs: 400 });
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
     await sleep(1_500);
@@ -317,7 +317,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("a session lives although it is only told things, and asks nothing itself", async () => {
-    const [session, other] = [await open(zookeeper.port, { timeout: 400 }), await open(zookeeper.port)];
+    const [session, other] = [await open(zookeeper.port, { timeoutMs: 400 }), await open(zookeeper.port)];
     const path = name();
     await other.create(path, bytes(""), { kind: "persistent" });
     const heard = async (): Promise<void> => {
@@ -331,7 +331,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("a session ends at the server with close, at once", async () => {
-    const session = await open(zookeeper.port, { timeout: 20_000 });
+    const session = await open(zookeeper.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
     const inFlight = session.exists(path);
@@ -346,7 +346,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
 
   test("a session opens with the servers that are there", async () => {
     const session = await open([1, 2, zookeeper.port]);
-    expect(session.connected).toBe(true);
+    expect(session.isConnected).toBe(true);
     expect(session).toBeInstanceOf(Session);
   });
 });

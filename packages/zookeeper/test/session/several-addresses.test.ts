@@ -60,7 +60,7 @@ describe("a name with several addresses", () => {
       resolveTo("127.0.0.1", "127.0.0.2", "127.0.0.3");
       const servers = [{ host: "zk.example", port: zookeeper.port }];
       const sessions = await Promise.all(Array.from({ length: 8 }, () => open(0, { servers }, 8_000)));
-      expect(sessions.every(({ connected }) => connected)).toBe(true);
+      expect(sessions.every(({ isConnected: connected }) => connected)).toBe(true);
       // Otherwise this shows nothing.
       expect(sockets.length).toBeGreaterThan(0);
     },

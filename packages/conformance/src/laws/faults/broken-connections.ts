@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { hasCode } from "../../context/error-codes.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
 /** Tests of connections that break or freeze while a client waits for a lock or holds it. */
-export const brokenConnections: readonly Law[] = [
+export const brokenConnections: readonly ConformanceTest[] = [
   {
     id: "faults/ridden-out",
     title: "a waiter survives a broken connection and gets the lock after reconnecting",
@@ -19,14 +19,14 @@ export const brokenConnections: readonly Law[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter);
       const next = handledLater(waiter.acquire(key));
-      await settledWithin(2 * context.slack, waits, "waiting");
+      await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
-      await sleep(context.slack / 2);
+      await sleep(context.slackMs / 2);
       peer.link.heal();
       // Give the waiter time to reconnect.
-      await sleep(context.slack);
+      await sleep(context.slackMs);
       await lock.release();
-      const served = await settledWithin(2_000 + context.ttl + context.slack, next, "the waiter");
+      const served = await settledWithin(2_000 + context.ttl + context.slackMs, next, "the waiter");
       assert.equal(await served.release(), true);
     },
   },
@@ -41,13 +41,13 @@ export const brokenConnections: readonly Law[] = [
       const holder = context.claim(other, { key });
       await context.acquireWithin(holder);
       const waits = untilContended(waiter);
-      const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slack }));
-      await settledWithin(2 * context.slack, waits, "waiting");
+      const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slackMs }));
+      await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
-      await assert.rejects(settledWithin(5 * context.slack, next, "the waiter"), hasCode("LOCK_BACKEND"));
+      await assert.rejects(settledWithin(5 * context.slackMs, next, "the waiter"), hasCode("LOCK_BACKEND"));
       peer.link.heal();
       await holder.release();
-      await context.assertFree(other, key, 2_000 + context.ttl + context.slack);
+      await context.assertFree(other, key, 2_000 + context.ttl + context.slackMs);
     },
   },
   {
@@ -61,12 +61,12 @@ export const brokenConnections: readonly Law[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
-      await settledWithin(2 * context.slack, waits, "waiting");
+      await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
       await lock.release();
-      await sleep(context.slack / 2);
+      await sleep(context.slackMs / 2);
       peer.link.heal();
-      await settledWithin(2_000 + 2 * context.ttl + context.slack, next, "the waiter");
+      await settledWithin(2_000 + 2 * context.ttl + context.slackMs, next, "the waiter");
     },
   },
   {
@@ -80,8 +80,8 @@ export const brokenConnections: readonly Law[] = [
       const lock = await locks.acquire(key, { ttl: context.ttl });
       peer.link.dropReplies();
       const released = lock.release();
-      await context.assertFree(other, key, lock.ttl + context.slack);
-      await settledWithin(lock.ttl + context.slack, released, "release");
+      await context.assertFree(other, key, lock.ttl + context.slackMs);
+      await settledWithin(lock.ttl + context.slackMs, released, "release");
     },
   },
   {
@@ -92,13 +92,13 @@ export const brokenConnections: readonly Law[] = [
       const peer = await context.linkedPeer();
       const locks = await context.locks(peer);
       let second = Promise.resolve(new Stopwatch());
-      await locks.withLock(context.key(), { ttl: context.longTtl }, () => {
+      await locks.withLock(context.key(), { ttl: context.longTtlMs }, () => {
         peer.link.freeze();
         // Start the stopwatch from a timer, because concurrent tests delay all timers of this event loop, including
         // core's.
         second = sleep(1_000).then(() => new Stopwatch());
       });
-      assert.ok((await (await second).elapsed()) <= context.slack, "the result waited for the release");
+      assert.ok((await (await second).elapsed()) <= context.slackMs, "the result waited for the release");
     },
   },
   {
@@ -116,8 +116,8 @@ export const brokenConnections: readonly Law[] = [
       const waiting = handledLater(next.acquire(key, { ttl: context.ttl }));
       dying.link.freeze();
       await holder.release();
-      const bound = Math.max(context.deadWaiter, context.lifetime(dead));
-      const lock = await settledWithin(bound + context.slack, waiting, "the waiter behind a dead one");
+      const bound = Math.max(context.deadWaiterMs, context.lifetimeMs(dead));
+      const lock = await settledWithin(bound + context.slackMs, waiting, "the waiter behind a dead one");
       assert.equal(await lock.release(), true);
     },
   },

@@ -1,40 +1,40 @@
 import assert from "node:assert/strict";
 import type { LockMode } from "@dlock/core";
 import { hasCode } from "../../context/error-codes.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
 /** Tests of `close` and of data that is left behind in the store. */
-export const cleanup: readonly Law[] = [
+export const cleanup: readonly ConformanceTest[] = [
   {
     id: "cleanup/close",
     title: "close rejects waiters immediately, aborts holds before releasing them, and leaves the locks free",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const [locks, other] = [await context.locks(here), await context.locks(there)];
-      const [held, wanted] = [context.key(), context.key()];
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      const [held, contendedKey] = [context.key(), context.key()];
       const lock = await locks.acquire(held);
-      const theirs = await other.acquire(wanted);
-      const waiter = handledLater(locks.acquire(wanted));
+      const theirs = await other.acquire(contendedKey);
+      const waiter = handledLater(locks.acquire(contendedKey));
       const next = handledLater(other.acquire(held).then(() => lock.signal.aborted));
       const closed = locks.close();
       await assert.rejects(
-        settledWithin(context.slack, waiter, "a waiter, when its locks close"),
+        settledWithin(context.slackMs, waiter, "a waiter, when its locks close"),
         hasCode("LOCK_CLOSED"),
       );
-      await settledWithin(2 * context.slack, closed, "close");
+      await settledWithin(2 * context.slackMs, closed, "close");
       assert.equal(
-        await settledWithin(context.slack, next, "the next holder"),
+        await settledWithin(context.slackMs, next, "the next holder"),
         true,
         "the lock was granted to another client before the signal aborted",
       );
       await assert.rejects(locks.acquire(held), hasCode("LOCK_CLOSED"));
       assert.equal(await lock.release(), false);
       await theirs.release();
-      await context.assertFree(there, wanted);
+      await context.assertFree(remote, contendedKey);
     },
   },
   {
@@ -52,16 +52,16 @@ export const cleanup: readonly Law[] = [
       const slow = handledLater(
         locks.withLock(context.key(), async (lock) => {
           running += 1;
-          await until(() => lock.signal.aborted, 200 + 2 * context.slack, "the signal");
+          await until(() => lock.signal.aborted, 200 + 2 * context.slackMs, "the signal");
         }),
       );
-      await until(() => running === 2, 2 * context.slack, "both sections");
+      await until(() => running === 2, 2 * context.slackMs, "both sections");
       const since = now();
       const closed = locks.close({ grace: 100 });
       await quick;
       await assert.rejects(slow, hasCode("LOCK_LOST"));
       assert.ok(now() - since >= 98, "the critical section was aborted before the grace period ended");
-      await settledWithin(100 + 2 * context.slack, closed, "close");
+      await settledWithin(100 + 2 * context.slackMs, closed, "close");
     },
   },
   {
@@ -82,37 +82,37 @@ export const cleanup: readonly Law[] = [
     needs: ["residue"],
     runsAlone: true,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const [locks, other] = [await context.locks(here), await context.locks(there)];
-      await context.assertFree(here, context.key());
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      await context.assertFree(local, context.key());
       const before = (await context.harness.residue?.()) ?? [];
       for (let round = 0; round < 10; round++) {
         const key = context.key();
         // Use a long ttl. If the hold expired during a stall, one of the calls below would get the lock and never
         // release it.
-        const lock = await locks.acquire(key, { ttl: context.longTtl });
+        const lock = await locks.acquire(key, { ttl: context.longTtlMs });
         await other.tryAcquire(key);
         await other.acquire(key, { waitTimeout: 1 }).catch(() => {});
         await other.acquire(key, { signal: AbortSignal.timeout(1) }).catch(() => {});
         const next = handledLater(other.withLock(key, async () => {}));
         await lock.release();
-        await settledWithin(10_000 + context.slack, next, "the waiter behind two cancelled waiters");
-        context.claim(here, { key });
-        await context.claim(here, { key }).release();
+        await settledWithin(10_000 + context.slackMs, next, "the waiter behind two cancelled waiters");
+        context.claim(local, { key });
+        await context.claim(local, { key }).release();
       }
-      for (const options of familyOf(context)) {
+      for (const options of concurrentModes(context)) {
         const key = context.key();
-        const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtl }));
-        const held = await settledWithin(10_000 + context.slack, Promise.all(holding), "two concurrent holders");
-        const one = await other.acquire(key, { limit: options.limit, waitTimeout: 1 }).catch(() => undefined);
-        await one?.release();
+        const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtlMs }));
+        const held = await settledWithin(10_000 + context.slackMs, Promise.all(holding), "two concurrent holders");
+        const extra = await other.acquire(key, { limit: options.limit, waitTimeout: 1 }).catch(() => undefined);
+        await extra?.release();
         await Promise.all(held.map((lock) => lock.release()));
       }
       await until(
-        async () => (await newIn(context, before)).length === 0,
-        context.ttl + context.slack,
+        async () => (await newResidue(context, before)).length === 0,
+        context.ttl + context.slackMs,
         "an empty store",
-      ).catch(async () => assert.deepEqual(await newIn(context, before), []));
+      ).catch(async () => assert.deepEqual(await newResidue(context, before), []));
     },
   },
   {
@@ -125,22 +125,25 @@ export const cleanup: readonly Law[] = [
       const [expiring, other] = [await context.expiringPeer(), await context.peer()];
       await context.assertFree(other, context.key());
       const before = (await context.harness.residue?.()) ?? [];
-      for (const request of [{}, {}, {}, ...familyOf(context)]) {
+      for (const request of [{}, {}, {}, ...concurrentModes(context)]) {
         await context.acquireWithin(context.claim(expiring, { key: context.key(), ttl: context.ttl, ...request }));
       }
-      context.goSilent(expiring);
-      const watch = new Stopwatch();
-      while ((await newIn(context, before)).length > 0 && !(await watch.passed(2 * context.ttl + 2 * context.slack))) {
+      context.simulateCrash(expiring);
+      const stopwatch = new Stopwatch();
+      while (
+        (await newResidue(context, before)).length > 0 &&
+        !(await stopwatch.passed(2 * context.ttl + 2 * context.slackMs))
+      ) {
         await context.assertFree(other, context.key());
         await sleep(5);
       }
-      assert.deepEqual(await newIn(context, before), []);
+      assert.deepEqual(await newResidue(context, before), []);
     },
   },
 ];
 
 /** Returns the supported modes in which several claims can hold a lock together. */
-function familyOf({ harness }: LawContext): readonly { readonly mode: LockMode; readonly limit: number }[] {
+function concurrentModes({ harness }: TestContext): readonly { readonly mode: LockMode; readonly limit: number }[] {
   const { modes } = harness.guarantees;
   return [
     ...(modes.includes("shared") ? [{ mode: "shared", limit: 1 } as const] : []),
@@ -148,6 +151,6 @@ function familyOf({ harness }: LawContext): readonly { readonly mode: LockMode; 
   ];
 }
 
-async function newIn(context: LawContext, before: readonly string[]): Promise<readonly string[]> {
+async function newResidue(context: TestContext, before: readonly string[]): Promise<readonly string[]> {
   return ((await context.harness.residue?.()) ?? []).filter((name) => !before.includes(name));
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import type { Law } from "../../context/law.js";
-import { assertGrew } from "../../context/tokens.js";
+import type { ConformanceTest } from "../../context/law.js";
+import { assertTokenIncreased } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of the client process: unhandled errors and a skewed wall clock. */
-export const clientProcesses: readonly Law[] = [
+export const clientProcesses: readonly ConformanceTest[] = [
   {
     id: "faults/nothing-unhandled",
     title: "no unhandled errors occur when links freeze or break during holds, waits and close",
@@ -25,11 +25,15 @@ export const clientProcesses: readonly Law[] = [
       for (const fault of ["freeze", "cut", "dropReplies"] as const) {
         const [peer, other] = [await context.linkedPeer(), await context.peer()];
         const locks = await context.locks(peer, { backendTimeout: context.ttl });
-        const [held, wanted] = [context.key(), context.key()];
+        const [held, contendedKey] = [context.key(), context.key()];
         await locks.acquire(held, { ttl: context.ttl });
-        const blocker = context.claim(other, { key: wanted });
+        const blocker = context.claim(other, { key: contendedKey });
         await context.acquireWithin(blocker);
-        const waits = [locks.acquire(wanted), locks.tryAcquire(wanted), locks.acquire(wanted, { waitTimeout: 20 })];
+        const waits = [
+          locks.acquire(contendedKey),
+          locks.tryAcquire(contendedKey),
+          locks.acquire(contendedKey, { waitTimeout: 20 }),
+        ];
         const settled = Promise.allSettled(waits);
         await sleep(5);
         peer.link[fault]();
@@ -38,8 +42,8 @@ export const clientProcesses: readonly Law[] = [
         const closed = locks.close();
         await sleep(5);
         peer.link.heal();
-        await settledWithin(context.ttl + 2_000 + context.slack, closed, "close");
-        await settledWithin(context.ttl + 2_000 + context.slack, settled, "all calls");
+        await settledWithin(context.ttl + 2_000 + context.slackMs, closed, "close");
+        await settledWithin(context.ttl + 2_000 + context.slackMs, settled, "all calls");
       }
       assert.deepEqual(unhandled, []);
     },
@@ -58,7 +62,7 @@ export const clientProcesses: readonly Law[] = [
       context.finally(shiftWallClock(-3_600_000));
       assert.equal(await context.tryAcquire(other), undefined, "a held lock was granted to another claim");
       await holder.release();
-      assertGrew((await context.acquireWithin(other)).token, token);
+      assertTokenIncreased((await context.acquireWithin(other)).token, token);
     },
   },
 ];
@@ -66,11 +70,11 @@ export const clientProcesses: readonly Law[] = [
 const RealDate = globalThis.Date;
 
 /** Shifts this process's wall clock by `offsetMs`. Returns a function that restores it. */
-function shiftWallClock(offset: number): () => void {
+function shiftWallClock(offsetMs: number): () => void {
   globalThis.Date = new Proxy(RealDate, {
     construct: (_, args) =>
-      args.length === 0 ? new RealDate(RealDate.now() + offset) : Reflect.construct(RealDate, args),
-    get: (_, name) => (name === "now" ? () => RealDate.now() + offset : Reflect.get(RealDate, name)),
+      args.length === 0 ? new RealDate(RealDate.now() + offsetMs) : Reflect.construct(RealDate, args),
+    get: (_, name) => (name === "now" ? () => RealDate.now() + offsetMs : Reflect.get(RealDate, name)),
   });
   return () => {
     globalThis.Date = RealDate;

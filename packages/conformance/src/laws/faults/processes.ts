@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { spawn } from "../../context/spawned-holder.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
 /** Tests with real processes that contend, crash and pause. */
-export const processes: readonly Law[] = [
+export const processes: readonly ConformanceTest[] = [
   {
     id: "processes/exclusion",
     title: "critical sections of different processes never overlap, and their tokens increase in order",
@@ -16,10 +16,10 @@ export const processes: readonly Law[] = [
       const key = context.key();
       const holders = await Promise.all([spawn(context), spawn(context), spawn(context)]);
       const contending = Promise.all(holders.map((holder) => holder.contend(key, 15)));
-      const spans = (await settledWithin(5_000 + 60 * context.slack, contending, "contending")).flat();
+      const spans = (await settledWithin(5_000 + 60 * context.slackMs, contending, "contending")).flat();
       spans.sort((a, b) => (a.from < b.from ? -1 : 1));
-      for (const [place, span] of spans.entries()) {
-        const before = spans[place - 1];
+      for (const [index, span] of spans.entries()) {
+        const before = spans[index - 1];
         if (before === undefined) continue;
         assertExclusive(before.to <= span.from, "two processes were in the critical section at the same time");
         assertExclusive(before.token < span.token, "the later section has the smaller token");
@@ -39,7 +39,7 @@ export const processes: readonly Law[] = [
       const next = handledLater(locks.acquire(key, { ttl: context.ttl }));
       await holder.kill();
       const lock = await settledWithin(
-        Math.max(context.ttl, lifetime(context)) + context.slack,
+        Math.max(context.ttl, lifetime(context)) + context.slackMs,
         next,
         "the next holder",
       );
@@ -57,12 +57,12 @@ export const processes: readonly Law[] = [
       const locks = await context.locks(peer);
       const lock = await locks.acquire(key);
       void handledLater(doomed.acquire(key, { ttl: context.ttl }));
-      await waits(context, peer, key);
+      await untilQueued(context, peer, key);
       const next = handledLater(locks.acquire(key, { ttl: context.ttl * 2 }));
       await doomed.kill();
       await lock.release();
       const served = await settledWithin(
-        context.deadWaiter + lifetime(context) + context.slack,
+        context.deadWaiterMs + lifetime(context) + context.slackMs,
         next,
         "the waiter behind a dead one",
       );
@@ -85,10 +85,10 @@ export const processes: readonly Law[] = [
       holder.stop();
       context.finally(() => holder.continue());
       const stoppedAt = now();
-      const { lock, grantedAt } = await settledWithin(lifetime(context) + context.slack, next, "the next holder");
+      const { lock, grantedAt } = await settledWithin(lifetime(context) + context.slackMs, next, "the next holder");
       await sleep(stoppedAt + lifetime(context) - now());
       holder.continue();
-      await until(async () => (await holder.report()).lost, context.slack, "the loss, after SIGCONT");
+      await until(async () => (await holder.report()).lost, context.slackMs, "the loss, after SIGCONT");
       const { lastStep } = await holder.report();
       assert.ok(lastStep < grantedAt, "throwIfLost did not throw after the next holder's grant");
       assert.equal(await holder.release(), false);
@@ -105,24 +105,28 @@ export const processes: readonly Law[] = [
       const [holder, peer] = [await spawn(context), await context.peer()];
       const key = context.key();
       await holder.acquire(key, { ttl: context.ttl });
-      await settledWithin(2_000 + context.slack, holder.leave(), "the exit of a process that closed everything");
+      await settledWithin(2_000 + context.slackMs, holder.leave(), "the exit of a process that closed everything");
       await context.assertFree(peer, key);
     },
   },
 ];
 
 /** Returns how many milliseconds a dead process can keep a lock. A session may outlast the requested ttl. */
-function lifetime(context: LawContext): number {
-  return Math.max(context.ttl, context.deadWaiter);
+function lifetime(context: TestContext): number {
+  return Math.max(context.ttl, context.deadWaiterMs);
 }
 
 /** Waits until the other process is in the queue. If the backend cannot show its queue, this only sleeps. */
-async function waits(context: LawContext, peer: Awaited<ReturnType<LawContext["peer"]>>, key: string): Promise<void> {
+async function untilQueued(
+  context: TestContext,
+  peer: Awaited<ReturnType<TestContext["peer"]>>,
+  key: string,
+): Promise<void> {
   const { inspect } = context.harness.offers?.includes("inspect") ? peer.provider : {};
-  if (context.harness.guarantees.order === "none" || inspect === undefined) return sleep(context.slack);
+  if (context.harness.guarantees.order === "none" || inspect === undefined) return sleep(context.slackMs);
   await until(
     async () => (await peer.provider.inspect?.(key))?.waiters.length === 1,
-    2_000 + context.slack,
+    2_000 + context.slackMs,
     "the other process joining the queue",
   );
 }

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { hasCode } from "../../context/error-codes.js";
 import { withBestEffortTokens } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { EventLoopMonitor, abortTime, untilContended } from "../../context/observations.js";
-import { assertGrew } from "../../context/tokens.js";
+import { assertTokenIncreased } from "../../context/tokens.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 
 /** Tests of server restarts and pauses. */
-export const server: readonly Law[] = [
+export const server: readonly ConformanceTest[] = [
   {
     id: "server/restart",
     title: "after a server restart with data, a lock is not granted again until its holder releases it or is notified",
@@ -28,17 +28,17 @@ export const server: readonly Law[] = [
         },
         () => {},
       );
-      let toldAt: number | undefined;
+      let notifiedAt: number | undefined;
       void abortTime(lock.signal).then((at) => {
-        toldAt = at;
+        notifiedAt = at;
       });
       const eventLoop = new EventLoopMonitor(context);
       await context.harness.server?.restart?.({ keepData: true });
-      for (const end = now() + 2 * lock.ttl; now() < end && toldAt === undefined;) await sleep(5);
-      const untold = eventLoop.wasRunning(grantedAt ?? now(), toldAt ?? now());
-      assert.equal(untold, false, "the lock was granted to another client before the holder was notified");
+      for (const end = now() + 2 * lock.ttl; now() < end && notifiedAt === undefined;) await sleep(5);
+      const wasNotifiedLate = eventLoop.wasRunning(grantedAt ?? now(), notifiedAt ?? now());
+      assert.equal(wasNotifiedLate, false, "the lock was granted to another client before the holder was notified");
       await lock.release();
-      await settledWithin(lock.ttl + context.slack, next, "the next holder");
+      await settledWithin(lock.ttl + context.slackMs, next, "the next holder");
     },
   },
   {
@@ -46,7 +46,7 @@ export const server: readonly Law[] = [
     title: "tokens increase across a server restart that keeps the data",
     needs: ["server.restart"],
     runsAlone: true,
-    run: (context) => growAcross(context, true),
+    run: (context) => assertTokensIncreaseAcrossRestart(context, true),
   },
   {
     id: "server/empty-restart-token",
@@ -54,7 +54,7 @@ export const server: readonly Law[] = [
     exempt: withBestEffortTokens,
     needs: ["server.restart"],
     runsAlone: true,
-    run: (context) => growAcross(context, false),
+    run: (context) => assertTokensIncreaseAcrossRestart(context, false),
   },
   {
     id: "server/restart-waiter",
@@ -67,10 +67,10 @@ export const server: readonly Law[] = [
       const lock = await holder.acquire(key, { ttl: context.ttl });
       const waits = untilContended(waiter);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
-      await settledWithin(2 * context.slack, waits, "waiting");
+      await settledWithin(2 * context.slackMs, waits, "waiting");
       await context.harness.server?.restart?.({ keepData: true });
       await lock.release();
-      await settledWithin(2_000 + 2 * lock.ttl + context.slack, next, "the waiter");
+      await settledWithin(2_000 + 2 * lock.ttl + context.slackMs, next, "the waiter");
     },
   },
   {
@@ -84,13 +84,15 @@ export const server: readonly Law[] = [
       const lock = await holder.acquire(key, { ttl: context.ttl });
       const waits = untilContended(waiter);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
-      await settledWithin(2 * context.slack, waits, "waiting");
+      await settledWithin(2 * context.slackMs, waits, "waiting");
       await context.harness.server?.restart?.({ keepData: false });
-      const timeout = 2_000 + 2 * lock.ttl + context.slack;
+      const timeout = 2_000 + 2 * lock.ttl + context.slackMs;
       const successor = await settledWithin(timeout, next, "the waiter");
-      if (!withBestEffortTokens(context.harness.guarantees)) assertGrew(successor.fencingToken, lock.fencingToken);
+      if (!withBestEffortTokens(context.harness.guarantees)) {
+        assertTokenIncreased(successor.fencingToken, lock.fencingToken);
+      }
       await settledWithin(
-        lock.ttl + context.slack,
+        lock.ttl + context.slackMs,
         abortTime(lock.signal),
         "the signal of a holder whose hold was forgotten",
       );
@@ -110,20 +112,24 @@ export const server: readonly Law[] = [
       const resume = await context.harness.server?.pause?.();
       context.finally(() => resume?.());
       const call = locks.acquire(key, { backendTimeout: 150 });
-      await assert.rejects(settledWithin(150 + context.slack, call, "acquire"), hasCode("LOCK_BACKEND"));
+      await assert.rejects(settledWithin(150 + context.slackMs, call, "acquire"), hasCode("LOCK_BACKEND"));
       await resume?.();
-      const lock = await settledWithin(2_000 + context.slack, locks.acquire(key), "acquire, after the server resumed");
+      const lock = await settledWithin(
+        2_000 + context.slackMs,
+        locks.acquire(key),
+        "acquire, after the server resumed",
+      );
       assert.equal(await lock.release(), true);
     },
   },
 ];
 
-async function growAcross(context: LawContext, keepData: boolean): Promise<void> {
+async function assertTokensIncreaseAcrossRestart(context: TestContext, keepData: boolean): Promise<void> {
   const peer = await context.peer();
   const key = context.key();
   const before = await context.assertFree(peer, key);
   await context.harness.server?.restart?.({ keepData });
-  assertGrew(await context.assertFree(peer, key, context.slack + context.ttl), before);
+  assertTokenIncreased(await context.assertFree(peer, key, context.slackMs + context.ttl), before);
   const newcomer = await context.peer();
-  assertGrew(await context.assertFree(newcomer, key), before);
+  assertTokenIncreased(await context.assertFree(newcomer, key), before);
 }

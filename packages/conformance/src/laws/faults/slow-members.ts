@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Claim } from "@dlock/core/adapter";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import type { Link, Peer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
 import { Stopwatch } from "../../time/stopwatch.js";
@@ -10,10 +10,10 @@ const ofQuorum = {
   exempt: ({ exclusion }) => (exclusion === "quorum" ? undefined : `exclusion: ${exclusion}`),
   needs: ["quorum"],
   offer: "inspect",
-} satisfies Partial<Law>;
+} satisfies Partial<ConformanceTest>;
 
 /** Tests of quorum members that reply after the majority has. */
-export const slowMembers: readonly Law[] = [
+export const slowMembers: readonly ConformanceTest[] = [
   {
     ...ofQuorum,
     id: "quorum/joins",
@@ -23,7 +23,7 @@ export const slowMembers: readonly Law[] = [
       // Do not scale these delays by the pace, because a member's timeout does not scale either.
       for (const link of fast) link.delay(100);
       for (const link of slow) link.delay(120);
-      await context.acquireWithin(claim, 1_000 + context.slack);
+      await context.acquireWithin(claim, 1_000 + context.slackMs);
       await sleep(500);
       assert.equal(await heldAt(), fast.length + slow.length, "a member that replied in time is not part of the hold");
       for (const link of fast.slice(0, slow.length)) link.cut();
@@ -52,7 +52,7 @@ export const slowMembers: readonly Law[] = [
       const { key, claim, fast, members } = quorum;
       await holdWithoutSlow(context, quorum, false);
       for (const member of members.slice(fast.length)) {
-        await context.acquireWithin(context.claim(member, { key, join: false }), context.slack, "the slow member");
+        await context.acquireWithin(context.claim(member, { key, join: false }), context.slackMs, "the slow member");
       }
       fast[0]?.cut();
       assert.equal(await context.reportsHold(claim), false, "a member counts for two holders");
@@ -72,7 +72,7 @@ interface OpenQuorum {
   readonly heldAt: () => Promise<number>;
 }
 
-async function openQuorum(context: LawContext): Promise<OpenQuorum> {
+async function openQuorum(context: TestContext): Promise<OpenQuorum> {
   const { quorum } = context.harness;
   assert.ok(quorum);
   const peer = await context.peer(quorum.openLinked);
@@ -101,21 +101,21 @@ async function openQuorum(context: LawContext): Promise<OpenQuorum> {
  * Acquires the lock while the slow members' links are frozen. Heals the links after the release, or once it is too late
  * to join the hold, and gives those members time to process the request.
  */
-async function holdWithoutSlow(context: LawContext, { claim, slow }: OpenQuorum, releases: boolean): Promise<void> {
+async function holdWithoutSlow(context: TestContext, { claim, slow }: OpenQuorum, releases: boolean): Promise<void> {
   for (const link of slow) link.freeze();
-  const { askedAt } = await context.acquireWithin(claim);
+  const { sentAt } = await context.acquireWithin(claim);
   if (releases) {
     await claim.release();
   } else {
     // Sleep in several steps, so that the quorum's timers fire first even if the event loop was blocked.
-    for (const ms of [now() - askedAt, 10, 10, 10]) await sleep(ms);
+    for (const ms of [now() - sentAt, 10, 10, 10]) await sleep(ms);
   }
   for (const link of slow) link.heal();
-  await sleep(context.slack / 4);
+  await sleep(context.slackMs / 4);
 }
 
-async function until(context: LawContext, holds: () => Promise<boolean>, failure: string): Promise<void> {
-  for (const watch = new Stopwatch(); !(await holds()); await sleep(5)) {
-    assert.ok(!(await watch.passed(2 * context.slack)), failure);
+async function until(context: TestContext, holds: () => Promise<boolean>, failure: string): Promise<void> {
+  for (const stopwatch = new Stopwatch(); !(await holds()); await sleep(5)) {
+    assert.ok(!(await stopwatch.passed(2 * context.slackMs)), failure);
   }
 }

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { hasCode } from "../../context/error-codes.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
 /** Tests of requests that get no reply in time. */
-export const unansweredCalls: readonly Law[] = [
+export const unansweredCalls: readonly ConformanceTest[] = [
   {
     id: "faults/late-attempt",
     title: "an attempt without a reply rejects by its deadline and has no effect afterwards",
@@ -17,15 +17,15 @@ export const unansweredCalls: readonly Law[] = [
       await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.freeze();
-      const timeout = context.slack / 2;
+      const timeout = context.slackMs / 2;
       const outcome = claim.tryAcquire(now() + timeout).then(
         (token) => assert.fail(`tryAcquire resolved with ${String(token)} without a reply from the server`),
         () => {},
       );
-      await settledWithin(timeout + context.slack, outcome, "a tryAcquire that gets no reply");
+      await settledWithin(timeout + context.slackMs, outcome, "a tryAcquire that gets no reply");
       await sleep(20);
       peer.link.heal();
-      for (const end = now() + context.slack; now() < end; await sleep(10)) await context.assertFree(other, key);
+      for (const end = now() + context.slackMs; now() < end; await sleep(10)) await context.assertFree(other, key);
     },
   },
   {
@@ -34,22 +34,22 @@ export const unansweredCalls: readonly Law[] = [
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
-      const locks = await context.locks(peer, { backendTimeout: 2 * context.slack });
+      const locks = await context.locks(peer, { backendTimeout: 2 * context.slackMs });
       const key = context.key();
       // Connect first, because on a busy machine connecting may take longer than this `backendTimeout`.
       await context.assertFree(peer, key);
       await locks.withLock(key, async () => {});
       peer.link.freeze();
-      const watch = new Stopwatch();
-      const waitTimeout = context.slack;
+      const stopwatch = new Stopwatch();
+      const waitTimeout = context.slackMs;
       await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
       assert.ok(
-        (await watch.elapsed()) <= waitTimeout + context.slack,
+        (await stopwatch.elapsed()) <= waitTimeout + context.slackMs,
         "waitTimeout was exceeded while the backend was unresponsive",
       );
       peer.link.heal();
-      await context.assertFree(other, key, 1_000 + 3 * context.slack);
-      await sleep(context.slack);
+      await context.assertFree(other, key, 1_000 + 3 * context.slackMs);
+      await sleep(context.slackMs);
       await context.assertFree(other, key);
     },
   },
@@ -62,7 +62,7 @@ export const unansweredCalls: readonly Law[] = [
       const key = context.key();
       await context.assertFree(peer, key);
       // Cap the delay, because the provider's own timeouts do not scale with the pace.
-      peer.link.delay(Math.min(context.slack / 4, 200));
+      peer.link.delay(Math.min(context.slackMs / 4, 200));
       const claim = context.claim(peer, { key });
       const attempt = claim.tryAcquire(now() + 5_000).catch(() => undefined);
       await sleep(10);
@@ -87,10 +87,10 @@ export const unansweredCalls: readonly Law[] = [
         assert.rejects(locks.tryAcquire(context.key(), options), hasCode("LOCK_BACKEND")),
         assert.rejects(locks.acquire(context.key(), { ...options, waitTimeout: 0 }), hasCode("LOCK_BACKEND")),
       ]);
-      await settledWithin(150 + context.slack, calls, "calls to an unresponsive backend");
+      await settledWithin(150 + context.slackMs, calls, "calls to an unresponsive backend");
       peer.link.heal();
       const again = await settledWithin(
-        2_000 + context.slack,
+        2_000 + context.slackMs,
         locks.acquire(key),
         "acquire, after the backend recovered",
       );

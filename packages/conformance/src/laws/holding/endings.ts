@@ -2,19 +2,22 @@ import assert from "node:assert/strict";
 import type { AcquireOptions } from "@dlock/core";
 import { hasCode } from "../../context/error-codes.js";
 import { withLease, withoutSemaphore, withoutLease, withoutShared } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of `expireIn`, with which a holder leaves its lock to expire. */
-export const endings: readonly Law[] = [
+export const endings: readonly ConformanceTest[] = [
   {
     id: "expire/ends",
     title: "expireIn makes a lock expire at the requested time, whether that is before or after its ttl",
     exempt: withoutLease,
     async run(context) {
-      await Promise.all([left(context, context.longTtl, context.ttl), left(context, context.ttl, 2.5 * context.ttl)]);
+      await Promise.all([
+        assertExpiresIn(context, context.longTtlMs, context.ttl),
+        assertExpiresIn(context, context.ttl, 2.5 * context.ttl),
+      ]);
     },
   },
   {
@@ -23,8 +26,8 @@ export const endings: readonly Law[] = [
     exempt: (guarantees) => withoutLease(guarantees) ?? withoutShared(guarantees),
     async run(context) {
       await Promise.all([
-        left(context, context.longTtl, context.ttl, { mode: "shared" }),
-        left(context, context.ttl, 2.5 * context.ttl, { mode: "shared" }),
+        assertExpiresIn(context, context.longTtlMs, context.ttl, { mode: "shared" }),
+        assertExpiresIn(context, context.ttl, 2.5 * context.ttl, { mode: "shared" }),
       ]);
     },
   },
@@ -36,12 +39,15 @@ export const endings: readonly Law[] = [
       const key = context.key();
       const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const stays = await other.acquire(key, { limit: 2 });
-      const lock = await holder.acquire(key, { limit: 2, ttl: context.longTtl });
+      const lock = await holder.acquire(key, { limit: 2, ttl: context.longTtlMs });
       const since = now();
       assert.equal(await lock.expireIn(context.ttl), true);
       await holder.close();
       const next = other.acquire(key, { limit: 2 }).then(() => now() - since);
-      assertAt(await settledWithin(context.ttl + context.slack, next, "the next holder of the permit"), context.ttl);
+      assertNotEarly(
+        await settledWithin(context.ttl + context.slackMs, next, "the next holder of the permit"),
+        context.ttl,
+      );
       stays.throwIfLost();
     },
   },
@@ -67,19 +73,24 @@ export const endings: readonly Law[] = [
  * Calls `expireIn(ms)` on a hold and closes its client. Asserts that the next exclusive holder gets the lock at that
  * time.
  */
-async function left(context: LawContext, ttl: number, ms: number, options: AcquireOptions = {}): Promise<void> {
+async function assertExpiresIn(
+  context: TestContext,
+  ttl: number,
+  ms: number,
+  options: AcquireOptions = {},
+): Promise<void> {
   const key = context.key();
   const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
   const lock = await holder.acquire(key, { ttl, ...options });
   const since = now();
   assert.equal(await lock.expireIn(ms), true, "the backend did not confirm expireIn");
-  await settledWithin(2_000 + context.slack, holder.close({ grace: 60_000 }), "close, which has nothing to wait for");
+  await settledWithin(2_000 + context.slackMs, holder.close({ grace: 60_000 }), "close, which has nothing to wait for");
   const next = other.acquire(key).then(() => now() - since);
-  assertAt(await settledWithin(ms + context.slack, next, "the next holder"), ms);
+  assertNotEarly(await settledWithin(ms + context.slackMs, next, "the next holder"), ms);
 }
 
 /** To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl. */
-function assertAt(at: number, due: number): void {
+function assertNotEarly(at: number, due: number): void {
   assert.ok(
     at >= due * 0.99 - 2,
     `the lock was granted to another client ${Math.round(due - at)} ms before it should have expired`,

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
 /** Tests of mutual exclusion. */
-export const exclusion: readonly Law[] = [
+export const exclusion: readonly ConformanceTest[] = [
   {
     id: "exclusion/one-holder",
     title: "while one claim holds a key, every other claim is refused",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      await context.acquireWithin(context.claim(here, { key }));
-      for (const peer of [here, there]) {
+      await context.acquireWithin(context.claim(local, { key }));
+      for (const peer of [local, remote]) {
         for (const join of [false, true]) {
           const other = context.claim(peer, { key, join });
           assert.equal(await context.tryAcquire(other), undefined);
@@ -48,7 +48,7 @@ export const exclusion: readonly Law[] = [
       const contend = async (peer: (typeof peers)[number]): Promise<void> => {
         for (let round = 0; round < rounds; round++) {
           const claim = context.claim(peer, { key });
-          await context.acquireWithin(claim, 10_000 + 100 * context.slack);
+          await context.acquireWithin(claim, 10_000 + 100 * context.slackMs);
           inside += 1;
           assertExclusive(inside === 1, "two claims held the key at the same time");
           const read = stock;
@@ -79,7 +79,7 @@ export const exclusion: readonly Law[] = [
         }
       };
       const sold = Promise.all(sellers.flatMap((seller) => [sell(seller), sell(seller)]));
-      await settledWithin(10_000 + 50 * context.slack, sold, "all sections");
+      await settledWithin(10_000 + 50 * context.slackMs, sold, "all sections");
       assert.equal(stock, 0);
     },
   },
@@ -92,10 +92,10 @@ export const exclusion: readonly Law[] = [
       const [peer, other] = [await context.expiringPeer(), await context.peer()];
       const stale = context.claim(peer, { key, ttl: context.ttl });
       await context.acquireWithin(stale);
-      context.goSilent(peer);
+      context.simulateCrash(peer);
       const next = context.claim(other, { key });
-      await context.acquireWithin(next, context.lifetime(stale) + context.slack);
-      context.comeBack(peer);
+      await context.acquireWithin(next, context.lifetimeMs(stale) + context.slackMs);
+      context.recover(peer);
       assert.equal(await context.reportsHold(stale), false, "two claims report that they hold the lock");
     },
   },
@@ -110,13 +110,13 @@ export const exclusion: readonly Law[] = [
       await context.acquireWithin(first);
       const sleeper = context.claim(peer, { key, ttl: context.ttl });
       assert.equal(await context.tryAcquire(sleeper), undefined);
-      const woken = sleeper.waitTurn?.(AbortSignal.timeout(context.slack));
+      const woken = sleeper.waitTurn?.(AbortSignal.timeout(context.slackMs));
       await first.release();
       await woken;
-      context.goSilent(peer);
+      context.simulateCrash(peer);
       const next = context.claim(other, { key });
-      await context.acquireWithin(next, Math.max(context.deadWaiter, context.lifetime(sleeper)) + context.slack);
-      context.comeBack(peer);
+      await context.acquireWithin(next, Math.max(context.deadWaiterMs, context.lifetimeMs(sleeper)) + context.slackMs);
+      context.recover(peer);
       assert.equal(await context.reportsHold(sleeper), false, "two claims report that they hold the lock");
     },
   },
@@ -124,16 +124,16 @@ export const exclusion: readonly Law[] = [
     id: "exclusion/independent-keys",
     title: "holds on different keys are independent",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const [one, two, three] = [context.key(), context.key(), context.key()];
-      const first = context.claim(here, { key: one });
+      const first = context.claim(local, { key: one });
       await context.acquireWithin(first);
-      await context.acquireWithin(context.claim(here, { key: two }));
-      await context.acquireWithin(context.claim(there, { key: three }));
+      await context.acquireWithin(context.claim(local, { key: two }));
+      await context.acquireWithin(context.claim(remote, { key: three }));
       await first.release();
-      await context.assertTaken(there, two);
-      await context.assertTaken(here, three);
-      await context.assertFree(there, one);
+      await context.assertTaken(remote, two);
+      await context.assertTaken(local, three);
+      await context.assertFree(remote, one);
     },
   },
 ];

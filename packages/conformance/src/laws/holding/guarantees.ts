@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { offers, type Law } from "../../context/law.js";
+import { offers, type ConformanceTest } from "../../context/law.js";
 import type { Offer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
 
 /** Tests that compare a provider with its declared guarantees. */
-export const guarantees: readonly Law[] = [
+export const guarantees: readonly ConformanceTest[] = [
   {
     id: "guarantees/declared",
-    title: "the provider has exactly the guarantees and optional methods that its harness declares",
+    title: "the provider guarantees and offers exactly what its harness declares",
     async run(context) {
       const { provider } = await context.peer();
       assert.deepEqual(provider.guarantees, context.harness.guarantees);
@@ -43,12 +43,12 @@ export const guarantees: readonly Law[] = [
     title: "a hold that is tied to a session or connection outlasts its ttl without renewal while its process lives",
     exempt: ({ alive }) => (alive === "lease" ? "alive: lease" : undefined),
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const claim = context.claim(here, { key, ttl: context.ttl });
+      const claim = context.claim(local, { key, ttl: context.ttl });
       await context.acquireWithin(claim);
-      for (const end = now() + 2 * context.lifetime(claim); now() < end; await sleep(context.ttl / 4)) {
-        await context.assertTaken(there, key);
+      for (const end = now() + 2 * context.lifetimeMs(claim); now() < end; await sleep(context.ttl / 4)) {
+        await context.assertTaken(remote, key);
       }
       assert.ok("certainUntil" in claim && claim.certainUntil() > now());
     },
@@ -60,15 +60,15 @@ export const guarantees: readonly Law[] = [
     needs: ["server.failover"],
     runsAlone: true,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const holder = context.claim(here, { key });
+      const holder = context.claim(local, { key });
       const { token } = await context.acquireWithin(holder);
       await context.harness.server?.failover?.();
-      await context.assertTaken(there, key);
+      await context.assertTaken(remote, key);
       assert.equal(await context.tryAcquire(holder), token);
       await holder.release();
-      assert.ok((await context.assertFree(there, key)) > token);
+      assert.ok((await context.assertFree(remote, key)) > token);
     },
   },
 ];

@@ -1,27 +1,27 @@
 import assert from "node:assert/strict";
 import type { Claim } from "@dlock/core/adapter";
-import type { LawContext, Acquisition } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext, Acquisition } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 
 /** Tests of how long a lease lasts. */
-export const leases: readonly Law[] = [
+export const leases: readonly ConformanceTest[] = [
   {
     id: "leases/full",
     title: "a hold that is not renewed lasts for its full ttl",
     needsExpiry: true,
-    run: (context) => outlive(context, async (_claim, acquisition) => acquisition.askedAt),
+    run: (context) => assertLastsFullTtl(context, async (_claim, acquisition) => acquisition.sentAt),
   },
   {
     id: "leases/renewed",
     title: "a renewed hold lasts for a full ttl from the renewal",
     needsExpiry: true,
     run: (context) =>
-      outlive(context, async (claim) => {
+      assertLastsFullTtl(context, async (claim) => {
         await sleep(context.ttl * 0.5);
-        const askedAt = now();
+        const sentAt = now();
         if (claim.renew) assert.equal(await claim.renew(context.ttl), true, "the renewal of a valid hold was refused");
-        return askedAt;
+        return sentAt;
       }),
   },
   {
@@ -29,13 +29,13 @@ export const leases: readonly Law[] = [
     title: "calling tryAcquire on a claim that holds the lock restarts its full ttl",
     needsExpiry: true,
     run: (context) =>
-      outlive(context, async (claim) => {
+      assertLastsFullTtl(context, async (claim) => {
         await sleep(context.ttl * 0.5);
-        const askedAt = now();
+        const sentAt = now();
         assert.notEqual(await context.tryAcquire(claim), undefined, "tryAcquire refused a claim that holds the lock");
         // An attempt whose deadline has already passed must not affect the hold.
         await claim.tryAcquire(now()).catch(() => {});
-        return askedAt;
+        return sentAt;
       }),
   },
   {
@@ -45,14 +45,14 @@ export const leases: readonly Law[] = [
     async run(context) {
       const key = context.key();
       const [peer, other] = [await context.expiringPeer(), await context.peer()];
-      const patient = context.claim(peer, { key, ttl: context.ttl * 3 });
-      const { askedAt } = await context.acquireWithin(patient);
-      context.goSilent(peer);
-      const end = context.certainUntil(patient, askedAt, context.ttl * 3);
-      const hasty = context.claim(other, { key, ttl: context.ttl });
+      const longClaim = context.claim(peer, { key, ttl: context.ttl * 3 });
+      const { sentAt } = await context.acquireWithin(longClaim);
+      context.simulateCrash(peer);
+      const end = context.certainUntil(longClaim, sentAt, context.ttl * 3);
+      const shortClaim = context.claim(other, { key, ttl: context.ttl });
       const { grantedAt } = await context.acquireWithin(
-        hasty,
-        context.lifetime(patient, context.ttl * 3) + context.slack,
+        shortClaim,
+        context.lifetimeMs(longClaim, context.ttl * 3) + context.slackMs,
       );
       assertNotBefore(grantedAt, end, context.ttl * 3);
     },
@@ -61,16 +61,16 @@ export const leases: readonly Law[] = [
     id: "leases/longest",
     title: "a hold with the maximum ttl does not expire immediately",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       const ttl = 2 ** 31 - 1;
-      const claim = context.claim(here, { key, ttl });
+      const claim = context.claim(local, { key, ttl });
       await context.acquireWithin(claim);
       if (claim.renew) assert.equal(await claim.renew(ttl), true);
       await sleep(30);
-      await context.assertTaken(there, key);
+      await context.assertTaken(remote, key);
       await claim.release();
-      await context.assertFree(there, key);
+      await context.assertFree(remote, key);
     },
   },
 ];
@@ -79,20 +79,20 @@ export const leases: readonly Law[] = [
  * Acquires a lock, runs `keepAlive`, and then simulates a crash. `keepAlive` resolves with the time of the last
  * renewal. Asserts that another claim gets the lock soon after the hold expires, but not before.
  */
-async function outlive(
-  context: LawContext,
-  last: (claim: Claim, acquisition: Acquisition) => Promise<number>,
+async function assertLastsFullTtl(
+  context: TestContext,
+  keepAlive: (claim: Claim, acquisition: Acquisition) => Promise<number>,
 ): Promise<void> {
   const key = context.key();
   const [peer, other] = [await context.expiringPeer(), await context.peer()];
   const claim = context.claim(peer, { key, ttl: context.ttl });
-  const askedAt = await last(claim, await context.acquireWithin(claim));
-  context.goSilent(peer);
-  const end = context.certainUntil(claim, askedAt);
+  const sentAt = await keepAlive(claim, await context.acquireWithin(claim));
+  context.simulateCrash(peer);
+  const end = context.certainUntil(claim, sentAt);
   const next = context.claim(other, { key });
   const { grantedAt } = await context.acquireWithin(
     next,
-    context.lifetime(claim) + context.slack,
+    context.lifetimeMs(claim) + context.slackMs,
     "the lock of a dead holder",
   );
   assertNotBefore(grantedAt, end, context.ttl);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { hasCode } from "../../context/error-codes.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../context/observations.js";
 import { now, sleep, blockEventLoop } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 
 /** Tests that a holder is notified when it loses its lock. */
-export const loss: readonly Law[] = [
+export const loss: readonly ConformanceTest[] = [
   {
     id: "loss/told-first",
     title: "a holder with a frozen link is notified within its ttl, before another client gets the lock",
@@ -16,20 +16,27 @@ export const loss: readonly Law[] = [
       const [holder, waiter] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
-      const told = abortTime(lock.signal);
+      const notified = abortTime(lock.signal);
       const eventLoop = new EventLoopMonitor(context);
       const next = handledLater(waiter.acquire(key).then((acquired) => ({ acquired, at: now() })));
       peer.link.freeze();
-      const toldAt = await settledWithin(lock.ttl + context.slack, told, "the signal of a holder that is cut off");
+      const notifiedAt = await settledWithin(
+        lock.ttl + context.slackMs,
+        notified,
+        "the signal of a holder that is cut off",
+      );
       assert.throws(() => lock.throwIfLost(), isLost);
       const { acquired, at } = await settledWithin(
-        lock.ttl + context.deadWaiter + context.slack,
+        lock.ttl + context.deadWaiterMs + context.slackMs,
         next,
         "the next holder",
       );
-      assertLossReportedFirst(toldAt, at, eventLoop);
+      assertLossReportedFirst(notifiedAt, at, eventLoop);
       peer.link.heal();
-      assert.equal(await settledWithin(lock.ttl + context.slack, lock.release(), "the release of a lost hold"), false);
+      assert.equal(
+        await settledWithin(lock.ttl + context.slackMs, lock.release(), "the release of a lost hold"),
+        false,
+      );
       acquired.throwIfLost();
       await context.assertTaken(other, key);
     },
@@ -76,13 +83,17 @@ export const loss: readonly Law[] = [
       const [holder, waiter] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
-      const told = abortTime(lock.signal);
+      const notified = abortTime(lock.signal);
       const eventLoop = new EventLoopMonitor(context);
       const next = handledLater(waiter.acquire(key).then(() => now()));
       peer.link.cut();
-      const toldAt = await settledWithin(lock.ttl + context.slack, told, "the signal of a holder that is cut off");
-      const nextAt = await settledWithin(lock.ttl + context.deadWaiter + context.slack, next, "the next holder");
-      assertLossReportedFirst(toldAt, nextAt, eventLoop);
+      const notifiedAt = await settledWithin(
+        lock.ttl + context.slackMs,
+        notified,
+        "the signal of a holder that is cut off",
+      );
+      const nextAt = await settledWithin(lock.ttl + context.deadWaiterMs + context.slackMs, next, "the next holder");
+      assertLossReportedFirst(notifiedAt, nextAt, eventLoop);
     },
   },
   {
@@ -94,9 +105,13 @@ export const loss: readonly Law[] = [
       const locks = await context.locks(peer);
       const key = context.key();
       const lock = await locks.acquire(key, { ttl: context.ttl });
-      const told = abortTime(lock.signal);
+      const notified = abortTime(lock.signal);
       assert.equal(await other.provider.forceRelease?.(key), true);
-      await settledWithin(lock.ttl + context.slack, told, "the signal of a holder whose lock was released by force");
+      await settledWithin(
+        lock.ttl + context.slackMs,
+        notified,
+        "the signal of a holder whose lock was released by force",
+      );
       assert.equal(await lock.release(), false);
     },
   },
@@ -107,11 +122,11 @@ export const loss: readonly Law[] = [
       const [peer, other] = [await context.peer(), await context.peer()];
       const locks = await context.locks(peer);
       const key = context.key();
-      const askedAt = now();
+      const sentAt = now();
       const lock = await locks.acquire(key, { ttl: context.ttl, autoRenew: false });
-      const toldAt = await settledWithin(context.ttl + context.slack, abortTime(lock.signal), "the signal");
-      assert.ok(toldAt - askedAt >= context.ttl * 0.9, "the holder was notified long before the ttl expired");
-      await context.assertFree(other, key, lock.ttl + context.slack);
+      const notifiedAt = await settledWithin(context.ttl + context.slackMs, abortTime(lock.signal), "the signal");
+      assert.ok(notifiedAt - sentAt >= context.ttl * 0.9, "the holder was notified long before the ttl expired");
+      await context.assertFree(other, key, lock.ttl + context.slackMs);
       assert.equal(await lock.release(), false);
     },
   },
@@ -121,12 +136,12 @@ export const loss: readonly Law[] = [
     async run(context) {
       const locks = await context.locks(await context.peer());
       const outlasting = locks.withLock(context.key(), { ttl: context.ttl, autoRenew: false }, async (lock) => {
-        await until(() => lock.signal.aborted, context.ttl + context.slack, "the signal");
+        await until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
         return 42;
       });
       await assert.rejects(outlasting, (error: Error) => isLost(error) && "result" in error && error.result === 42);
       const failing = locks.withLock(context.key(), { ttl: context.ttl, autoRenew: false }, async (lock) => {
-        await until(() => lock.signal.aborted, context.ttl + context.slack, "the signal");
+        await until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
         throw new RangeError("the task's own");
       });
       await assert.rejects(failing, RangeError);

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import type { Claim } from "@dlock/core/adapter";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { abortTime } from "../../context/observations.js";
 import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests that only a hold's own claim can release or renew it. */
-export const ownership: readonly Law[] = [
+export const ownership: readonly ConformanceTest[] = [
   {
     id: "ownership/stale-release",
     title: "releasing an expired hold does not affect the next holder",
     needsExpiry: true,
     async run(context) {
-      const { stale, successor, key, other, token } = await succeed(context);
+      const { stale, successor, key, other, token } = await expireAndSucceed(context);
       await stale.release();
       assert.equal(await context.tryAcquire(successor), token, "the successor lost its hold");
       await context.assertTaken(other, key);
@@ -25,7 +25,7 @@ export const ownership: readonly Law[] = [
     title: "when an expired holder and its successor both release, only the successor's release frees the lock",
     needsExpiry: true,
     async run(context) {
-      const { stale, successor, key, other } = await succeed(context);
+      const { stale, successor, key, other } = await expireAndSucceed(context);
       await stale.release();
       await successor.release();
       await context.assertFree(other, key);
@@ -36,7 +36,7 @@ export const ownership: readonly Law[] = [
     title: "renewing an expired hold fails and does not affect the next holder",
     needsExpiry: true,
     async run(context) {
-      const { stale, successor, key, other, token } = await succeed(context);
+      const { stale, successor, key, other, token } = await expireAndSucceed(context);
       await assertGone(context, stale);
       assert.equal(await context.tryAcquire(successor), token, "the successor lost its hold");
       await successor.release();
@@ -52,9 +52,9 @@ export const ownership: readonly Law[] = [
       const [peer, other] = [await context.expiringPeer(), await context.peer()];
       const claim = context.claim(peer, { key, ttl: context.ttl });
       await context.acquireWithin(claim);
-      context.goSilent(peer);
-      await sleep(context.lifetime(claim) + context.slack);
-      context.comeBack(peer);
+      context.simulateCrash(peer);
+      await sleep(context.lifetimeMs(claim) + context.slackMs);
+      context.recover(peer);
       await assertGone(context, claim);
       await context.assertFree(other, key);
     },
@@ -68,7 +68,7 @@ export const ownership: readonly Law[] = [
       const claim = context.claim(peer, { key });
       await context.acquireWithin(claim);
       await claim.release();
-      if (claim.renew) assert.notEqual(await renewed(claim, context.longTtl), true);
+      if (claim.renew) assert.notEqual(await renewed(claim, context.longTtlMs), true);
       await context.assertFree(peer, key);
     },
   },
@@ -76,49 +76,49 @@ export const ownership: readonly Law[] = [
     id: "ownership/stranger",
     title: "releasing a claim that never held the lock does not affect the holder, in any process",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const holder = context.claim(here, { key });
+      const holder = context.claim(local, { key });
       const { token } = await context.acquireWithin(holder);
-      for (const peer of [here, there]) {
+      for (const peer of [local, remote]) {
         await context.claim(peer, { key }).release();
         const refused = context.claim(peer, { key });
         assert.equal(await context.tryAcquire(refused), undefined);
         await refused.release();
       }
       assert.equal(await context.tryAcquire(holder), token, "a claim that never held freed the lock");
-      await context.assertTaken(there, key);
+      await context.assertTaken(remote, key);
     },
   },
   {
     id: "ownership/release-twice",
     title: "a second release does nothing, even if another claim holds the lock by then",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const first = context.claim(here, { key });
+      const first = context.claim(local, { key });
       await context.acquireWithin(first);
       await Promise.all([first.release(), first.release()]);
-      const successor = context.claim(here, { key });
+      const successor = context.claim(local, { key });
       const { token } = await context.acquireWithin(successor);
       await first.release();
       assert.equal(await context.tryAcquire(successor), token, "the successor lost its hold");
-      await context.assertTaken(there, key);
+      await context.assertTaken(remote, key);
     },
   },
   {
     id: "ownership/release-in-flight",
     title: "a release during tryAcquire leaves nothing behind, whichever request reaches the backend first",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       for (let round = 0; round < 20; round++) {
-        const claim = context.claim(here, { key, join: round < 10 });
+        const claim = context.claim(local, { key, join: round < 10 });
         const attempt = claim.tryAcquire(performance.now() + 5_000).catch(() => undefined);
         if (round % 2 === 1) await sleep(Math.random() * 3);
         await claim.release();
-        await settledWithin(5_000 + context.slack, attempt, "tryAcquire");
-        await context.assertFree(there, key);
+        await settledWithin(5_000 + context.slackMs, attempt, "tryAcquire");
+        await context.assertFree(remote, key);
       }
     },
   },
@@ -133,24 +133,24 @@ interface Succession {
 }
 
 /** Lets one hold expire, and acquires the same lock with a second claim. */
-async function succeed(context: LawContext): Promise<Succession> {
+async function expireAndSucceed(context: TestContext): Promise<Succession> {
   const key = context.key();
   const [peer, other] = [await context.expiringPeer(), await context.peer()];
   const stale = context.claim(peer, { key, ttl: context.ttl });
   await context.acquireWithin(stale);
-  context.goSilent(peer);
+  context.simulateCrash(peer);
   const successor = context.claim(other, { key });
-  const { token } = await context.acquireWithin(successor, context.lifetime(stale) + context.slack);
-  context.comeBack(peer);
+  const { token } = await context.acquireWithin(successor, context.lifetimeMs(stale) + context.slackMs);
+  context.recover(peer);
   return { stale, successor, token, key, other };
 }
 
 /**
  * Asserts that a claim detects its loss: at the next renewal for a lease, or through the `lost` signal for a session.
  */
-async function assertGone(context: LawContext, claim: Claim): Promise<void> {
+async function assertGone(context: TestContext, claim: Claim): Promise<void> {
   if (claim.renew) assert.equal(await renewed(claim, context.ttl), false, "a hold that ended was renewed");
-  else if (claim.lost) await settledWithin(context.slack, abortTime(claim.lost), "the claim's `lost`");
+  else if (claim.lost) await settledWithin(context.slackMs, abortTime(claim.lost), "the claim's `lost`");
 }
 
 function renewed(claim: Claim, ttl: number): Promise<boolean> {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import type { Lock } from "@dlock/core";
 import { countCalls } from "../../context/call-counter.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of automatic renewal. */
-export const renewal: readonly Law[] = [
+export const renewal: readonly ConformanceTest[] = [
   {
     id: "renewal/keeps",
     title: "a hold lasts for several ttls while its process lives, and excludes other clients throughout",
@@ -44,10 +44,10 @@ export const renewal: readonly Law[] = [
       "a hold survives briefly lost renewal replies, or its holder is notified if the hold is tied to the connection",
     needs: ["openLinked"],
     async run(context) {
-      const { lock, told } = await holdThrough(context, "dropReplies");
+      const { lock, notified } = await holdThrough(context, "dropReplies");
       // A connection cannot continue after data was dropped from the middle of its stream.
       if (context.harness.guarantees.alive === "connection") {
-        await settledWithin(lock.ttl + context.slack, told, "the signal");
+        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
         return;
       }
       await sleep(lock.ttl);
@@ -60,9 +60,9 @@ export const renewal: readonly Law[] = [
     title: "a hold survives a brief disconnect, or its holder is notified if the hold is tied to the connection",
     needs: ["openLinked"],
     async run(context) {
-      const { lock, told } = await holdThrough(context, "cut");
+      const { lock, notified } = await holdThrough(context, "cut");
       if (context.harness.guarantees.alive === "connection") {
-        await settledWithin(lock.ttl + context.slack, told, "the signal");
+        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
       } else {
         await sleep(lock.ttl);
       }
@@ -93,12 +93,12 @@ export const renewal: readonly Law[] = [
     id: "renewal/rate",
     title: "a tiny ttl does not turn renewal into a busy loop",
     async run(context) {
-      const watched = countCalls((await context.peer()).provider);
-      const locks = await context.locks(watched);
+      const counted = countCalls((await context.peer()).provider);
+      const locks = await context.locks(counted);
       const lock = await locks.acquire(context.key(), { ttl: Math.ceil(context.ttl / 8) });
       const span = 8 * lock.ttl;
       await sleep(span);
-      const renewals = watched.calls("renew");
+      const renewals = counted.calls("renew");
       assert.ok(renewals <= (5 * span) / lock.ttl, `${renewals} renewals in ${span} ms at a ttl of ${lock.ttl} ms`);
       await lock.release();
     },
@@ -111,9 +111,9 @@ export const renewal: readonly Law[] = [
       const [locks, other] = [await context.locks(await context.peer()), await context.peer()];
       const take = () => locks.acquire(context.key(), { ttl: 2 * context.ttl });
       const [ended, ...kept] = await Promise.all([take(), take(), take(), take()]);
-      const told = abortTime(ended.signal);
+      const notified = abortTime(ended.signal);
       assert.equal(await other.provider.forceRelease?.(ended.key), true);
-      await settledWithin(ended.ttl + context.slack, told, "the signal of the hold that ended");
+      await settledWithin(ended.ttl + context.slackMs, notified, "the signal of the hold that ended");
       await sleep(ended.ttl);
       for (const lock of kept) assert.equal(await lock.release(), true, "losing one hold also ended another");
     },
@@ -122,16 +122,16 @@ export const renewal: readonly Law[] = [
     id: "renewal/in-flight",
     title: "a renewal that is in flight during the release does not revive the hold",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       for (let round = 0; round < 10; round++) {
-        const claim = context.claim(here, { key });
+        const claim = context.claim(local, { key });
         await context.acquireWithin(claim);
-        const renewal = claim.renew?.(context.longTtl).catch(() => undefined);
+        const renewal = claim.renew?.(context.longTtlMs).catch(() => undefined);
         if (round % 2 === 1) await sleep(Math.random() * 3);
         await claim.release();
         await renewal;
-        await context.assertFree(there, key);
+        await context.assertFree(remote, key);
       }
     },
   },
@@ -142,17 +142,17 @@ export const renewal: readonly Law[] = [
  * holder is notified of a loss.
  */
 async function holdThrough(
-  context: LawContext,
+  context: TestContext,
   fault: "dropReplies" | "cut",
-): Promise<{ readonly lock: Lock; readonly told: Promise<number> }> {
+): Promise<{ readonly lock: Lock; readonly notified: Promise<number> }> {
   const peer = await context.linkedPeer();
   const locks = await context.locks(peer);
   // The fault and core's subsequent backoff take at most 55% of the ttl. The rest must be enough to acquire, reconnect
   // and renew, each of which may take the full slack.
-  const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slack) });
-  const told = abortTime(lock.signal);
+  const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slackMs) });
+  const notified = abortTime(lock.signal);
   peer.link[fault]();
   await sleep(lock.ttl * 0.45);
   peer.link.heal();
-  return { lock, told };
+  return { lock, notified };
 }

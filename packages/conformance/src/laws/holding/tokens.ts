@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import type { FencingToken } from "@dlock/core";
-import type { Law } from "../../context/law.js";
-import { assertGrew } from "../../context/tokens.js";
+import type { ConformanceTest } from "../../context/law.js";
+import { assertTokenIncreased } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of fencing tokens. */
-export const tokens: readonly Law[] = [
+export const tokens: readonly ConformanceTest[] = [
   {
     id: "tokens/release",
     title: "tokens are positive bigints that strictly increase from one holder to the next, across processes",
@@ -18,7 +18,7 @@ export const tokens: readonly Law[] = [
         for (const peer of peers) {
           const claim = context.claim(peer, { key });
           const { token } = await context.acquireWithin(claim);
-          assertGrew(token, last);
+          assertTokenIncreased(token, last);
           last = token;
           await claim.release();
         }
@@ -34,9 +34,12 @@ export const tokens: readonly Law[] = [
       const [expiring, other] = [await context.expiringPeer(), await context.peer()];
       const dead = context.claim(expiring, { key, ttl: context.ttl });
       const { token } = await context.acquireWithin(dead);
-      context.goSilent(expiring);
+      context.simulateCrash(expiring);
       const next = context.claim(other, { key });
-      assertGrew((await context.acquireWithin(next, context.lifetime(dead) + context.slack)).token, token);
+      assertTokenIncreased(
+        (await context.acquireWithin(next, context.lifetimeMs(dead) + context.slackMs)).token,
+        token,
+      );
     },
   },
   {
@@ -47,7 +50,7 @@ export const tokens: readonly Law[] = [
       const { token } = await context.acquireWithin(claim);
       await sleep(5);
       assert.equal(await context.tryAcquire(claim), token);
-      if (claim.renew) assert.equal(await claim.renew(context.longTtl), true);
+      if (claim.renew) assert.equal(await claim.renew(context.longTtlMs), true);
       assert.equal(await context.tryAcquire(claim), token);
     },
   },
@@ -56,16 +59,16 @@ export const tokens: readonly Law[] = [
     title: "a forced release frees the lock and reports whether it was held, and the next token is larger",
     offer: "forceRelease",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      assert.equal(await there.provider.forceRelease?.(key), false);
-      const claim = context.claim(here, { key });
+      assert.equal(await remote.provider.forceRelease?.(key), false);
+      const claim = context.claim(local, { key });
       const { token } = await context.acquireWithin(claim);
-      assert.equal(await there.provider.forceRelease?.(key), true);
+      assert.equal(await remote.provider.forceRelease?.(key), true);
       if (claim.renew) {
-        assert.equal(await claim.renew(context.longTtl), false, "a hold that was ended by force was renewed");
+        assert.equal(await claim.renew(context.longTtlMs), false, "a hold that was ended by force was renewed");
       }
-      assertGrew(await context.assertFree(there, key), token);
+      assertTokenIncreased(await context.assertFree(remote, key), token);
     },
   },
   {
@@ -79,9 +82,9 @@ export const tokens: readonly Law[] = [
       const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
-      const unheard = claim.tryAcquire(performance.now() + context.slack);
+      const unanswered = claim.tryAcquire(performance.now() + context.slackMs);
       await assert.rejects(
-        settledWithin(3 * context.slack, unheard, "a tryAcquire whose reply is lost"),
+        settledWithin(3 * context.slackMs, unanswered, "a tryAcquire whose reply is lost"),
         isNoAssertion,
       );
       peer.link.heal();
@@ -89,10 +92,10 @@ export const tokens: readonly Law[] = [
       const isOver = context.harness.guarantees.alive === "connection";
       const token = isOver ? (await context.acquireWithin(claim)).token : await context.tryAcquire(claim);
       assert.notEqual(token, undefined, "tryAcquire refused a claim that holds the lock");
-      assertGrew(token ?? 0n, earlier);
+      assertTokenIncreased(token ?? 0n, earlier);
       await context.assertTaken(other, key);
       await claim.release();
-      assertGrew(await context.assertFree(other, key), token ?? 0n);
+      assertTokenIncreased(await context.assertFree(other, key), token ?? 0n);
     },
   },
   {
@@ -102,22 +105,22 @@ export const tokens: readonly Law[] = [
     // A backend with one counter for many keys may raise the tokens of all those keys.
     runsAlone: true,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       const floor = 2n ** 53n + 1n;
-      const claim = context.claim(here, { key });
+      const claim = context.claim(local, { key });
       const { token } = await context.acquireWithin(claim);
       assert.equal(await claim.raise?.(floor), true);
       assert.equal(await context.tryAcquire(claim), token, "the raise changed the token of the hold");
       await claim.release();
       let last = floor;
-      for (const peer of [there, here, there, here]) {
+      for (const peer of [remote, local, remote, local]) {
         const next = await context.assertFree(peer, key);
-        assertGrew(next, last);
+        assertTokenIncreased(next, last);
         last = next;
       }
       assert.equal(await claim.raise?.(floor * 2n), false);
-      const later = await context.assertFree(there, key);
+      const later = await context.assertFree(remote, key);
       assert.ok(later < floor * 2n, "a hold that ended raised the floor");
     },
   },

@@ -19,17 +19,30 @@ const similarTexts: readonly (readonly string[])[] = [
 ];
 const pieces = similarTexts.flat();
 /** Strings that are dangerous only as a whole key. */
-const bare = ["__proto__", "constructor", "toString", "hasOwnProperty", "%offset", "lock-", "zookeeper", "nobody"];
+const bareStrings = [
+  "__proto__",
+  "constructor",
+  "toString",
+  "hasOwnProperty",
+  "%offset",
+  "lock-",
+  "zookeeper",
+  "nobody",
+];
 /** Core's maximum length in UTF-8 bytes. */
-const longest = 1_024;
+const maxKeyBytes = 1_024;
 
 /**
  * Returns `count` distinct strings of at most `maxBytes` bytes. Except for `bareStrings`, they all contain `uniqueId`,
  * so that they cannot collide with the keys of other tests.
  */
-export function hostileTexts(own: string, count: number, longestBytes: number = longest): readonly string[] {
-  const texts = new Set([...bare, ...pieces.map((piece) => own + piece), ...atTheLimit(own, longestBytes)]);
-  while (texts.size < count) texts.add(mixed(own));
+export function hostileTexts(uniqueId: string, count: number, maxBytes: number = maxKeyBytes): readonly string[] {
+  const texts = new Set([
+    ...bareStrings,
+    ...pieces.map((piece) => uniqueId + piece),
+    ...atTheLimit(uniqueId, maxBytes),
+  ]);
+  while (texts.size < count) texts.add(randomMix(uniqueId));
   return [...texts].slice(0, count);
 }
 
@@ -40,25 +53,25 @@ export function hostilePrefixes(): readonly string[] {
 
 /** Returns strings that every provider must reject. */
 export function refusedTexts(): readonly string[] {
-  const tooLong = ["k".repeat(longest + 1), "🔑".repeat(longest / 4 + 1)];
+  const tooLong = ["k".repeat(maxKeyBytes + 1), "🔑".repeat(maxKeyBytes / 4 + 1)];
   return ["", "\0", "a\0", "\0a", "a\0b", "a\ud83d", "\udd11a", "\udd11\ud83d", ...tooLong];
 }
 
 /** Returns strings of the maximum length that differ only at the end, to detect truncation. */
-function atTheLimit(own: string, longestBytes: number): readonly string[] {
+function atTheLimit(uniqueId: string, maxBytes: number): readonly string[] {
   return ["x", "X", "y", "é", "e\u0301", "🔑", "🔒"].map((end) => {
-    const left = longestBytes - Buffer.byteLength(own + end);
-    return own + "é".repeat(Math.floor(left / 2)) + "-".repeat(left % 2) + end;
+    const left = maxBytes - Buffer.byteLength(uniqueId + end);
+    return uniqueId + "é".repeat(Math.floor(left / 2)) + "-".repeat(left % 2) + end;
   });
 }
 
 /** Returns a random combination of pieces. It needs no seed, because a failure message shows the string itself. */
-function mixed(own: string): string {
-  const some = Array.from({ length: 1 + Math.floor(Math.random() * 4) }, () => any(pieces));
-  const place = Math.floor(Math.random() * (some.length + 1));
-  return [...some.slice(0, place), own, ...some.slice(place)].join("");
+function randomMix(uniqueId: string): string {
+  const some = Array.from({ length: 1 + Math.floor(Math.random() * 4) }, () => pickRandom(pieces));
+  const index = Math.floor(Math.random() * (some.length + 1));
+  return [...some.slice(0, index), uniqueId, ...some.slice(index)].join("");
 }
 
-function any(texts: readonly string[]): string {
+function pickRandom(texts: readonly string[]): string {
   return texts[Math.floor(Math.random() * texts.length)] ?? "";
 }

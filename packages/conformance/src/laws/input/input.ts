@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { hasCode } from "../../context/error-codes.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 
 const long = "k".repeat(300);
 
@@ -21,28 +21,28 @@ const rows = [
 ];
 
 /** Tests of the keys and options that users pass in. */
-export const input: readonly Law[] = [
+export const input: readonly ConformanceTest[] = [
   {
     id: "input/keys",
     title: "similar keys are distinct locks: long keys, Unicode, quotes, braces, slashes, patterns, spaces and case",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const prefix = context.key();
       for (const row of rows) {
         const held = new Map<string, Claim>();
         for (const key of row.flatMap((name) => [`${prefix}${name}`, `${name}${prefix}`])) {
-          const claim = context.claim(here, { key, join: false });
+          const claim = context.claim(local, { key, join: false });
           assert.notEqual(
             await context.tryAcquire(claim),
             undefined,
             `${JSON.stringify(key)} is taken although it was never acquired`,
           );
-          await context.assertTaken(there, key);
+          await context.assertTaken(remote, key);
           held.set(key, claim);
         }
         for (const [key, claim] of held) {
           await claim.release();
-          await context.assertFree(there, key);
+          await context.assertFree(remote, key);
         }
       }
     },
@@ -54,7 +54,7 @@ export const input: readonly Law[] = [
       const peer = await context.peer();
       for (const key of ["'", '"', "*", "{}", "/", "..", " ", "%", "\\"]) {
         const claim = context.claim(peer, { key, ttl: context.ttl });
-        await context.acquireWithin(claim, 2 * context.ttl + context.slack);
+        await context.acquireWithin(claim, 2 * context.ttl + context.slackMs);
         await claim.release();
       }
     },
@@ -63,17 +63,17 @@ export const input: readonly Law[] = [
     id: "input/claim-does-nothing",
     title: "creating a claim has no effect until one of its methods is called",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      context.claim(here, { key });
-      await context.assertFree(there, key);
-      const holder = context.claim(there, { key });
+      context.claim(local, { key });
+      await context.assertFree(remote, key);
+      const holder = context.claim(remote, { key });
       await context.acquireWithin(holder);
-      context.claim(here, { key });
+      context.claim(local, { key });
       await holder.release();
-      await context.assertFree(there, key);
-      await context.claim(here, { key }).release();
-      await context.assertFree(there, key);
+      await context.assertFree(remote, key);
+      await context.claim(local, { key }).release();
+      await context.assertFree(remote, key);
     },
   },
   {
@@ -93,14 +93,14 @@ export const input: readonly Law[] = [
     title: "inspect shows the holder with its owner and token, the waiters, and nothing for a free lock",
     offer: "inspect",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      assert.deepEqual(await here.provider.inspect?.(key), { key, holders: [], waiters: [] });
-      const holder = context.claim(here, { key, owner: "the holder" });
+      assert.deepEqual(await local.provider.inspect?.(key), { key, holders: [], waiters: [] });
+      const holder = context.claim(local, { key, owner: "the holder" });
       const { token } = await context.acquireWithin(holder);
-      const waiter = context.claim(there, { key, owner: "the waiter" });
+      const waiter = context.claim(remote, { key, owner: "the waiter" });
       assert.equal(await context.tryAcquire(waiter), undefined);
-      const status = await there.provider.inspect?.(key);
+      const status = await remote.provider.inspect?.(key);
       assert.equal(status?.key, key);
       assert.equal(status.holders.length, 1);
       const [shown] = status.holders;
@@ -108,18 +108,18 @@ export const input: readonly Law[] = [
         { owner: shown?.owner, mode: shown?.mode, fencingToken: shown?.fencingToken },
         { owner: "the holder", mode: "exclusive", fencingToken: token },
       );
-      if (shown?.expiresIn !== undefined) assert.ok(shown.expiresIn > 0 && shown.expiresIn <= context.longTtl);
+      if (shown?.expiresIn !== undefined) assert.ok(shown.expiresIn > 0 && shown.expiresIn <= context.longTtlMs);
       if (context.harness.guarantees.order === "fifo") {
         assert.deepEqual(status.waiters, [{ owner: "the waiter", mode: "exclusive" }]);
       }
       await waiter.release();
       await holder.release();
-      assert.deepEqual(await there.provider.inspect?.(key), { key, holders: [], waiters: [] });
+      assert.deepEqual(await remote.provider.inspect?.(key), { key, holders: [], waiters: [] });
     },
   },
 ];
 
-async function refuses(context: Parameters<Law["run"]>[0], request: Partial<ClaimRequest>): Promise<void> {
+async function refuses(context: Parameters<ConformanceTest["run"]>[0], request: Partial<ClaimRequest>): Promise<void> {
   const peer = await context.peer();
   assert.throws(() => context.claim(peer, { key: context.key(), ...request }), hasCode("LOCK_CONFIG"));
   const locks = await context.locks(peer);

@@ -1,27 +1,27 @@
 import assert from "node:assert/strict";
 import type { LockStatus } from "@dlock/core";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 
 /** Characters that have a special meaning in some stores' patterns. */
 const special = ["?", "[a]", "%", "_", "\\", "/", "é 🔑", "*"];
 
 /** Tests of `list`. */
-export const listing: readonly Law[] = [
+export const listing: readonly ConformanceTest[] = [
   {
     id: "input/list",
     title: "list returns each held lock as inspect shows it, and * is the only special character in a pattern",
     offer: "list",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const own = context.key();
       const list = async (pattern: string) => {
         const found: LockStatus[] = [];
-        for await (const status of there.provider.list?.(pattern) ?? []) found.push(status);
+        for await (const status of remote.provider.list?.(pattern) ?? []) found.push(status);
         return found.toSorted((a, b) => (a.key < b.key ? -1 : 1));
       };
       assert.deepEqual(await list(`${own}*`), []);
       const keys = [...special.map((text) => own + text), `${own}ab`, `${own}a-b`].toSorted();
-      const claims = keys.map((key) => context.claim(here, { key, owner: "the holder" }));
+      const claims = keys.map((key) => context.claim(local, { key, owner: "the holder" }));
       for (const claim of claims) await context.acquireWithin(claim);
       const found = await list(`${own}*`);
       assert.deepEqual(named(found), keys);
@@ -32,7 +32,7 @@ export const listing: readonly Law[] = [
         ...(context.harness.guarantees.exclusion === "quorum" && { since: undefined }),
       };
       for (const [index, status] of found.entries()) {
-        const shown = await there.provider.inspect?.(keys[index] ?? "");
+        const shown = await remote.provider.inspect?.(keys[index] ?? "");
         assert.deepEqual(without(times, status), shown && without(times, shown));
       }
       for (const text of special.filter((candidate) => candidate !== "*")) {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { nameInFailure } from "../../context/name-in-failure.js";
 import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of different configurations that refer to the same locks. */
-export const names: readonly Law[] = [
+export const names: readonly ConformanceTest[] = [
   {
     id: "names/aliases",
     title: "two configurations that refer to the same locks exclude each other, or one of them is rejected",
@@ -15,13 +15,13 @@ export const names: readonly Law[] = [
     async run(context) {
       for (const { title, open } of context.harness.aliases ?? []) {
         await nameInFailure(title, async () => {
-          const [one, other] = [await admitted(context, open[0]), await admitted(context, open[1])];
-          assert.ok(one ?? other, "both were refused");
+          const [first, second] = [await openIfAccepted(context, open[0]), await openIfAccepted(context, open[1])];
+          assert.ok(first ?? second, "both were refused");
           // Rejecting one configuration is also correct, because the two then cannot both hold a lock.
-          if (!one || !other) return;
-          await exclude(context, one, other);
-          await exclude(context, other, one);
-          await crowd(context, [one, other]);
+          if (!first || !second) return;
+          await assertExcludes(context, first, second);
+          await assertExcludes(context, second, first);
+          await contend(context, [first, second]);
         });
       }
     },
@@ -29,11 +29,11 @@ export const names: readonly Law[] = [
 ];
 
 /** Opens a peer and checks that it can hold a lock. Resolves with `undefined` if the configuration is rejected. */
-async function admitted(context: LawContext, open: () => Promise<Peer>): Promise<Peer | undefined> {
+async function openIfAccepted(context: TestContext, open: () => Promise<Peer>): Promise<Peer | undefined> {
   try {
     const peer = await context.peer(open);
     const claim = context.claim(peer, { key: context.key() });
-    await context.acquireWithin(claim, 2 * context.ttl + context.slack);
+    await context.acquireWithin(claim, 2 * context.ttl + context.slackMs);
     await claim.release();
     return peer;
   } catch (error) {
@@ -53,26 +53,26 @@ function isRefusal(error: unknown): boolean {
 }
 
 /** Asserts that a lock held by `first` excludes `second`, and that `second` gets it next, with a larger token. */
-async function exclude(context: LawContext, one: Peer, other: Peer): Promise<void> {
+async function assertExcludes(context: TestContext, first: Peer, second: Peer): Promise<void> {
   const key = context.key();
-  const holder = context.claim(one, { key });
+  const holder = context.claim(first, { key });
   const { token } = await context.acquireWithin(holder);
-  await context.assertTaken(other, key);
-  const waiter = context.claim(other, { key });
+  await context.assertTaken(second, key);
+  const waiter = context.claim(second, { key });
   assert.equal(await context.tryAcquire(waiter), undefined, "a held lock was granted to another claim");
   await holder.release();
-  const next = await context.acquireWithin(waiter, context.deadWaiter + context.slack, "a released lock");
+  const next = await context.acquireWithin(waiter, context.deadWaiterMs + context.slackMs, "a released lock");
   assert.ok(next.token > token, `the next token, ${next.token}, is not larger than ${token}`);
-  await context.assertTaken(one, key);
+  await context.assertTaken(first, key);
   await waiter.release();
-  await context.assertFree(one, key, context.deadWaiter + context.slack);
+  await context.assertFree(first, key, context.deadWaiterMs + context.slackMs);
 }
 
 /**
  * Adds contention. If a name's meaning depends on the connection, the first few calls may all have used the right
  * connection by chance.
  */
-async function crowd(context: LawContext, peers: readonly Peer[]): Promise<void> {
+async function contend(context: TestContext, peers: readonly Peer[]): Promise<void> {
   const key = context.key();
   const all = await Promise.all(peers.map((peer) => context.locks(peer)));
   let inside = 0;
@@ -87,5 +87,5 @@ async function crowd(context: LawContext, peers: readonly Peer[]): Promise<void>
     }
   };
   const done = Promise.all(all.flatMap((locks) => [work(locks), work(locks)]));
-  await settledWithin(3_000 + 25 * context.slack, done, "all sections");
+  await settledWithin(3_000 + 25 * context.slackMs, done, "all sections");
 }

@@ -1,28 +1,28 @@
 import assert from "node:assert/strict";
 import { withoutShared } from "../../context/exemptions.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
 const shared = { mode: "shared" } as const;
 
 /** Tests of downgrading an exclusive hold to a shared hold. */
-export const downgrades: readonly Law[] = [
+export const downgrades: readonly ConformanceTest[] = [
   {
     id: "shared/downgrade",
     title: "a downgrade admits readers immediately, and the hold continues in shared mode",
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const holder = context.claim(here, { key });
+      const holder = context.claim(local, { key });
       const { token } = await context.acquireWithin(holder);
-      const [reader, writer] = [context.claim(there, { key, ...shared }), context.claim(there, { key })];
+      const [reader, writer] = [context.claim(remote, { key, ...shared }), context.claim(remote, { key })];
       for (const waiter of [reader, writer]) assert.equal(await context.tryAcquire(waiter), undefined);
-      const told = listenForTurn(context, reader);
+      const notified = listenForTurn(context, reader);
       assert.equal(await holder.downgrade?.(), true);
-      await told();
+      await notified();
       await context.acquireWithin(reader);
       assert.equal(
         await context.tryAcquire(writer),
@@ -30,9 +30,9 @@ export const downgrades: readonly Law[] = [
         "a writer got the lock while a downgraded hold existed",
       );
       assert.equal(await context.tryAcquire(holder), token, "the downgrade ended the hold or changed its token");
-      if (holder.renew) assert.equal(await holder.renew(context.longTtl), true);
+      if (holder.renew) assert.equal(await holder.renew(context.longTtlMs), true);
       assert.equal(await holder.downgrade?.(), true, "a second downgrade was refused");
-      const { holders } = (await there.provider.inspect?.(key)) ?? {};
+      const { holders } = (await remote.provider.inspect?.(key)) ?? {};
       if (holders) assert.deepEqual(new Set(holders.map(({ mode }) => mode)), new Set(["shared"]));
       await reader.release();
       assert.equal(
@@ -40,9 +40,9 @@ export const downgrades: readonly Law[] = [
         undefined,
         "a writer got the lock while a downgraded hold existed",
       );
-      const called = listenForTurn(context, writer);
+      const writerNotified = listenForTurn(context, writer);
       await holder.release();
-      await called();
+      await writerNotified();
       await context.acquireWithin(writer);
     },
   },
@@ -52,12 +52,12 @@ export const downgrades: readonly Law[] = [
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       for (let round = 0; round < 5; round++) {
         const key = context.key();
-        const holder = context.claim(here, { key });
+        const holder = context.claim(local, { key });
         const { token } = await context.acquireWithin(holder);
-        const writer = context.claim(there, { key, join: round % 2 === 0 });
+        const writer = context.claim(remote, { key, join: round % 2 === 0 });
         assert.equal(await context.tryAcquire(writer), undefined);
         let changing = true;
         const change = Promise.resolve(holder.downgrade?.()).finally(() => {
@@ -86,10 +86,10 @@ export const downgrades: readonly Law[] = [
       await context.acquireWithin(released);
       await released.release();
       await context.acquireWithin(gone);
-      context.goSilent(expiring);
+      context.simulateCrash(expiring);
       const holder = context.claim(peer, { key });
-      await context.acquireWithin(holder, context.lifetime(gone) + context.slack);
-      context.comeBack(expiring);
+      await context.acquireWithin(holder, context.lifetimeMs(gone) + context.slackMs);
+      context.recover(expiring);
       for (const claim of [released, gone]) {
         const done = await Promise.resolve(claim.downgrade?.()).catch(() => false);
         assert.notEqual(done, true, "a hold that had ended was downgraded");
@@ -105,21 +105,21 @@ export const downgrades: readonly Law[] = [
     exempt: withoutShared,
     offer: "downgrade",
     async run(context) {
-      const [here, there] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
+      const [local, remote] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
-      await here.withLock(key, async (lock) => {
-        assert.equal(await there.tryAcquire(key, shared), undefined);
+      await local.withLock(key, async (lock) => {
+        assert.equal(await remote.tryAcquire(key, shared), undefined);
         await lock.downgrade();
         assert.equal(lock.mode, "shared");
-        const reader = await there.acquire(key, { ...shared, waitTimeout: 30_000 });
-        assert.equal(await there.tryAcquire(key), undefined);
+        const reader = await remote.acquire(key, { ...shared, waitTimeout: 30_000 });
+        assert.equal(await remote.tryAcquire(key), undefined);
         lock.throwIfLost();
         assert.equal(await reader.release(), true);
       });
-      const watch = new Stopwatch();
-      const lock = await there.acquire(key, { waitTimeout: 30_000 });
+      const stopwatch = new Stopwatch();
+      const lock = await remote.acquire(key, { waitTimeout: 30_000 });
       assert.ok(
-        (await watch.elapsed()) <= context.slack,
+        (await stopwatch.elapsed()) <= context.slackMs,
         "a downgraded hold was not released when its critical section ended",
       );
       await lock.release();

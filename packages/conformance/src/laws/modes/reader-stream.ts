@@ -5,14 +5,14 @@ import { handledLater } from "../../time/deadlines.js";
 /** An endless stream of readers, each of which acquires the lock again as soon as it has released it. */
 export class ReaderStream {
   readonly #key: string;
-  readonly #holdTime: number;
+  readonly #holdMs: number;
   #stopped = false;
   #inside = 0;
   #entered = 0;
 
-  constructor(key: string, holdTime: number) {
+  constructor(key: string, holdMs: number) {
     this.#key = key;
-    this.#holdTime = holdTime;
+    this.#holdMs = holdMs;
   }
 
   /** The number of readers that hold the lock now. */
@@ -31,7 +31,7 @@ export class ReaderStream {
         await locks.withLock(this.#key, { mode: "shared" }, async () => {
           this.#inside += 1;
           this.#entered += 1;
-          await sleep(this.#holdTime);
+          await sleep(this.#holdMs);
           this.#inside -= 1;
         });
       }

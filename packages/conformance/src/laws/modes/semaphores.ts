@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import type { Claim } from "@dlock/core/adapter";
 import { hasCode } from "../../context/error-codes.js";
 import { withoutSemaphore } from "../../context/exemptions.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { acquireAfterExpiry } from "../../context/waiting-claims.js";
 import { now } from "../../time/clock.js";
 
 const limit = 3;
 
 /** Tests of semaphore claims. */
-export const semaphores: readonly Law[] = [
+export const semaphores: readonly ConformanceTest[] = [
   {
     id: "semaphore/limit",
     title: "a semaphore admits as many holders as its limit, and admits the next when one releases",
@@ -22,15 +22,15 @@ export const semaphores: readonly Law[] = [
       for (const holder of holders) tokens.push((await context.acquireWithin(holder)).token);
       const next = context.claim(peers[1], { key, limit });
       assert.equal(await context.tryAcquire(next), undefined, "there are more holders than the limit allows");
-      for (const [place, holder] of holders.entries()) {
-        assert.equal(await context.tryAcquire(holder), tokens[place], "a holder lost its permit to another claim");
+      for (const [index, holder] of holders.entries()) {
+        assert.equal(await context.tryAcquire(holder), tokens[index], "a holder lost its permit to another claim");
       }
       await holders[1]?.release();
       await holders[1]?.release();
       await context.acquireWithin(next);
       await holders[1]?.release();
-      const passing = context.claim(peers[0], { key, limit, join: false });
-      assert.equal(await context.tryAcquire(passing), undefined, "a repeated release freed a second permit");
+      const nonJoining = context.claim(peers[0], { key, limit, join: false });
+      assert.equal(await context.tryAcquire(nonJoining), undefined, "a repeated release freed a second permit");
     },
   },
   {
@@ -38,12 +38,12 @@ export const semaphores: readonly Law[] = [
     title: "each permit has a unique token, which is larger than the tokens of permits released before its request",
     exempt: withoutSemaphore,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       const running: { readonly claim: Claim; readonly token: bigint }[] = [];
       let ended = 0n;
       for (let round = 0; round < 8; round++) {
-        const claim = context.claim(round % 2 === 0 ? here : there, { key, limit });
+        const claim = context.claim(round % 2 === 0 ? local : remote, { key, limit });
         const { token } = await context.acquireWithin(claim);
         assert.ok(token > ended, "a permit has a smaller token than a permit that was released before its request");
         // The tokens of concurrent holders need not follow their arrival order.
@@ -64,16 +64,16 @@ export const semaphores: readonly Law[] = [
       const [expiring, peer] = [await context.expiringPeer(), await context.peer()];
       const key = context.key();
       const dead = context.claim(expiring, { key, limit: 2, ttl: context.ttl });
-      const { askedAt } = await context.acquireWithin(dead);
+      const { sentAt } = await context.acquireWithin(dead);
       const alive = context.claim(peer, { key, limit: 2 });
       const { token } = await context.acquireWithin(alive);
-      context.goSilent(expiring);
-      const end = context.certainUntil(dead, askedAt);
-      await acquireAfterExpiry(context, context.claim(peer, { key, limit: 2 }), end, context.lifetime(dead));
+      context.simulateCrash(expiring);
+      const end = context.certainUntil(dead, sentAt);
+      await acquireAfterExpiry(context, context.claim(peer, { key, limit: 2 }), end, context.lifetimeMs(dead));
       assert.equal(await context.tryAcquire(alive), token);
       const more = context.claim(peer, { key, limit: 2, join: false });
       assert.equal(await context.tryAcquire(more), undefined, "a dead holder's permit was granted twice");
-      context.comeBack(expiring);
+      context.recover(expiring);
       assert.equal(await context.reportsHold(dead), false, "more claims report holding a permit than the limit allows");
     },
   },
@@ -82,18 +82,18 @@ export const semaphores: readonly Law[] = [
     title: "a limit that differs from the limit in use for the key is rejected with a LockConfigError",
     exempt: withoutSemaphore,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const locks = await context.locks(there);
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const locks = await context.locks(remote);
       const key = context.key();
       for (const [used, other] of [
         [limit, limit + 1],
         [limit, 1],
         [1, limit],
       ] as const) {
-        const holder = context.claim(here, { key, limit: used });
+        const holder = context.claim(local, { key, limit: used });
         const { token } = await context.acquireWithin(holder);
         for (const join of [true, false]) {
-          const claim = context.claim(there, { key, limit: other, join });
+          const claim = context.claim(remote, { key, limit: other, join });
           await assert.rejects(claim.tryAcquire(now() + 5_000), hasCode("LOCK_CONFIG"));
           await claim.release();
         }
@@ -101,7 +101,7 @@ export const semaphores: readonly Law[] = [
         await assert.rejects(locks.tryAcquire(key, { limit: other }), hasCode("LOCK_CONFIG"));
         assert.equal(await context.tryAcquire(holder), token, "a claim with a different limit ended the hold");
         await holder.release();
-        const free = context.claim(there, { key, limit: other });
+        const free = context.claim(remote, { key, limit: other });
         await context.acquireWithin(free);
         await free.release();
       }
@@ -124,14 +124,14 @@ export const semaphores: readonly Law[] = [
       await first.release();
       const claim = context.claim(linked, { key, limit: 2 });
       linked.link.dropReplies();
-      await claim.tryAcquire(now() + context.slack).catch(() => {});
+      await claim.tryAcquire(now() + context.slackMs).catch(() => {});
       linked.link.heal();
       assert.ok(await context.tryAcquire(claim), "tryAcquire refused a claim that holds the lock");
       const [second, third] = [0, 1].map(() => context.claim(peer, { key, limit: 2, join: false })) as [Claim, Claim];
-      await context.acquireWithin(second, context.slack, "the second permit");
+      await context.acquireWithin(second, context.slackMs, "the second permit");
       assert.equal(await context.tryAcquire(third), undefined, "there are more holders than the limit allows");
       await claim.release();
-      await context.acquireWithin(third, context.slack, "a released permit");
+      await context.acquireWithin(third, context.slackMs, "a released permit");
     },
   },
 ];

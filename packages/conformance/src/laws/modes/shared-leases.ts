@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { withoutShared } from "../../context/exemptions.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { listenForTurn, acquireAfterExpiry, acquireInTurn } from "../../context/waiting-claims.js";
 import { now, sleep } from "../../time/clock.js";
 
 const shared = { mode: "shared" } as const;
 
 /** Tests of how long shared holds last. */
-export const sharedLeases: readonly Law[] = [
+export const sharedLeases: readonly ConformanceTest[] = [
   {
     id: "shared/dead-reader",
     title: "a dead reader's hold expires after its own ttl, regardless of other readers",
@@ -17,13 +17,13 @@ export const sharedLeases: readonly Law[] = [
       const [expiring, peer] = [await context.expiringPeer(), await context.peer()];
       const key = context.key();
       const dead = context.claim(expiring, { key, ...shared, ttl: context.ttl });
-      const { askedAt } = await context.acquireWithin(dead);
+      const { sentAt } = await context.acquireWithin(dead);
       const alive = context.claim(peer, { key, ...shared });
       await context.acquireWithin(alive);
-      context.goSilent(expiring);
-      const end = context.certainUntil(dead, askedAt);
+      context.simulateCrash(expiring);
+      const end = context.certainUntil(dead, sentAt);
       await alive.release();
-      await acquireAfterExpiry(context, context.claim(peer, { key }), end, context.lifetime(dead));
+      await acquireAfterExpiry(context, context.claim(peer, { key }), end, context.lifetimeMs(dead));
     },
   },
   {
@@ -41,11 +41,11 @@ export const sharedLeases: readonly Law[] = [
       await context.acquireWithin(alive);
       const writer = context.claim(peer, { key });
       assert.equal(await context.tryAcquire(writer), undefined);
-      const told = listenForTurn(context, writer);
-      context.goSilent(expiring);
-      const last = now() + context.lifetime(dead) + context.slack;
+      const notified = listenForTurn(context, writer);
+      context.simulateCrash(expiring);
+      const last = now() + context.lifetimeMs(dead) + context.slackMs;
       await alive.release();
-      await told(last - now());
+      await notified(last - now());
       await acquireInTurn(context, writer, last - now(), "the lock of a reader that died");
     },
   },
@@ -61,10 +61,10 @@ export const sharedLeases: readonly Law[] = [
       const { token } = await context.acquireWithin(alive);
       const dead = context.claim(expiring, { key, ...shared, ttl: context.ttl });
       await context.acquireWithin(dead);
-      context.goSilent(expiring);
-      const over = now() + context.lifetime(dead) + context.slack;
+      context.simulateCrash(expiring);
+      const over = now() + context.lifetimeMs(dead) + context.slackMs;
       // Renewing one hold must not affect the other.
-      if (alive.renew) assert.equal(await alive.renew(context.longTtl), true);
+      if (alive.renew) assert.equal(await alive.renew(context.longTtlMs), true);
       await sleep(over - now());
       await context.assertTaken(peer, key);
       assert.equal(await context.tryAcquire(alive), token);
@@ -81,17 +81,17 @@ export const sharedLeases: readonly Law[] = [
       const [expiring, peer] = [await context.expiringPeer(), await context.peer()];
       const key = context.key();
       const reader = context.claim(expiring, { key, ...shared, ttl: context.ttl });
-      let { askedAt } = await context.acquireWithin(reader);
+      let { sentAt } = await context.acquireWithin(reader);
       for (let round = 0; round < 3; round++) {
         await sleep(context.ttl / 2);
-        askedAt = now();
+        sentAt = now();
         if (reader.renew) assert.equal(await reader.renew(context.ttl), true, "the renewal of a reader was refused");
       }
-      context.goSilent(expiring);
-      const end = context.certainUntil(reader, askedAt);
+      context.simulateCrash(expiring);
+      const end = context.certainUntil(reader, sentAt);
       const writer = context.claim(peer, { key });
-      await acquireAfterExpiry(context, writer, end, context.lifetime(reader));
-      context.comeBack(expiring);
+      await acquireAfterExpiry(context, writer, end, context.lifetimeMs(reader));
+      context.recover(expiring);
       assert.equal(
         await context.reportsHold(reader),
         false,

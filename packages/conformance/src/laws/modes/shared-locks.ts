@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { countCalls } from "../../context/call-counter.js";
 import { hasCode } from "../../context/error-codes.js";
 import { withPolling, withoutShared } from "../../context/exemptions.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
@@ -12,27 +12,30 @@ import { Stopwatch } from "../../time/stopwatch.js";
 const shared = { mode: "shared" } as const;
 
 /** Tests of shared mode through the public `Locks` API. */
-export const sharedLocks: readonly Law[] = [
+export const sharedLocks: readonly ConformanceTest[] = [
   {
     id: "shared/push",
     title: "waiting readers and writers do not poll, and get the lock soon after the release",
     exempt: (guarantees) => withoutShared(guarantees) ?? withPolling(guarantees),
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const watched = countCalls(there.provider);
-      const [holder, waiter] = [await context.locks(here), await context.locks(watched)];
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const counted = countCalls(remote.provider);
+      const [holder, waiter] = [await context.locks(local), await context.locks(counted)];
       const [read, written] = [context.key(), context.key()];
       const { ttl } = context;
       const readers = [await holder.acquire(read, { ...shared, ttl }), await holder.acquire(read, { ...shared, ttl })];
       const writer = await holder.acquire(written, { ttl });
       const [toWrite, toRead] = [handledLater(waiter.acquire(read)), handledLater(waiter.acquire(written, shared))];
       await sleep(3 * writer.ttl);
-      const asked = watched.calls("tryAcquire");
-      assert.ok(asked <= 16, `${asked} attempts of two waiters while the holders renewed for three times their ttl`);
+      const attempts = counted.calls("tryAcquire");
+      assert.ok(
+        attempts <= 16,
+        `${attempts} attempts of two waiters while the holders renewed for three times their ttl`,
+      );
       for (const lock of [...readers, writer]) {
         assert.equal(await lock.release(), true, "a hold was lost although it was renewed");
       }
-      await settledWithin(context.slack, Promise.all([toWrite, toRead]), "the waiters, after the release");
+      await settledWithin(context.slackMs, Promise.all([toWrite, toRead]), "the waiters, after the release");
     },
   },
   {
@@ -63,7 +66,7 @@ export const sharedLocks: readonly Law[] = [
           }
         }
       };
-      await settledWithin(15_000 + 20 * context.slack, Promise.all(peers.map(work)), "all sections");
+      await settledWithin(15_000 + 20 * context.slackMs, Promise.all(peers.map(work)), "all sections");
     },
   },
   {
@@ -73,7 +76,7 @@ export const sharedLocks: readonly Law[] = [
     async run(context) {
       const locks = await context.locks(await context.peer());
       const key = context.key();
-      const watch = new Stopwatch();
+      const stopwatch = new Stopwatch();
       await locks.withLock(key, shared, async (lock) => {
         for (const reentrant of [false, true]) {
           await assert.rejects(locks.acquire(key, { reentrant }), hasCode("LOCK_REENTRY"));
@@ -81,13 +84,13 @@ export const sharedLocks: readonly Law[] = [
         }
         lock.throwIfLost();
       });
-      assert.ok((await watch.elapsed()) < 5_000 + context.slack, "the upgrade was not rejected immediately");
+      assert.ok((await stopwatch.elapsed()) < 5_000 + context.slackMs, "the upgrade was not rejected immediately");
       const joined = untilContended(locks);
       const reader = await locks.acquire(key, shared);
       const writer = handledLater(locks.acquire(key));
-      await settledWithin(2_000 + context.slack, joined, "the contended event");
+      await settledWithin(2_000 + context.slackMs, joined, "the contended event");
       assert.equal(await reader.release(), true);
-      await (await settledWithin(context.slack, writer, "the writer outside of the section")).release();
+      await (await settledWithin(context.slackMs, writer, "the writer outside of the section")).release();
     },
   },
   {
@@ -96,16 +99,18 @@ export const sharedLocks: readonly Law[] = [
     exempt: withoutShared,
     offer: "forceRelease",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const readers = [here, there].map((peer) => context.claim(peer, { key, ...shared }));
+      const readers = [local, remote].map((peer) => context.claim(peer, { key, ...shared }));
       const tokens: bigint[] = [];
       for (const reader of readers) tokens.push((await context.acquireWithin(reader)).token);
-      assert.equal(await there.provider.forceRelease?.(key), true);
-      const next = await context.assertFree(here, key);
+      assert.equal(await remote.provider.forceRelease?.(key), true);
+      const next = await context.assertFree(local, key);
       for (const token of tokens) assert.ok(next > token, "a writer got a smaller token than a reader before it");
       for (const reader of readers) {
-        if (reader.renew) assert.equal(await reader.renew(context.longTtl), false, "a hold ended by force was renewed");
+        if (reader.renew) {
+          assert.equal(await reader.renew(context.longTtlMs), false, "a hold ended by force was renewed");
+        }
       }
     },
   },
@@ -115,30 +120,30 @@ export const sharedLocks: readonly Law[] = [
     exempt: withoutShared,
     offer: "inspect",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       const owners = ["reader 0", "reader 1"];
-      const readers = owners.map((owner, place) => context.claim(place ? there : here, { key, ...shared, owner }));
+      const readers = owners.map((owner, index) => context.claim(index ? remote : local, { key, ...shared, owner }));
       const expected: object[] = [];
-      for (const [place, reader] of readers.entries()) {
+      for (const [index, reader] of readers.entries()) {
         const { token } = await context.acquireWithin(reader);
-        expected.push({ owner: owners[place], mode: "shared", fencingToken: token });
+        expected.push({ owner: owners[index], mode: "shared", fencingToken: token });
       }
-      const writer = context.claim(there, { key, owner: "writer" });
+      const writer = context.claim(remote, { key, owner: "writer" });
       assert.equal(await context.tryAcquire(writer), undefined);
-      const { holders = [], waiters } = (await here.provider.inspect?.(key)) ?? {};
+      const { holders = [], waiters } = (await local.provider.inspect?.(key)) ?? {};
       const shown = holders.map(({ owner, mode, fencingToken }) => ({ owner, mode, fencingToken }));
       assert.deepEqual(
         shown.toSorted((a, b) => a.owner.localeCompare(b.owner)),
         expected,
       );
-      for (const { expiresIn = 1 } of holders) assert.ok(expiresIn > 0 && expiresIn <= context.longTtl);
+      for (const { expiresIn = 1 } of holders) assert.ok(expiresIn > 0 && expiresIn <= context.longTtlMs);
       if (context.harness.guarantees.order === "fifo") {
         assert.deepEqual(waiters, [{ owner: "writer", mode: "exclusive" }]);
       }
       await writer.release();
       for (const reader of readers) await reader.release();
-      assert.deepEqual(await there.provider.inspect?.(key), { key, holders: [], waiters: [] });
+      assert.deepEqual(await remote.provider.inspect?.(key), { key, holders: [], waiters: [] });
     },
   },
 ];

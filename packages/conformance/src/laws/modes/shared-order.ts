@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { Guarantees, LockMode } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { withoutOrder, withoutShared } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
 import { now } from "../../time/clock.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
@@ -13,23 +13,23 @@ const shared = { mode: "shared" } as const;
 const exempt = (guarantees: Guarantees) => withoutShared(guarantees) ?? withoutOrder(guarantees);
 
 /** Tests of the order in which readers and writers get the lock. */
-export const sharedOrder: readonly Law[] = [
+export const sharedOrder: readonly ConformanceTest[] = [
   {
     id: "shared/writer-first",
     title: "later readers do not overtake a waiting writer",
     exempt,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const reader = context.claim(here, { key, ...shared });
+      const reader = context.claim(local, { key, ...shared });
       await context.acquireWithin(reader);
-      const writer = context.claim(there, { key });
+      const writer = context.claim(remote, { key });
       assert.equal(await context.tryAcquire(writer), undefined);
-      const [waiting, passing] = [
-        context.claim(here, { key, ...shared }),
-        context.claim(here, { key, ...shared, join: false }),
+      const [waiting, nonJoining] = [
+        context.claim(local, { key, ...shared }),
+        context.claim(local, { key, ...shared, join: false }),
       ];
-      for (const late of [waiting, passing]) {
+      for (const late of [waiting, nonJoining]) {
         assert.equal(await context.tryAcquire(late), undefined, "a reader overtook a waiting writer");
       }
       assert.ok(await context.tryAcquire(reader), "a reader lost its hold to a waiting writer");
@@ -52,9 +52,9 @@ export const sharedOrder: readonly Law[] = [
       const join = (modes: readonly LockMode[]): Promise<Claim[]> => joinQueue(context, peers, key, modes);
       const readers = await join(["shared", "shared", "shared"]);
       const [writer, last] = (await join(["exclusive", "shared"])) as [Claim, Claim];
-      const told = listenForTurn(context, ...readers);
+      const notified = listenForTurn(context, ...readers);
       await holder.release();
-      await told();
+      await notified();
       for (const reader of readers.toReversed()) await context.acquireWithin(reader);
       for (const reader of readers.slice(1)) {
         await reader.release();
@@ -66,10 +66,10 @@ export const sharedOrder: readonly Law[] = [
           );
         }
       }
-      const called = listenForTurn(context, writer);
+      const writerNotified = listenForTurn(context, writer);
       await readers[0]?.release();
       assert.equal(await context.tryAcquire(last), undefined, "a reader overtook the writer before it");
-      await called();
+      await writerNotified();
       await context.acquireWithin(writer);
       await writer.release();
       await context.acquireWithin(last);
@@ -90,7 +90,7 @@ export const sharedOrder: readonly Law[] = [
         assert.equal(await context.tryAcquire(writer), undefined);
         const late = context.claim(peer, { key, ...shared });
         assert.equal(await context.tryAcquire(late), undefined);
-        const told = listenForTurn(context, late);
+        const notified = listenForTurn(context, late);
         if (gone === "released") {
           await writer.release();
         } else {
@@ -99,9 +99,9 @@ export const sharedOrder: readonly Law[] = [
         }
         const timeout =
           gone === "released"
-            ? context.slack
-            : Math.max(context.deadWaiter, context.lifetime(writer)) + 2 * context.slack;
-        await told(timeout);
+            ? context.slackMs
+            : Math.max(context.deadWaiterMs, context.lifetimeMs(writer)) + 2 * context.slackMs;
+        await notified(timeout);
         await context.acquireWithin(late, timeout, `the lock behind a ${gone} writer`);
         await late.release();
       }
@@ -122,13 +122,13 @@ export const sharedOrder: readonly Law[] = [
       const [reader, writer] = [context.claim(peer, { key, ...shared }), context.claim(peer, { key })];
       for (const claim of [reader, writer]) assert.equal(await context.tryAcquire(claim), undefined);
       linked.link.freeze();
-      const [readerTold, writerTold] = [listenForTurn(context, reader), listenForTurn(context, writer)];
+      const [readerNotified, writerNotified] = [listenForTurn(context, reader), listenForTurn(context, writer)];
       await holder.release();
-      await readerTold();
+      await readerNotified();
       await context.acquireWithin(reader);
       await reader.release();
-      const timeout = Math.max(context.deadWaiter, context.lifetime(dead)) + 2 * context.slack;
-      await writerTold(timeout);
+      const timeout = Math.max(context.deadWaiterMs, context.lifetimeMs(dead)) + 2 * context.slackMs;
+      await writerNotified(timeout);
       await context.acquireWithin(writer, timeout, "the lock behind a dead reader");
     },
   },
@@ -137,24 +137,20 @@ export const sharedOrder: readonly Law[] = [
     title: "an endless stream of readers delays a writer by at most two read holds, and continues after the writer",
     exempt,
     async run(context) {
-      const holdTime = Math.max(150, context.slack);
+      const holdMs = Math.max(150, context.slackMs);
       const key = context.key();
-      const stream = new ReaderStream(key, holdTime);
+      const stream = new ReaderStream(key, holdMs);
       context.finally(() => stream.stop());
       const writer = await context.locks(await context.peer());
-      for (const delay of [0, holdTime / 3, (2 * holdTime) / 3]) {
+      for (const delay of [0, holdMs / 3, (2 * holdMs) / 3]) {
         stream.read(await context.locks(await context.peer()), delay);
       }
       for (let round = 0; round < 2; round++) {
         const before = stream.entered;
-        await until(
-          () => stream.entered >= before + 3 && stream.inside > 0,
-          6 * holdTime + 2_000,
-          "a stream of readers",
-        );
+        await until(() => stream.entered >= before + 3 && stream.inside > 0, 6 * holdMs + 2_000, "a stream of readers");
         const since = now();
         const lock = await settledWithin(
-          2 * holdTime,
+          2 * holdMs,
           handledLater(writer.acquire(key)),
           `a writer behind a stream of readers`,
         );
@@ -167,14 +163,14 @@ export const sharedOrder: readonly Law[] = [
 
 /** Queues one claim for each mode, in order, alternating between the two peers. */
 async function joinQueue(
-  context: LawContext,
-  peers: readonly [Parameters<LawContext["claim"]>[0], Parameters<LawContext["claim"]>[0]],
+  context: TestContext,
+  peers: readonly [Parameters<TestContext["claim"]>[0], Parameters<TestContext["claim"]>[0]],
   key: string,
   modes: readonly LockMode[],
 ): Promise<Claim[]> {
   const queue: Claim[] = [];
-  for (const [place, mode] of modes.entries()) {
-    const claim = context.claim(peers[place % 2 === 0 ? 0 : 1], { key, mode });
+  for (const [index, mode] of modes.entries()) {
+    const claim = context.claim(peers[index % 2 === 0 ? 0 : 1], { key, mode });
     assert.equal(await context.tryAcquire(claim), undefined);
     queue.push(claim);
   }

@@ -3,15 +3,15 @@ import type { Lock, Locks } from "@dlock/core";
 import { once, type OnceOptions } from "@dlock/core/recipes";
 import { hasCode } from "../../context/error-codes.js";
 import { withLease, withoutLease } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { abortTime } from "../../context/observations.js";
 import { spawn } from "../../context/spawned-holder.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 
 /** Tests of the `once` recipe. */
-export const onlyOnce: readonly Law[] = [
+export const onlyOnce: readonly ConformanceTest[] = [
   {
     id: "once/one-a-tick",
     title:
@@ -25,12 +25,12 @@ export const onlyOnce: readonly Law[] = [
       const ran: number[] = [];
       const work = async (locks: Locks): Promise<void> => {
         for (; ran.length < 2; await sleep(10)) {
-          await context.retryWhilePassing(() =>
+          await context.retryTransientErrors(() =>
             once(locks, key, tickOf(context.ttl, atLeast), () => ran.push(now() - since)),
           );
         }
       };
-      await settledWithin(atLeast + 2 * context.slack, Promise.all(fleet.map(work)), "the next run");
+      await settledWithin(atLeast + 2 * context.slackMs, Promise.all(fleet.map(work)), "the next run");
       const next = ran[1] ?? 0;
       assert.ok(next >= atLeast - 1, `ran again after ${Math.round(next)} of ${atLeast} ms`);
     },
@@ -42,15 +42,15 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       const key = context.key();
       const [runner, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
-      const options = tickOf(context.longTtl, 2 * context.ttl);
+      const options = tickOf(context.longTtlMs, 2 * context.ttl);
       const since = now();
-      assert.ok(await context.retryWhilePassing(() => once(runner, key, options, () => {})));
+      assert.ok(await context.retryTransientErrors(() => once(runner, key, options, () => {})));
       await settledWithin(
-        2_000 + context.slack,
+        2_000 + context.slackMs,
         runner.close({ grace: 60_000 }),
         "close, which has nothing to wait for",
       );
-      await nextRuns(context, other, key, since, options.atLeast);
+      await assertNextRunAt(context, other, key, since, options.atLeast);
     },
   },
   {
@@ -68,13 +68,13 @@ export const onlyOnce: readonly Law[] = [
         running = true;
         return abortTime(signal);
       };
-      const work = handledLater(context.retryWhilePassing(() => once(runner, key, { ttl }, task)));
-      await until(() => running, 2 * context.slack, "the task");
+      const work = handledLater(context.retryTransientErrors(() => once(runner, key, { ttl }, task)));
+      await until(() => running, 2 * context.slackMs, "the task");
       peer.link.freeze();
-      const next = () => context.retryWhilePassing(() => once(other, key, { ttl }, () => "it runs"));
-      await until(async () => (await next()) !== undefined, ttl + context.slack, "the next run");
+      const next = () => context.retryTransientErrors(() => once(other, key, { ttl }, () => "it runs"));
+      await until(async () => (await next()) !== undefined, ttl + context.slackMs, "the next run");
       await assert.rejects(
-        settledWithin(context.slack, work, "the task of the partitioned runner"),
+        settledWithin(context.slackMs, work, "the task of the partitioned runner"),
         hasCode("LOCK_LOST"),
       );
     },
@@ -87,11 +87,12 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       const key = context.key();
       const [runner, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
-      const run = (locks: Locks) => context.retryWhilePassing(() => once(locks, key, { every: 600_000 }, () => "ran"));
-      assert.deepEqual(await settledWithin(2_000 + context.slack, run(runner), "the task"), { result: "ran" });
+      const run = (locks: Locks) =>
+        context.retryTransientErrors(() => once(locks, key, { every: 600_000 }, () => "ran"));
+      assert.deepEqual(await settledWithin(2_000 + context.slackMs, run(runner), "the task"), { result: "ran" });
       assert.equal(await run(other), undefined, "ran again in the same tick");
       await runner.close();
-      await until(async () => (await run(other)) !== undefined, 2_000 + context.slack, "the next run");
+      await until(async () => (await run(other)) !== undefined, 2_000 + context.slackMs, "the next run");
     },
   },
   {
@@ -102,11 +103,11 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       const [runner, other] = [await spawn(context), await context.locks(await context.peer())];
       const key = context.key();
-      const timeout = 2_000 + context.slack;
-      const options = { ttl: context.longTtl, atLeast: 2 * timeout };
+      const timeout = 2_000 + context.slackMs;
+      const options = { ttl: context.longTtlMs, atLeast: 2 * timeout };
       const since = now();
       assert.equal(await runner.runOnce(key, options, "returns"), true);
-      const next = handledLater(nextRuns(context, other, key, since, options.atLeast));
+      const next = handledLater(assertNextRunAt(context, other, key, since, options.atLeast));
       await settledWithin(timeout, runner.leave(), "the exit of a process that ran once");
       await next;
     },
@@ -119,10 +120,10 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       // This ttl makes the fault detectable: if the lock were renewed until its end, it would stay taken for at least
       // half a ttl after the tick.
-      const ttl = Math.max(context.ttl, 5 * context.slack);
+      const ttl = Math.max(context.ttl, 5 * context.slackMs);
       await Promise.all([
-        killed(context, tickOf(context.longTtl, 3 * context.ttl), 0),
-        killed(context, tickOf(ttl, 1.5 * ttl), 0.9),
+        assertNextRunAfterKill(context, tickOf(context.longTtlMs, 3 * context.ttl), 0),
+        assertNextRunAfterKill(context, tickOf(ttl, 1.5 * ttl), 0.9),
       ]);
     },
   },
@@ -134,9 +135,12 @@ export const onlyOnce: readonly Law[] = [
     async run(context) {
       // This ttl makes the fault detectable: if each renewal lasted for `atLeast`, the lock would stay taken for a
       // third of that after the tick.
-      const ttl = Math.max(context.ttl, 2 * context.slack);
+      const ttl = Math.max(context.ttl, 2 * context.slackMs);
       const options = tickOf(ttl, 4 * ttl);
-      await Promise.all([killed(context, options, 0, "hangs"), killed(context, options, 0.6, "hangs")]);
+      await Promise.all([
+        assertNextRunAfterKill(context, options, 0, "hangs"),
+        assertNextRunAfterKill(context, options, 0.6, "hangs"),
+      ]);
     },
   },
 ];
@@ -153,27 +157,33 @@ function tickOf(ttl: number, atLeast: number): OnceOptions & { readonly atLeast:
  * Runs the task in a child process, and kills it after `fraction` of `atLeast`. Asserts that the next run starts when
  * `atLeast` has passed.
  */
-async function killed(
-  context: LawContext,
+async function assertNextRunAfterKill(
+  context: TestContext,
   options: OnceOptions & { readonly atLeast: number },
-  part: number,
+  fraction: number,
   task: "returns" | "hangs" = "returns",
 ): Promise<void> {
   const [runner, other] = [await spawn(context), await context.locks(await context.peer())];
   const key = context.key();
   const since = now();
   assert.equal(await runner.runOnce(key, options, task), true);
-  const next = handledLater(nextRuns(context, other, key, since, options.atLeast));
-  await sleep(since + part * options.atLeast - now());
+  const next = handledLater(assertNextRunAt(context, other, key, since, options.atLeast));
+  await sleep(since + fraction * options.atLeast - now());
   await runner.kill();
   await next;
 }
 
 /** Asserts that the next run of `once` starts when `atLeast` has passed, neither earlier nor much later. */
-async function nextRuns(context: LawContext, locks: Locks, key: string, since: number, atLeast: number): Promise<void> {
+async function assertNextRunAt(
+  context: TestContext,
+  locks: Locks,
+  key: string,
+  since: number,
+  atLeast: number,
+): Promise<void> {
   // The previous run may have begun at any time up to now.
-  const latest = atLeast + 2 * context.slack;
-  const next = () => context.retryWhilePassing(() => once(locks, key, { ttl: context.ttl }, () => now() - since));
+  const latest = atLeast + 2 * context.slackMs;
+  const next = () => context.retryTransientErrors(() => once(locks, key, { ttl: context.ttl }, () => now() - since));
   let ran: { readonly result: number } | undefined;
   const hasRun = async (): Promise<boolean> => {
     ran = await next();

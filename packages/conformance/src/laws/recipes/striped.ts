@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { nextStripe, striped, type Striped } from "@dlock/core/recipes";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { sleep } from "../../time/clock.js";
 import { until, settledWithin } from "../../time/deadlines.js";
 
 const stripes = 3;
 
 /** Tests of the `striped` recipe. */
-export const stripedLocks: readonly Law[] = [
+export const stripedLocks: readonly ConformanceTest[] = [
   {
     id: "striped/side-by-side",
     title: "one critical section runs under each stripe concurrently, and every item is sold exactly once",
@@ -15,17 +15,19 @@ export const stripedLocks: readonly Law[] = [
       const key = context.key();
       const stock = Array.from({ length: stripes }, () => 3);
       const busy = new Set<number>();
-      let [most, sold] = [0, 0];
+      let [maxConcurrent, sold] = [0, 0];
       const sell = async (counter: Striped): Promise<void> => {
         for (let round = 0; ; round++) {
-          const stripe = await context.retryWhilePassing(() =>
+          const stripe = await context.retryTransientErrors(() =>
             counter.withAnyStripe(async (lock, part) => {
               assert.ok(!busy.has(part), "two sections run under one stripe");
               busy.add(part);
-              most = Math.max(most, busy.size);
+              maxConcurrent = Math.max(maxConcurrent, busy.size);
               // The first holders stay until all stripes are in use. A timeout is ignored here and asserted after the
               // sale, because throwing now would leave the other callers waiting.
-              if (round === 0) await until(() => most === stripes, context.slack, "all stripes").catch(() => {});
+              if (round === 0) {
+                await until(() => maxConcurrent === stripes, context.slackMs, "all stripes").catch(() => {});
+              }
               const left = stock[part] ?? 0;
               await sleep(1);
               lock.throwIfLost();
@@ -43,8 +45,8 @@ export const stripedLocks: readonly Law[] = [
         [0, 1, 2].map(async () => striped(await context.locks(await context.peer()), key, stripes)),
       );
       const sale = [...counters, ...counters].map(sell);
-      await settledWithin(2_000 + 20 * context.slack, Promise.all(sale), "the sale");
-      assert.equal(most, stripes, "sections under different stripes did not run at the same time");
+      await settledWithin(2_000 + 20 * context.slackMs, Promise.all(sale), "the sale");
+      assert.equal(maxConcurrent, stripes, "sections under different stripes did not run at the same time");
       assert.equal(sold, 3 * stripes, "an item was sold twice, or not at all");
     },
   },

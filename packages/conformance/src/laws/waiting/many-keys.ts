@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
 /** Tests of `acquireAll`, which acquires several keys. */
-export const manyKeys: readonly Law[] = [
+export const manyKeys: readonly ConformanceTest[] = [
   {
     id: "many-keys/any-order",
     title: "processes that request the same keys in different orders all get them in turn, without a deadlock",
@@ -27,7 +27,7 @@ export const manyKeys: readonly Law[] = [
           assert.equal(await set.release(), true);
         }
       };
-      await settledWithin(3_000 + 10 * context.slack, Promise.all(orders.map(work)), "all processes");
+      await settledWithin(3_000 + 10 * context.slackMs, Promise.all(orders.map(work)), "all processes");
     },
   },
   {
@@ -38,13 +38,13 @@ export const manyKeys: readonly Law[] = [
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
       const refused = untilContended(locks);
-      const wanted = handledLater(locks.acquireAll([second, first], { ttl: context.ttl }));
-      await settledWithin(2_000 + context.slack, refused, "the contended event");
+      const contendedKey = handledLater(locks.acquireAll([second, first], { ttl: context.ttl }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
       for (const end = now() + 1.3 * context.ttl; now() < end; await sleep(context.ttl / 10)) {
         assert.equal(await other.tryAcquire(first), undefined, "a held key was granted to another client");
       }
       await busy.release();
-      const set = await settledWithin(context.slack, wanted, "all of the keys");
+      const set = await settledWithin(context.slackMs, contendedKey, "all of the keys");
       set.throwIfLost();
       assert.equal(await set.release(), true);
     },
@@ -53,19 +53,19 @@ export const manyKeys: readonly Law[] = [
     id: "many-keys/none",
     title: "an aborted acquireAll leaves no key held and no entry in a queue",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const [locks, other] = [await context.locks(here), await context.locks(there)];
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
       const [first, second, last] = keysOf(context);
       const busy = await other.acquire(last);
       const refused = untilContended(locks);
-      const aborter = new AbortController();
-      const wanted = handledLater(locks.acquireAll([first, second, last], { signal: aborter.signal }));
-      await settledWithin(2_000 + context.slack, refused, "the contended event");
-      aborter.abort("enough");
-      await assert.rejects(wanted, (reason) => reason === "enough");
-      for (const key of [second, first]) await context.assertFree(there, key);
+      const controller = new AbortController();
+      const contendedKey = handledLater(locks.acquireAll([first, second, last], { signal: controller.signal }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      controller.abort("enough");
+      await assert.rejects(contendedKey, (reason) => reason === "enough");
+      for (const key of [second, first]) await context.assertFree(remote, key);
       await busy.release();
-      await context.assertFree(there, last);
+      await context.assertFree(remote, last);
     },
   },
   {
@@ -73,20 +73,20 @@ export const manyKeys: readonly Law[] = [
     title: "if acquireAll loses a key while it waits for the rest, it reacquires the key with a larger token",
     offer: "forceRelease",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const [locks, other] = [await context.locks(here), await context.locks(there)];
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
       const refused = untilContended(locks);
       const lost = new Promise<bigint>((resolve) => locks.on("lost", ({ fencingToken }) => resolve(fencingToken)));
-      const wanted = handledLater(locks.acquireAll([first, second], { ttl: context.ttl }));
-      await settledWithin(2_000 + context.slack, refused, "the contended event");
-      assert.equal(await there.provider.forceRelease?.(first), true);
-      const token = await settledWithin(context.ttl + context.slack, lost, "the lost event");
+      const contendedKey = handledLater(locks.acquireAll([first, second], { ttl: context.ttl }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      assert.equal(await remote.provider.forceRelease?.(first), true);
+      const token = await settledWithin(context.ttl + context.slackMs, lost, "the lost event");
       await busy.release();
-      const set = await settledWithin(2 * context.slack, wanted, "all of the keys");
+      const set = await settledWithin(2 * context.slackMs, contendedKey, "all of the keys");
       set.throwIfLost();
-      await context.assertTaken(there, first);
+      await context.assertTaken(remote, first);
       assert.ok((set.locks[0]?.fencingToken ?? 0n) > token, "the reacquired key does not have a larger token");
       assert.equal(await set.release(), true);
     },
@@ -94,7 +94,7 @@ export const manyKeys: readonly Law[] = [
 ];
 
 /** Returns three new keys, sorted. */
-function keysOf(context: LawContext): [string, string, string] {
+function keysOf(context: TestContext): [string, string, string] {
   const key = context.key();
   return [`${key}-a`, `${key}-b`, `${key}-c`];
 }

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import type { Locks } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { withoutOrder } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 
 /** Tests of the order in which waiters get the lock. */
-export const order: readonly Law[] = [
+export const order: readonly ConformanceTest[] = [
   {
     id: "order/first-come",
     title: "waiting claims get the lock in arrival order",
@@ -72,17 +72,17 @@ export const order: readonly Law[] = [
       const lock = await holder.acquire(key);
       const served: number[] = [];
       const waits: Promise<void>[] = [];
-      for (let place = 0; place < 5; place++) {
+      for (let index = 0; index < 5; index++) {
         const locks = await context.locks(await context.peer());
         const joined = untilContended(locks);
         const section = async (): Promise<void> => {
-          served.push(place);
+          served.push(index);
         };
         waits.push(handledLater(locks.withLock(key, section)));
-        await settledWithin(context.slack, joined, "joining the queue");
+        await settledWithin(context.slackMs, joined, "joining the queue");
       }
       await lock.release();
-      await settledWithin(2_000 + 10 * context.slack, Promise.all(waits), "all waiters");
+      await settledWithin(2_000 + 10 * context.slackMs, Promise.all(waits), "all waiters");
       assert.deepEqual(served, [0, 1, 2, 3, 4]);
     },
   },
@@ -110,24 +110,27 @@ export const order: readonly Law[] = [
       for (const locks of waiters) {
         waits.push(wait(locks));
         const isQueued = async () => (await context.harness.queued?.(key)) === waits.length;
-        await until(isQueued, 2 * context.slack, "joining the queue");
+        await until(isQueued, 2 * context.slackMs, "joining the queue");
       }
       await lock.release();
-      await settledWithin(2_000 + 10 * context.slack, Promise.all([...waits, wait(holder)]), "all waiters");
+      await settledWithin(2_000 + 10 * context.slackMs, Promise.all([...waits, wait(holder)]), "all waiters");
       assert.deepEqual(served, [1, 2, 3, 0]);
     },
   },
 ];
 
 /** Creates a holder and a queue of waiting claims that alternate between two peers. */
-async function joinQueue(context: LawContext, length: number): Promise<{ key: string; holder: Claim; queue: Claim[] }> {
+async function joinQueue(
+  context: TestContext,
+  length: number,
+): Promise<{ key: string; holder: Claim; queue: Claim[] }> {
   const peers = [await context.peer(), await context.peer()] as const;
   const key = context.key();
   const holder = context.claim(peers[0], { key });
   await context.acquireWithin(holder);
   const queue: Claim[] = [];
-  for (let place = 0; place < length; place++) {
-    const claim = context.claim(peers[place % 2 === 0 ? 1 : 0], { key });
+  for (let index = 0; index < length; index++) {
+    const claim = context.claim(peers[index % 2 === 0 ? 1 : 0], { key });
     assert.equal(await context.tryAcquire(claim), undefined);
     queue.push(claim);
   }
@@ -135,9 +138,9 @@ async function joinQueue(context: LawContext, length: number): Promise<{ key: st
 }
 
 /** Drains the queue, and asserts at each step that only the first claim can get the lock. */
-async function serve(context: LawContext, queue: readonly Claim[]): Promise<void> {
-  for (const [place, claim] of queue.entries()) {
-    for (const behind of queue.slice(place + 1).toReversed()) {
+async function serve(context: TestContext, queue: readonly Claim[]): Promise<void> {
+  for (const [index, claim] of queue.entries()) {
+    for (const behind of queue.slice(index + 1).toReversed()) {
       assert.equal(await context.tryAcquire(behind), undefined, "a waiter overtook an earlier waiter");
     }
     await context.acquireWithin(claim);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
@@ -7,26 +7,26 @@ import { handledLater, settledWithin } from "../../time/deadlines.js";
 const again = { reentrant: true } as const;
 
 /** Tests of critical sections that request the lock that they already hold. */
-export const reentry: readonly Law[] = [
+export const reentry: readonly ConformanceTest[] = [
   {
     id: "reentry/one-hold",
     title:
       "a nested critical section shares the outer hold: extend applies to both, and the hold ends with the outer section",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const locks = await context.locks(here);
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const locks = await context.locks(local);
       const key = context.key();
       await locks.withLock(key, { ttl: context.ttl, autoRenew: false }, async (outer) => {
         await locks.withLock(key, again, async (inner) => {
           assert.equal(inner.fencingToken, outer.fencingToken);
-          await inner.extend(context.longTtl);
+          await inner.extend(context.longTtlMs);
         });
-        await context.assertTaken(there, key);
+        await context.assertTaken(remote, key);
         await sleep(1.2 * context.ttl);
         outer.throwIfLost();
-        await context.assertTaken(there, key);
+        await context.assertTaken(remote, key);
       });
-      await context.assertFree(there, key);
+      await context.assertFree(remote, key);
     },
   },
   {
@@ -43,19 +43,19 @@ export const reentry: readonly Law[] = [
       await locks.withLock(key, () => {
         child = handledLater(released.then(() => locks.withLock(key, again, (lock) => lock.fencingToken)));
       });
-      const stranger = await other.acquire(key);
+      const outsider = await other.acquire(key);
       const refused = untilContended(locks);
       go();
-      await settledWithin(2_000 + context.slack, refused, "the contended event");
-      stranger.throwIfLost();
-      assert.equal(await stranger.release(), true);
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      outsider.throwIfLost();
+      assert.equal(await outsider.release(), true);
       const token = await settledWithin(
-        context.slack,
+        context.slackMs,
         Promise.resolve(child),
         "the work that outlived its critical section",
       );
       assert.ok(
-        token !== undefined && token > stranger.fencingToken,
+        token !== undefined && token > outsider.fencingToken,
         "its token is not larger than the previous holder's",
       );
     },

@@ -2,26 +2,30 @@ import assert from "node:assert/strict";
 import { getEventListeners } from "node:events";
 import { countCalls } from "../../context/call-counter.js";
 import { withPolling } from "../../context/exemptions.js";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 
 /** Tests of `waitTurn`. */
-export const wakeUps: readonly Law[] = [
+export const wakeUps: readonly ConformanceTest[] = [
   {
     id: "wake-ups/came-before",
     title: "waitTurn returns even if the lock was released before it was called",
     offer: "waitTurn",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const holder = context.claim(here, { key });
+      const holder = context.claim(local, { key });
       await context.acquireWithin(holder);
-      const waiter = context.claim(there, { key });
+      const waiter = context.claim(remote, { key });
       assert.equal(await context.tryAcquire(waiter), undefined);
       await holder.release();
       await sleep(20);
-      await returns(context.slack, (signal) => waiter.waitTurn?.(signal), "waitTurn, called after the turn came");
+      await assertReturnsWithin(
+        context.slackMs,
+        (signal) => waiter.waitTurn?.(signal),
+        "waitTurn, called after the turn came",
+      );
       await context.acquireWithin(waiter);
     },
   },
@@ -30,15 +34,19 @@ export const wakeUps: readonly Law[] = [
     title: "a release at any moment around tryAcquire and waitTurn wakes the waiter",
     offer: "waitTurn",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       for (let round = 0; round < 60; round++) {
         const key = context.key();
-        const holder = context.claim(here, { key });
+        const holder = context.claim(local, { key });
         await context.acquireWithin(holder);
-        const waiter = context.claim(there, { key });
+        const waiter = context.claim(remote, { key });
         const released = handledLater(sleep((round % 6) * Math.random()).then(() => holder.release()));
         while ((await context.tryAcquire(waiter)) === undefined) {
-          await returns(context.slack, (signal) => waiter.waitTurn?.(signal), `waitTurn in round ${round}`);
+          await assertReturnsWithin(
+            context.slackMs,
+            (signal) => waiter.waitTurn?.(signal),
+            `waitTurn in round ${round}`,
+          );
         }
         await released;
         await waiter.release();
@@ -54,14 +62,14 @@ export const wakeUps: readonly Law[] = [
       const [expiring, other] = [await context.expiringPeer(), await context.peer()];
       const key = context.key();
       const dead = context.claim(expiring, { key, ttl: context.ttl });
-      const { askedAt } = await context.acquireWithin(dead);
-      context.goSilent(expiring);
-      const end = askedAt + context.lifetime(dead);
+      const { sentAt } = await context.acquireWithin(dead);
+      context.simulateCrash(expiring);
+      const end = sentAt + context.lifetimeMs(dead);
       const waiter = context.claim(other, { key });
       while ((await context.tryAcquire(waiter)) === undefined) {
         // A claim whose attempt was delayed by a busy CPU may also be woken late.
-        await returns(
-          Math.max(0, end - now()) + context.slack,
+        await assertReturnsWithin(
+          Math.max(0, end - now()) + context.slackMs,
           (signal) => waiter.waitTurn?.(signal),
           "waitTurn, after the holder died",
         );
@@ -73,21 +81,21 @@ export const wakeUps: readonly Law[] = [
     title: "waitTurn returns when its signal aborts or is already aborted, and removes its listener",
     offer: "waitTurn",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      await context.acquireWithin(context.claim(here, { key }));
+      await context.acquireWithin(context.claim(local, { key }));
       for (const delay of [undefined, 0, 5, 20]) {
-        const waiter = context.claim(there, { key });
+        const waiter = context.claim(remote, { key });
         assert.equal(await context.tryAcquire(waiter), undefined);
-        const aborter = new AbortController();
-        if (delay === undefined) aborter.abort();
-        else setTimeout(() => aborter.abort(), delay);
+        const controller = new AbortController();
+        if (delay === undefined) controller.abort();
+        else setTimeout(() => controller.abort(), delay);
         await settledWithin(
-          context.slack + (delay ?? 0),
-          Promise.resolve(waiter.waitTurn?.(aborter.signal)),
+          context.slackMs + (delay ?? 0),
+          Promise.resolve(waiter.waitTurn?.(controller.signal)),
           "waitTurn, aborted",
         );
-        assert.equal(getEventListeners(aborter.signal, "abort").length, 0, "a listener was left on the signal");
+        assert.equal(getEventListeners(controller.signal, "abort").length, 0, "a listener was left on the signal");
         await waiter.release();
       }
     },
@@ -97,18 +105,18 @@ export const wakeUps: readonly Law[] = [
     title: "a waiter makes a bounded number of attempts instead of polling, and gets the lock soon after the release",
     exempt: withPolling,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
-      const watched = countCalls(there.provider);
-      const [holder, waiter] = [await context.locks(here), await context.locks(watched)];
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const counted = countCalls(remote.provider);
+      const [holder, waiter] = [await context.locks(local), await context.locks(counted)];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
       const next = handledLater(waiter.acquire(key));
       await sleep(3 * lock.ttl);
-      const asked = watched.calls("tryAcquire");
-      assert.ok(asked <= 8, `${asked} attempts while the holder renewed for three times its ttl`);
+      const attempts = counted.calls("tryAcquire");
+      assert.ok(attempts <= 8, `${attempts} attempts while the holder renewed for three times its ttl`);
       lock.throwIfLost();
       assert.equal(await lock.release(), true);
-      await settledWithin(context.slack, next, "the waiter, after the release");
+      await settledWithin(context.slackMs, next, "the waiter, after the release");
     },
   },
 ];
@@ -116,15 +124,15 @@ export const wakeUps: readonly Law[] = [
 /**
  * Asserts that `wait` returns within `ms` without being aborted. Its signal is always aborted afterwards, to clean up.
  */
-async function returns(
+async function assertReturnsWithin(
   ms: number,
   wait: (signal: AbortSignal) => Promise<void> | undefined,
   what: string,
 ): Promise<void> {
-  const aborter = new AbortController();
+  const controller = new AbortController();
   try {
-    await settledWithin(ms, Promise.resolve(wait(aborter.signal)), what);
+    await settledWithin(ms, Promise.resolve(wait(controller.signal)), what);
   } finally {
-    aborter.abort();
+    controller.abort();
   }
 }

@@ -1,28 +1,34 @@
 import { delay, Instant, isError, monotonicNow } from "@dlock/core/adapter";
 import { currentTls } from "@dlock/core/tls";
-import { readAnswer, readWatchedPath, watchXid } from "../protocol/answer.js";
-import { authRequest, type Identity, loginRequest, readGreeting, type SessionTicket } from "../protocol/login.js";
+import { readReply, readWatchedPath, watchXid } from "../protocol/answer.js";
+import {
+  authRequest,
+  type Identity,
+  connectRequest,
+  readConnectResponse,
+  type SessionTicket,
+} from "../protocol/login.js";
 import { check, closeSession, exists, type Operation } from "../protocol/operation.js";
 import { unavailable, type ZooKeeperError } from "../protocol/zookeeper-error.js";
-import { explainHangUp } from "../transport/connection-error.js";
+import { explainDisconnect } from "../transport/connection-error.js";
 import { type ConnectionConfig, readCredentials } from "../transport/credentials.js";
 import type { Server } from "../transport/server.js";
-import { Wire } from "../transport/wire.js";
+import { FramedSocket } from "../transport/wire.js";
 import { PendingCalls } from "./pending-calls.js";
 import { logInWithSasl } from "./sasl-login.js";
 
 /** The error code for a request that needs credentials (`enforce.auth.enabled`, `sessionRequireClientSASLAuth`). */
-const unauthenticated = -124;
-const credentialsDemanded =
+const unauthenticatedCode = -124;
+const credentialsRequiredMessage =
   "the server requires credentials. Put user:password@ in the URL (digest), add sasl=digest-md5 to that (SASL), or set tls: { cert, key } (x509). Kerberos is not supported";
-const secondLook = 20;
+const recheckDelayMs = 20;
 
 /** Receives a server's watch events, and the send time of each request that the server replies to. */
 export interface ServerListener {
   /** A watch on the path fired. */
-  watchFired(path: string): void;
+  onWatchEvent(path: string): void;
   /** The server replied to the request that was sent at `sentAt`, which proves that the request reached it. */
-  answered(sentAt: Instant): void;
+  onReply(sentAt: Instant): void;
 }
 
 /** A connection to one server, from the login until the socket closes. */
@@ -33,17 +39,17 @@ export class Connection {
   /** Resolves with the reason when the connection closes. `SESSION_LOST` and `AUTH_FAILED` also end the session. */
   readonly closed: Promise<Error>;
   #session: SessionTicket;
-  #askedAt: Instant = new Instant();
-  #slowestStep = 0;
+  #connectSentAt: Instant = new Instant();
+  #slowestStepMs = 0;
   readonly #listener: ServerListener;
   readonly #calls: PendingCalls;
-  #wire: Wire | undefined;
+  #socket: FramedSocket | undefined;
   #stage: "connecting" | "requested" | "accepted" | "closed" = "connecting";
   #settleClosed: (reason: Error) => void = () => {};
   /** Receives the reply to the current login step. */
-  #takeAnswer: ((frame: Buffer) => void) | undefined;
-  #steppedAt: number = monotonicNow();
-  #silenceLimit = 0;
+  #onLoginReply: ((frame: Buffer) => void) | undefined;
+  #stepStartedAt: number = monotonicNow();
+  #replyTimeoutMs = 0;
 
   /** Starts to connect and log in. */
   constructor(server: Server, config: ConnectionConfig, session: SessionTicket, listener: ServerListener) {
@@ -51,18 +57,18 @@ export class Connection {
     this.#listener = listener;
     this.#session = session;
     this.#calls = new PendingCalls(
-      (request) => this.#wire?.send(request),
-      (sentAt) => listener.answered(sentAt),
+      (request) => this.#socket?.send(request),
+      (sentAt) => listener.onReply(sentAt),
     );
     this.closed = new Promise((resolve) => {
       this.#settleClosed = resolve;
     });
-    const refused = this.closed.then((reason) => Promise.reject(reason));
+    const failed = this.closed.then((reason) => Promise.reject(reason));
     const loggedIn = this.#logIn(config).catch((error: unknown) => {
       this.drop(isError(error) ? error : new Error(String(error)));
-      return refused;
+      return failed;
     });
-    this.serving = Promise.race([loggedIn, refused]).then(() => this);
+    this.serving = Promise.race([loggedIn, failed]).then(() => this);
     this.serving.catch(() => {});
   }
 
@@ -72,22 +78,22 @@ export class Connection {
   }
 
   /** The time just before the connect request was sent. */
-  get askedAt(): Instant {
-    return this.#askedAt;
+  get connectSentAt(): Instant {
+    return this.#connectSentAt;
   }
 
   /** The duration of the slowest login step, which indicates how slow the server is. */
-  get slowestStep(): number {
-    return this.#slowestStep;
+  get slowestStepMs(): number {
+    return this.#slowestStepMs;
   }
 
   /** True if the connection can send requests. */
   get isOpen(): boolean {
-    return this.#stage === "accepted" && this.#wire?.isOpen === true;
+    return this.#stage === "accepted" && this.#socket?.isOpen === true;
   }
 
   /** True once the connect request is sent. From then on, even a slow server may still grant the session. */
-  get isAsked(): boolean {
+  get isSessionRequested(): boolean {
     return this.#stage !== "connecting";
   }
 
@@ -97,55 +103,55 @@ export class Connection {
   }
 
   /** See `PendingCalls.send`. */
-  call<Result>(operation: Operation<Result>, succeeded?: (sentAt: Instant) => void): Promise<Result> {
-    return this.#calls.send(operation, succeeded);
+  call<Result>(operation: Operation<Result>, onSuccess?: (sentAt: Instant) => void): Promise<Result> {
+    return this.#calls.send(operation, onSuccess);
   }
 
   /** Closes the connection. The server keeps the session until it times out. */
   drop(reason: Error): void {
     if (this.#stage === "closed") return;
     this.#stage = "closed";
-    this.#wire?.close();
+    this.#socket?.close();
     this.#calls.rejectAll(reason);
     this.#settleClosed(reason);
   }
 
   /** Closes the session on the server, even if the server has not granted it yet, and then closes the connection. */
   async end(): Promise<void> {
-    const over = new Error("the client closed the session");
+    const reason = new Error("the client closed the session");
     if (this.#stage === "accepted") await this.#calls.send(closeSession()).catch(() => {});
     // The server reads this request after it has granted the session, however long that takes.
-    if (this.#stage === "requested") this.#wire?.finish(closeSession().request);
-    this.drop(over);
+    if (this.#stage === "requested") this.#socket?.finish(closeSession().request);
+    this.drop(reason);
   }
 
   /** Resolves when the client has waited `ms` without any reply from the server, or when the connection is closed. */
-  async silence(ms: number): Promise<void> {
+  async untilUnresponsive(ms: number): Promise<void> {
     // Two consecutive checks must agree. After an event loop stall, the first timer fires before Node has read the
     // replies that arrived during the stall.
-    for (let wasSilent = false; this.#stage !== "closed";) {
-      const left = this.#owedSince + ms - monotonicNow();
-      if (left <= 0 && wasSilent) return;
-      wasSilent = left <= 0;
-      await delay(Math.max(left, secondLook), { background: true });
+    for (let wasOverdue = false; this.#stage !== "closed";) {
+      const remainingMs = this.#waitingSince + ms - monotonicNow();
+      if (remainingMs <= 0 && wasOverdue) return;
+      wasOverdue = remainingMs <= 0;
+      await delay(Math.max(remainingMs, recheckDelayMs), { background: true });
     }
   }
 
   /** Drops the connection when the server has been unresponsive for `ms`. Replaces any earlier timeout. */
-  async limitSilence(ms: number): Promise<void> {
-    this.#silenceLimit = ms;
-    await this.silence(ms);
-    if (this.#silenceLimit !== ms) return;
+  async setReplyTimeout(ms: number): Promise<void> {
+    this.#replyTimeoutMs = ms;
+    await this.untilUnresponsive(ms);
+    if (this.#replyTimeoutMs !== ms) return;
     // The server may still create the new session. Close that too, because this client would never use it.
-    if (this.#stage === "requested" && this.#session.id === 0n) this.#wire?.finish(closeSession().request);
+    if (this.#stage === "requested" && this.#session.id === 0n) this.#socket?.finish(closeSession().request);
     this.drop(new Error(`no answer for ${Math.round(ms)} ms`));
   }
 
   /** Every reply restarts the wait, because a slow but working link always has some old request pending. */
-  get #owedSince(): number {
-    const { oldestSentAt, lastAnswerAt } = this.#calls;
-    if (this.#takeAnswer !== undefined || this.#stage !== "accepted") return this.#steppedAt;
-    return Math.max(oldestSentAt ?? monotonicNow(), lastAnswerAt);
+  get #waitingSince(): number {
+    const { oldestSentAt, lastReplyAt } = this.#calls;
+    if (this.#onLoginReply !== undefined || this.#stage !== "accepted") return this.#stepStartedAt;
+    return Math.max(oldestSentAt ?? monotonicNow(), lastReplyAt);
   }
 
   /**
@@ -163,21 +169,26 @@ export class Connection {
     const identities = await Promise.all(auth.map(readCredentials));
     const options = tls && (await currentTls(tls));
     if (this.#stage === "closed") return;
-    const ungreeted = (error?: Error) =>
-      explainHangUp(this.server, error, { isAsked: this.isAsked, usesTls: tls !== undefined });
-    this.#wire = new Wire(this.server, options, {
-      received: (frame) => this.#received(frame),
-      closed: (error) =>
+    const explainEarlyClose = (error?: Error) =>
+      explainDisconnect(this.server, error, {
+        isSessionRequested: this.isSessionRequested,
+        usesTls: tls !== undefined,
+      });
+    this.#socket = new FramedSocket(this.server, options, {
+      onFrame: (frame) => this.#onFrame(frame),
+      onClose: (error) =>
         this.drop(
-          this.#stage === "accepted" ? (error ?? new Error("the server closed the connection")) : ungreeted(error),
+          this.#stage === "accepted"
+            ? (error ?? new Error("the server closed the connection"))
+            : explainEarlyClose(error),
         ),
     });
-    await this.#wire.opened;
-    this.#askedAt = new Instant();
+    await this.#socket.opened;
+    this.#connectSentAt = new Instant();
     this.#stage = "requested";
     const { id } = this.#session;
-    this.#session = readGreeting(await this.#ask(loginRequest(this.#session)));
-    if (this.#session.timeout <= 0) throw unavailable("SESSION_LOST", "the session expired");
+    this.#session = readConnectResponse(await this.#sendLoginStep(connectRequest(this.#session)));
+    if (this.#session.timeoutMs <= 0) throw unavailable("SESSION_LOST", "the session expired");
     if (id !== 0n && this.#session.id !== id) throw new RangeError("the server replied with a different session id");
     this.#stage = "accepted";
     for (const identity of identities) {
@@ -193,50 +204,50 @@ export class Connection {
         if (!error.noEffect) throw error;
       });
     }
-    this.#stepped(since);
+    this.#recordStep(since);
   }
 
   async #addAuth(identity: Identity): Promise<void> {
-    const { code } = readAnswer(await this.#ask(authRequest(identity)));
+    const { code } = readReply(await this.#sendLoginStep(authRequest(identity)));
     if (code !== 0) throw unavailable("AUTH_FAILED", "the server refused the credentials");
   }
 
   async #logInWithSasl(identity: Identity, isNewSession: boolean): Promise<void> {
-    const failure = await logInWithSasl(identity, (request) => this.#ask(request));
+    const failure = await logInWithSasl(identity, (request) => this.#sendLoginStep(request));
     if (failure === undefined) return;
     // An existing session survives the failure. During a password rotation, another server or the next attempt may
     // succeed.
     throw isNewSession ? unavailable("AUTH_FAILED", failure) : new Error(failure);
   }
 
-  async #ask(request: Buffer): Promise<Buffer> {
+  async #sendLoginStep(request: Buffer): Promise<Buffer> {
     const since = monotonicNow();
-    this.#steppedAt = since;
-    const answer = await new Promise<Buffer>((resolve) => {
-      this.#takeAnswer = resolve;
-      this.#wire?.send(request);
+    this.#stepStartedAt = since;
+    const reply = await new Promise<Buffer>((resolve) => {
+      this.#onLoginReply = resolve;
+      this.#socket?.send(request);
     });
-    this.#stepped(since);
-    return answer;
+    this.#recordStep(since);
+    return reply;
   }
 
-  #stepped(since: number): void {
-    this.#slowestStep = Math.max(this.#slowestStep, monotonicNow() - since);
+  #recordStep(since: number): void {
+    this.#slowestStepMs = Math.max(this.#slowestStepMs, monotonicNow() - since);
   }
 
   /** Throws if the reply is malformed or matches no pending request. */
-  #received(frame: Buffer): void {
-    const take = this.#takeAnswer;
-    this.#takeAnswer = undefined;
-    if (take) return take(frame);
-    const answer = readAnswer(frame);
-    if (answer.xid === watchXid) {
-      this.#listener.watchFired(readWatchedPath(answer));
-    } else if (answer.code === unauthenticated) {
+  #onFrame(frame: Buffer): void {
+    const onLoginReply = this.#onLoginReply;
+    this.#onLoginReply = undefined;
+    if (onLoginReply) return onLoginReply(frame);
+    const reply = readReply(frame);
+    if (reply.xid === watchXid) {
+      this.#listener.onWatchEvent(readWatchedPath(reply));
+    } else if (reply.code === unauthenticatedCode) {
       // The server is about to close the session, and it would close a new session for the same reason.
-      this.drop(unavailable("AUTH_FAILED", credentialsDemanded));
+      this.drop(unavailable("AUTH_FAILED", credentialsRequiredMessage));
     } else {
-      this.#calls.settle(answer);
+      this.#calls.settle(reply);
     }
   }
 }

@@ -1,11 +1,11 @@
 /** What the client knows about the servers when it chooses a reply timeout. */
-interface Circumstances {
+interface TimeoutInputs {
   /** The session timeout. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   /** The number of server addresses. */
-  readonly servers: number;
+  readonly addressCount: number;
   /** The duration of the slowest step of the last login. */
-  readonly slowestStep: number;
+  readonly slowestStepMs: number;
 }
 
 /**
@@ -13,8 +13,11 @@ interface Circumstances {
  * a short session timeout and lengthened for slow servers. As in ZooKeeper's Java client, it never exceeds two thirds
  * of the session timeout.
  */
-export function patienceWith(usual: number, { timeout, servers, slowestStep }: Circumstances): number {
+export function adaptiveReplyTimeoutMs(
+  defaultMs: number,
+  { timeoutMs, addressCount, slowestStepMs }: TimeoutInputs,
+): number {
   // Leave enough time for another server to keep the session alive. Even a single address may lead to several servers.
-  const share = timeout * (servers > 1 ? 3 / 8 : 1 / 2);
-  return Math.min((2 / 3) * timeout, Math.max(Math.min(usual, share), 3 * slowestStep));
+  const shareMs = timeoutMs * (addressCount > 1 ? 3 / 8 : 1 / 2);
+  return Math.min((2 / 3) * timeoutMs, Math.max(Math.min(defaultMs, shareMs), 3 * slowestStepMs));
 }

@@ -1,41 +1,41 @@
 import { Instant, monotonicNow } from "@dlock/core/adapter";
-import type { Answer } from "../protocol/answer.js";
+import type { Reply } from "../protocol/answer.js";
 import type { Operation } from "../protocol/operation.js";
-import { refusal, ZooKeeperError } from "../protocol/zookeeper-error.js";
+import { replyError, ZooKeeperError } from "../protocol/zookeeper-error.js";
 
 /** Servers close the connection when a request reaches 1 MiB. */
-const maxRequestSize = 1_000_000;
+const maxRequestBytes = 1_000_000;
 /** The error code for an operation that the server does not support. */
-const unimplemented = -6;
+const unimplementedCode = -6;
 
 interface Call {
   /** The request id. */
   readonly xid: number;
   readonly sentAt: Instant;
   /** Settles the call. Throws if the reply is malformed, and the call then stays pending. */
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (reply: Reply) => void;
   readonly reject: (error: ZooKeeperError) => void;
 }
 
 /** The requests that were sent on one connection and are waiting for their replies. */
 export class PendingCalls {
-  #lastAnswerAt: number = Number.NEGATIVE_INFINITY;
+  #lastReplyAt: number = Number.NEGATIVE_INFINITY;
   #lastZxid = 0n;
   readonly #sendRequest: (request: Buffer) => void;
-  readonly #answered: (sentAt: Instant) => void;
+  readonly #onReply: (sentAt: Instant) => void;
   /** Oldest first. */
   readonly #calls: Call[] = [];
-  #xid: number;
+  #nextXid: number;
 
   /** `onReply` is called for every reply, including error replies. */
-  constructor(send: (request: Buffer) => void, answered: (sentAt: Instant) => void, firstXid: number = 1) {
+  constructor(send: (request: Buffer) => void, onReply: (sentAt: Instant) => void, firstXid: number = 1) {
     this.#sendRequest = send;
-    this.#answered = answered;
-    this.#xid = firstXid;
+    this.#onReply = onReply;
+    this.#nextXid = firstXid;
   }
 
-  get lastAnswerAt(): number {
-    return this.#lastAnswerAt;
+  get lastReplyAt(): number {
+    return this.#lastReplyAt;
   }
 
   /** The zxid (transaction id) in the most recent reply. */
@@ -54,21 +54,21 @@ export class PendingCalls {
    */
   send<Result>(
     { name, request, read }: Operation<Result>,
-    succeeded: (sentAt: Instant) => void = () => {},
+    onSuccess: (sentAt: Instant) => void = () => {},
   ): Promise<Result> {
-    if (request.length > maxRequestSize) {
+    if (request.length > maxRequestBytes) {
       return Promise.reject(new ZooKeeperError("BAD_ARGUMENTS", `${name} is too long`, { noEffect: true }));
     }
     return new Promise((resolve, reject) => {
       const sentAt = new Instant();
-      const settle = ({ code, body, zxid }: Answer): void => {
-        if (code !== 0) return reject(refusal(code, name));
+      const settle = ({ code, body, zxid }: Reply): void => {
+        if (code !== 0) return reject(replyError(code, name));
         resolve(read(body, zxid));
-        succeeded(sentAt);
+        onSuccess(sentAt);
       };
-      const xid = this.#xid;
+      const xid = this.#nextXid;
       // Wrap around to 0, because the protocol reserves negative ids.
-      this.#xid = (xid + 1) & 0x7fffffff;
+      this.#nextXid = (xid + 1) & 0x7fffffff;
       request.writeInt32BE(xid, 4);
       this.#calls.push({ xid, sentAt, settle, reject });
       this.#sendRequest(request);
@@ -76,31 +76,31 @@ export class PendingCalls {
   }
 
   /** Settles the oldest call with the reply. Throws if the reply is malformed or belongs to another call. */
-  settle(answer: Answer): void {
+  settle(reply: Reply): void {
     // Servers before 3.5 reject an unknown operation ahead of their replies to earlier requests, and then disconnect.
-    const place = answer.code === unimplemented ? this.#calls.findIndex(({ xid }) => xid === answer.xid) : 0;
-    const call = this.#calls[place];
-    if (call?.xid !== answer.xid) throw new RangeError("the server sent a reply that matches no pending request");
-    call.settle(answer);
-    this.#calls.splice(place, 1);
-    this.#lastAnswerAt = monotonicNow();
-    this.#lastZxid = answer.zxid;
-    this.#answered(call.sentAt);
+    const index = reply.code === unimplementedCode ? this.#calls.findIndex(({ xid }) => xid === reply.xid) : 0;
+    const call = this.#calls[index];
+    if (call?.xid !== reply.xid) throw new RangeError("the server sent a reply that matches no pending request");
+    call.settle(reply);
+    this.#calls.splice(index, 1);
+    this.#lastReplyAt = monotonicNow();
+    this.#lastZxid = reply.zxid;
+    this.#onReply(call.sentAt);
   }
 
   /** Rejects the pending calls after the connection has closed. Their outcome is unknown. */
   rejectAll(reason: Error): void {
-    const error = unanswered(reason);
+    const error = toUnknownOutcomeError(reason);
     for (const { reject } of this.#calls.splice(0)) reject(error);
   }
 }
 
-function unanswered(reason: Error): ZooKeeperError {
+function toUnknownOutcomeError(reason: Error): ZooKeeperError {
   const options = { cause: reason };
   if (!(reason instanceof ZooKeeperError)) {
     return new ZooKeeperError("CONNECTION_LOSS", "the connection closed before the reply arrived", options);
   }
   // The constructor prefixes the message with the reason, so strip the existing prefix.
-  const what = reason.message.slice(`${reason.reason}: `.length);
-  return new ZooKeeperError(reason.reason, `${what}, before the reply arrived`, options);
+  const detail = reason.message.slice(`${reason.reason}: `.length);
+  return new ZooKeeperError(reason.reason, `${detail}, before the reply arrived`, options);
 }

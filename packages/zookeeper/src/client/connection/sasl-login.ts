@@ -1,4 +1,4 @@
-import { readAnswer } from "../protocol/answer.js";
+import { readReply } from "../protocol/answer.js";
 import { respondTo } from "../protocol/digest-md5.js";
 import { type Identity, saslRequest } from "../protocol/login.js";
 
@@ -25,6 +25,6 @@ export async function logInWithSasl({ auth }: Identity, send: Send): Promise<str
 
 /** Sends a token and resolves with the server's token, or with `undefined` if the server reports an error. */
 async function exchange(token: Uint8Array, send: Send): Promise<string | undefined> {
-  const { code, body } = readAnswer(await send(saslRequest(token)));
+  const { code, body } = readReply(await send(saslRequest(token)));
   return code === 0 ? body.text() : undefined;
 }

@@ -5,56 +5,56 @@ import { SetupMismatch } from "../transport/connection-error.js";
 import type { ConnectionConfig } from "../transport/credentials.js";
 import { addressesOf, type Server } from "../transport/server.js";
 import { Connection, type ServerListener } from "./connection.js";
-import { patienceWith } from "./patience.js";
+import { adaptiveReplyTimeoutMs } from "./patience.js";
 
 /** How long to wait for each login reply before trying the next server. */
-const usualPatience = 3_000;
+const defaultLoginTimeoutMs = 3_000;
 /** The maximum delay between two rounds over all servers. */
-const longestPause = 1_000;
+const maxRetryDelayMs = 1_000;
 
-class NoAnswer extends Error {
+class ReplyTimeout extends Error {
   constructor(ms: number) {
     super(`no answer for ${Math.round(ms)} ms`);
   }
 }
 
 /** Receives failed rounds in addition to the events of the servers. */
-export interface SearchListener extends ServerListener {
+export interface SelectorListener extends ServerListener {
   /**
    * Every server was tried, and none accepted the session. `isFinal` means that only a configuration change can help.
    */
-  refused(fault: Error, isFinal: boolean): void;
+  onRoundFailed(failure: Error, isFinal: boolean): void;
 }
 
 /** Finds a server that accepts a session. */
-export class ServerSearch {
+export class ServerSelector {
   /** The reason why the last connection failed. `ConnectionManager` also sets it when a connection closes. */
   lastError: Error | undefined;
   #addressCount = 1;
-  #slowestStep = 0;
+  #slowestStepMs = 0;
   readonly #servers: readonly Server[];
   readonly #config: ConnectionConfig;
-  readonly #listener: SearchListener;
+  readonly #listener: SelectorListener;
   /** The connections that are still logging in. */
-  readonly #asked = new Set<Connection>();
+  readonly #connecting = new Set<Connection>();
   #isStopped = false;
   /** The address of the server that last served the session. */
-  #last: string | undefined;
+  #lastAddress: string | undefined;
 
-  constructor(servers: readonly Server[], config: ConnectionConfig, listener: SearchListener) {
+  constructor(servers: readonly Server[], config: ConnectionConfig, listener: SelectorListener) {
     this.#servers = servers;
     this.#config = config;
     this.#listener = listener;
   }
 
   /** The number of addresses that the last DNS lookup returned. */
-  get servers(): number {
+  get addressCount(): number {
     return this.#addressCount;
   }
 
   /** The duration of the slowest step of the last successful login. */
-  get slowestStep(): number {
-    return this.#slowestStep;
+  get slowestStepMs(): number {
+    return this.#slowestStepMs;
   }
 
   /**
@@ -63,29 +63,29 @@ export class ServerSearch {
    */
   async find(session: SessionTicket): Promise<Connection | undefined> {
     // The timeout doubles after each round in which a server timed out.
-    let patience = this.#patience(session);
+    let loginTimeoutMs = this.#loginTimeoutMs(session);
     while (!this.#isStopped) {
       const servers = (await addressesOf(this.#servers)).toSorted((a, b) => this.#rank(a) - this.#rank(b));
       this.#addressCount = servers.length;
-      const faults: Error[] = [];
+      const errors: Error[] = [];
       for (const server of servers) {
         if (this.#isStopped) return undefined;
-        const outcome = await this.#ask(server, session, patience);
-        if (outcome instanceof Connection) return this.#found(outcome, session);
+        const outcome = await this.#tryServer(server, session, loginTimeoutMs);
+        if (outcome instanceof Connection) return this.#select(outcome, session);
         if (failedWith(outcome, "SESSION_LOST", "AUTH_FAILED")) throw outcome;
         this.lastError = outcome;
-        faults.push(outcome);
+        errors.push(outcome);
       }
-      if (faults.some((fault) => fault instanceof NoAnswer)) {
-        patience = Math.max(patience, Math.min(2 * patience, (2 / 3) * session.timeout));
+      if (errors.some((failure) => failure instanceof ReplyTimeout)) {
+        loginTimeoutMs = Math.max(loginTimeoutMs, Math.min(2 * loginTimeoutMs, (2 / 3) * session.timeoutMs));
       }
-      const fault = faults.at(-1);
+      const failure = errors.at(-1);
       // The round has not failed while a slow server may still complete the login.
-      if (fault !== undefined && this.#asked.size === 0) {
-        const isFinal = faults.every((error) => error instanceof SetupMismatch);
-        this.#listener.refused(fault, isFinal);
+      if (failure !== undefined && this.#connecting.size === 0) {
+        const isFinal = errors.every((error) => error instanceof SetupMismatch);
+        this.#listener.onRoundFailed(failure, isFinal);
       }
-      await this.pause(session);
+      await this.backOff(session);
     }
     return undefined;
   }
@@ -95,53 +95,57 @@ export class ServerSearch {
    * session away from the next server.
    */
   #rank(server: Server): number {
-    return addressOf(server) === this.#last ? 1 : 0;
+    return addressOf(server) === this.#lastAddress ? 1 : 0;
   }
 
   /** Waits for a short, random time, so that reconnects do not become a busy loop. */
-  pause({ timeout }: SessionTicket): Promise<void> {
-    return delay(Math.random() * Math.min(longestPause, timeout / 20), { background: true });
+  backOff({ timeoutMs }: SessionTicket): Promise<void> {
+    return delay(Math.random() * Math.min(maxRetryDelayMs, timeoutMs / 20), { background: true });
   }
 
   /** Stops the search, and closes any session that a slow server still grants. */
   stop(): void {
     this.#isStopped = true;
-    for (const connection of this.#asked) void connection.end();
+    for (const connection of this.#connecting) void connection.end();
   }
 
-  #patience({ id, timeout }: SessionTicket): number {
-    const { servers, slowestStep } = this;
+  #loginTimeoutMs({ id, timeoutMs }: SessionTicket): number {
+    const { addressCount, slowestStepMs } = this;
     // The session timeout is unknown until a server has granted the session.
-    return id === 0n ? usualPatience : patienceWith(usualPatience, { timeout, servers, slowestStep });
+    return id === 0n
+      ? defaultLoginTimeoutMs
+      : adaptiveReplyTimeoutMs(defaultLoginTimeoutMs, { timeoutMs, addressCount, slowestStepMs });
   }
 
   /**
    * Resolves with a logged-in connection, or with the reason why this server failed. After a `ReplyTimeout`, the server
    * may still complete the login.
    */
-  async #ask(server: Server, session: SessionTicket, patience: number): Promise<Connection | Error> {
+  async #tryServer(server: Server, session: SessionTicket, loginTimeoutMs: number): Promise<Connection | Error> {
     const connection = new Connection(server, this.#config, session, this.#listener);
-    this.#asked.add(connection);
-    void connection.closed.then(() => this.#asked.delete(connection));
+    this.#connecting.add(connection);
+    void connection.closed.then(() => this.#connecting.delete(connection));
     // ZooKeeper's Java client also gives each server an equal share of the session timeout.
-    void connection.limitSilence(Math.max(session.timeout / this.servers, patience));
-    const anyServing = Promise.any(Array.from(this.#asked, ({ serving }) => serving)).catch(() => connection.closed);
-    const silent = connection.silence(patience).then(() => new NoAnswer(patience));
-    const outcome = await Promise.race([anyServing, connection.closed, silent]);
+    void connection.setReplyTimeout(Math.max(session.timeoutMs / this.addressCount, loginTimeoutMs));
+    const anyServing = Promise.any(Array.from(this.#connecting, ({ serving }) => serving)).catch(
+      () => connection.closed,
+    );
+    const timedOut = connection.untilUnresponsive(loginTimeoutMs).then(() => new ReplyTimeout(loginTimeoutMs));
+    const outcome = await Promise.race([anyServing, connection.closed, timedOut]);
     // For a new session, the logins race and the first to finish wins. An existing session must have only one
     // connection, or two servers would keep taking it from each other.
-    const mayWait = session.id === 0n && connection.isAsked;
-    if (outcome instanceof NoAnswer && !mayWait) connection.drop(outcome);
+    const mayWait = session.id === 0n && connection.isSessionRequested;
+    if (outcome instanceof ReplyTimeout && !mayWait) connection.drop(outcome);
     return outcome;
   }
 
-  #found(connection: Connection, { id }: SessionTicket): Connection {
-    this.#slowestStep = connection.slowestStep;
-    this.#last = addressOf(connection.server);
-    this.#asked.delete(connection);
-    for (const other of this.#asked) {
-      if (id === 0n) void other.end();
-      else other.drop(new Error("another server was faster"));
+  #select(connection: Connection, { id }: SessionTicket): Connection {
+    this.#slowestStepMs = connection.slowestStepMs;
+    this.#lastAddress = addressOf(connection.server);
+    this.#connecting.delete(connection);
+    for (const loser of this.#connecting) {
+      if (id === 0n) void loser.end();
+      else loser.drop(new Error("another server was faster"));
     }
     return connection;
   }

@@ -4,23 +4,23 @@
  */
 export class FrameReader {
   readonly #frame: Buffer;
-  #at: number;
+  #offset: number;
 
   constructor(frame: Buffer) {
     this.#frame = frame;
     // Skip the frame's length prefix.
-    this.#at = 4;
+    this.#offset = 4;
   }
 
   int(): number {
-    const value = this.#frame.readInt32BE(this.#at);
-    this.#at += 4;
+    const value = this.#frame.readInt32BE(this.#offset);
+    this.#offset += 4;
     return value;
   }
 
   long(): bigint {
-    const value = this.#frame.readBigInt64BE(this.#at);
-    this.#at += 8;
+    const value = this.#frame.readBigInt64BE(this.#offset);
+    this.#offset += 8;
     return value;
   }
 
@@ -43,7 +43,7 @@ export class FrameReader {
 
   list<Item>(read: () => Item): Item[] {
     const items: Item[] = [];
-    for (let left = this.#length(); left > 0; left--) items.push(read());
+    for (let remaining = this.#length(); remaining > 0; remaining--) items.push(read());
     return items;
   }
 
@@ -54,9 +54,9 @@ export class FrameReader {
 
   /** Advances by `size` bytes and returns the previous offset. */
   #skip(size: number): number {
-    const start = this.#at;
+    const start = this.#offset;
     if (start + size > this.#frame.length) throw new RangeError("a value extends past the end of its frame");
-    this.#at += size;
+    this.#offset += size;
     return start;
   }
 

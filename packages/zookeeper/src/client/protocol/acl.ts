@@ -18,6 +18,6 @@ export function writeAcl(request: RequestWriter, acl: readonly Acl[]): RequestWr
   return request;
 }
 
-export function readAcl(answer: FrameReader): readonly Acl[] {
-  return answer.list(() => ({ perms: answer.int(), scheme: answer.text(), id: answer.text() }));
+export function readAcl(reply: FrameReader): readonly Acl[] {
+  return reply.list(() => ({ perms: reply.int(), scheme: reply.text(), id: reply.text() }));
 }

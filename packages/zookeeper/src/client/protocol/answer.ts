@@ -4,7 +4,7 @@ import { FrameReader } from "../frames/frame-reader.js";
 export const watchXid = -1;
 
 /** A frame that arrives after the connect response: a reply or a watch event. */
-export interface Answer {
+export interface Reply {
   /** The id of the matching request, or `watchXid`. */
   readonly xid: number;
   /**
@@ -19,12 +19,12 @@ export interface Answer {
 }
 
 /** Parses the reply header. Throws if the frame is too short. */
-export function readAnswer(frame: Buffer): Answer {
+export function readReply(frame: Buffer): Reply {
   const body = new FrameReader(frame);
   return { xid: body.int(), zxid: body.long(), code: body.int(), body };
 }
 
 /** Reads the path of a watch event. Throws if the event is malformed. */
-export function readWatchedPath({ body }: Answer): string {
+export function readWatchedPath({ body }: Reply): string {
   return body.skip(8).text();
 }

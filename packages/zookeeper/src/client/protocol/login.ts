@@ -9,7 +9,7 @@ export interface SessionTicket {
   /** The secret that the server issued with the id. */
   readonly password: Uint8Array;
   /** The session timeout that the client requests, or that the server has negotiated. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
 }
 
 /** Credentials in the form in which they are sent to the server. */
@@ -22,26 +22,26 @@ export interface Identity {
 const authXid = -4;
 
 /** Returns the ticket that requests a new session. */
-export function newSession(timeout: number): SessionTicket {
-  return { id: 0n, password: new Uint8Array(16), timeout };
+export function newSession(timeoutMs: number): SessionTicket {
+  return { id: 0n, password: new Uint8Array(16), timeoutMs };
 }
 
 /** Returns the first request on a connection, which opens or resumes a session. It has no xid. */
-export function loginRequest({ id, password, timeout }: SessionTicket): Buffer {
+export function connectRequest({ id, password, timeoutMs }: SessionTicket): Buffer {
   // A server disconnects clients whose `lastSeen` zxid is ahead of its own. After a restore from a backup, every server
   // would do that, so always send 0.
   const [version, lastSeen] = [0, 0n];
-  const request = new RequestWriter().int(version).long(lastSeen).int(timeout).long(id).data(password);
+  const request = new RequestWriter().int(version).long(lastSeen).int(timeoutMs).long(id).data(password);
   // Decline a read-only session explicitly. The server logs a message if the flag is missing.
   return request.flag(false).end();
 }
 
 /** Parses the reply to `connectRequest`. A timeout of 0 means that the session has expired. */
-export function readGreeting(frame: Buffer): SessionTicket {
-  const greeting = new FrameReader(frame).skip(4);
-  const [timeout, id] = [greeting.int(), greeting.long()];
+export function readConnectResponse(frame: Buffer): SessionTicket {
+  const response = new FrameReader(frame).skip(4);
+  const [timeoutMs, id] = [response.int(), response.long()];
   // Copy the password, because the frame is a view into a larger buffer.
-  return { timeout, id, password: Uint8Array.from(greeting.data()) };
+  return { timeoutMs, id, password: Uint8Array.from(response.data()) };
 }
 
 /** Returns the request for one step of a SASL exchange. */

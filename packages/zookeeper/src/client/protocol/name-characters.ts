@@ -2,7 +2,7 @@
  * The ranges of code points that ZooKeeper rejects in node names: control characters, surrogates, private-use and
  * special characters, and everything outside the Basic Multilingual Plane.
  */
-const forbidden = [
+const forbiddenRanges = [
   [0, 0x1f],
   [0x7f, 0x9f],
   [0xd800, 0xf8ff],
@@ -12,5 +12,5 @@ const forbidden = [
 /** True if ZooKeeper does not allow the character in a node name. */
 export function isForbiddenInName(character: string): boolean {
   const point = character.codePointAt(0) ?? 0;
-  return character === "/" || forbidden.some(([first, last]) => point >= first && point <= last);
+  return character === "/" || forbiddenRanges.some(([first, last]) => point >= first && point <= last);
 }

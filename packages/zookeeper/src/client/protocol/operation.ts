@@ -11,12 +11,12 @@ export interface Operation<Result> {
   /**
    * True if the leader processes the request. A successful reply then proves that the leader still knows the session.
    */
-  readonly throughLeader: boolean;
+  readonly isThroughLeader: boolean;
   /**
    * Parses the reply. `zxid` is the last transaction that the server had applied, which for a write is the write
    * itself.
    */
-  readonly read: (answer: FrameReader, zxid: bigint) => Result;
+  readonly read: (reply: FrameReader, zxid: bigint) => Result;
 }
 
 /**
@@ -34,7 +34,7 @@ export interface CreatedNode {
 
 const flags = { persistent: 0, ephemeral: 1, sequential: 2, "ephemeral-sequential": 3, container: 4 } as const;
 /** The result type that marks an error in the reply to a transaction. */
-const failed = -1;
+const errorResultType = -1;
 
 /** Builds an operation that goes through the leader. */
 export function write<Result>(
@@ -42,7 +42,7 @@ export function write<Result>(
   request: RequestWriter,
   read: Operation<Result>["read"],
 ): Operation<Result> {
-  return { name, request: request.end(), throughLeader: true, read };
+  return { name, request: request.end(), isThroughLeader: true, read };
 }
 
 /** Builds an operation whose reply proves nothing about the leader, such as a read. */
@@ -51,7 +51,7 @@ export function query<Result>(
   request: RequestWriter,
   read: Operation<Result>["read"],
 ): Operation<Result> {
-  return { name, request: request.end(), throughLeader: false, read };
+  return { name, request: request.end(), isThroughLeader: false, read };
 }
 
 /** Encodes the fields of a create request. */
@@ -88,13 +88,13 @@ export function check(paths: readonly string[]): Operation<readonly number[]> {
  */
 export function replace(
   path: string,
-  by: string,
+  newPath: string,
   bytes: Uint8Array,
   acl: readonly Acl[],
 ): Operation<readonly number[]> {
   const request = new RequestWriter(codes.multi);
   beginStep(request, codes.delete).text(path).int(-1);
-  writeNode(beginStep(request, codes.create), by, bytes, "ephemeral", acl);
+  writeNode(beginStep(request, codes.create), newPath, bytes, "ephemeral", acl);
   return transaction(`replace ${path}`, request);
 }
 
@@ -106,15 +106,15 @@ function beginStep(request: RequestWriter, code: number): RequestWriter {
   return request.int(code).flag(false).int(-1);
 }
 
-function readErrorCodes(answer: FrameReader): readonly number[] {
+function readErrorCodes(reply: FrameReader): readonly number[] {
   const results: number[] = [];
   for (;;) {
-    const [type, isLast] = [answer.int(), answer.flag()];
-    answer.skip(4);
+    const [type, isLast] = [reply.int(), reply.flag()];
+    reply.skip(4);
     if (isLast) return results;
-    results.push(type === failed ? answer.int() : 0);
-    if (type === codes.create) answer.text();
-    else if (type !== failed && type !== codes.check && type !== codes.delete) {
+    results.push(type === errorResultType ? reply.int() : 0);
+    if (type === codes.create) reply.text();
+    else if (type !== errorResultType && type !== codes.check && type !== codes.delete) {
       throw new RangeError(`a transaction result has the unexpected type ${type}`);
     }
   }

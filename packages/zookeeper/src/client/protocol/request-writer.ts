@@ -1,11 +1,11 @@
 /** One UTF-16 code unit of a string takes at most three bytes in UTF-8. */
-const longestUnit = 3;
+const maxBytesPerCodeUnit = 3;
 /** Most requests fit into this many bytes. */
-const usualSize = 256;
+const initialBytes = 256;
 
 /** Encodes one request in ZooKeeper's wire format: length prefix, xid, opcode, and then the fields. */
 export class RequestWriter {
-  #bytes = Buffer.allocUnsafe(usualSize);
+  #bytes = Buffer.allocUnsafe(initialBytes);
   #size = 0;
 
   /** Without an opcode, the request has no xid either. Only the connect request has that form. */
@@ -34,7 +34,7 @@ export class RequestWriter {
   }
 
   text(value: string): this {
-    this.#reserve(4 + longestUnit * value.length);
+    this.#reserve(4 + maxBytesPerCodeUnit * value.length);
     const length = this.#bytes.write(value, this.#size + 4);
     this.#size = this.#bytes.writeInt32BE(length, this.#size) + length;
     return this;

@@ -18,24 +18,24 @@ export interface Stat {
   readonly numChildren: number;
 }
 
-export function readStat(answer: FrameReader): Stat {
-  const czxid = answer.long();
+export function readStat(reply: FrameReader): Stat {
+  const czxid = reply.long();
   // Skip `mzxid`.
-  const [ctime, mtime] = [Number(answer.skip(8).long()), Number(answer.long())];
-  const version = answer.int();
+  const [ctime, mtime] = [Number(reply.skip(8).long()), Number(reply.long())];
+  const version = reply.int();
   // Skip `cversion`.
-  const aversion = answer.skip(4).int();
+  const aversion = reply.skip(4).int();
   const stat = {
     czxid,
     ctime,
     mtime,
     version,
     aversion,
-    ephemeralOwner: answer.long(),
-    dataLength: answer.int(),
-    numChildren: answer.int(),
+    ephemeralOwner: reply.long(),
+    dataLength: reply.int(),
+    numChildren: reply.int(),
   };
   // Skip `pzxid`.
-  answer.skip(8);
+  reply.skip(8);
   return stat;
 }

@@ -37,7 +37,7 @@ const failures = {
 /** The reason why a call failed. */
 export type Failure = (typeof failures)[keyof typeof failures] | "TLS_FAILED" | "TOO_MANY_NODES" | "CLOSED" | "OTHER";
 
-const final: readonly Failure[] = [
+const nonRetryableFailures: readonly Failure[] = [
   "NO_AUTH",
   "AUTH_FAILED",
   "TLS_FAILED",
@@ -50,7 +50,7 @@ const final: readonly Failure[] = [
   "CLOSED",
 ];
 /** A server may return these errors even though it has applied the change. */
-const doubtful: readonly Failure[] = [
+const uncertainFailures: readonly Failure[] = [
   "SYSTEM_ERROR",
   "RUNTIME_INCONSISTENCY",
   "DATA_INCONSISTENCY",
@@ -80,7 +80,7 @@ export class ZooKeeperError extends Error {
   }
 
   get retryable(): boolean {
-    return !final.includes(this.reason);
+    return !nonRetryableFailures.includes(this.reason);
   }
 }
 
@@ -97,10 +97,10 @@ export function ignoring(...reasons: readonly Failure[]): (error: unknown) => un
 }
 
 /** Creates the error for an error reply. `description` names the operation and its path. */
-export function refusal(code: number, what: string): ZooKeeperError {
+export function replyError(code: number, description: string): ZooKeeperError {
   const reason = Object.hasOwn(failures, code) ? failures[code as keyof typeof failures] : "OTHER";
-  const noEffect = !doubtful.includes(reason);
-  return new ZooKeeperError(reason, reason === "OTHER" ? `${what} (${code})` : what, { noEffect });
+  const noEffect = !uncertainFailures.includes(reason);
+  return new ZooKeeperError(reason, reason === "OTHER" ? `${description} (${code})` : description, { noEffect });
 }
 
 /** Creates the error for a session that is unreachable or has ended. The cause's message is appended. */

@@ -6,7 +6,7 @@ import type { Server } from "./server.js";
  * The server accepted the socket but closed it without a connect response. Either it is not serving clients at the
  * moment, or it uses another protocol.
  */
-export class ClosedBeforeGreeting extends Error {
+export class ClosedBeforeConnectResponse extends Error {
   readonly server: Server;
 
   constructor(server: Server, options?: ErrorOptions) {
@@ -23,8 +23,8 @@ export class ClosedInHandshake extends Error {
   readonly server: Server;
 
   constructor(server: Server, options?: ErrorOptions) {
-    const title = formatAddress(server);
-    super(`${title} aborted the TLS handshake: it is not ready yet, or that port does not use TLS`, options);
+    const address = formatAddress(server);
+    super(`${address} aborted the TLS handshake: it is not ready yet, or that port does not use TLS`, options);
     this.server = server;
   }
 }
@@ -80,18 +80,18 @@ export function handshakeError(error: Error, server: Server): SetupMismatch | Cl
 }
 
 /** Returns the error for a connection that closed before the connect response arrived. */
-export function explainHangUp(
+export function explainDisconnect(
   server: Server,
   error: Error | undefined,
-  { isAsked, usesTls }: { readonly isAsked: boolean; readonly usesTls: boolean },
+  { isSessionRequested, usesTls }: { readonly isSessionRequested: boolean; readonly usesTls: boolean },
 ): Error {
   // Check for TLS errors even after the connect request was sent, because an alert about the client certificate arrives
   // after the handshake.
   const fault = (usesTls && error && handshakeError(error, server)) || error;
-  if (fault instanceof SetupMismatch || !(isAsked || isBrokenSocket(fault))) {
+  if (fault instanceof SetupMismatch || !(isSessionRequested || isBrokenSocket(fault))) {
     return fault ?? new Error(`${formatAddress(server)} closed the connection`);
   }
-  return new ClosedBeforeGreeting(server, { cause: fault });
+  return new ClosedBeforeConnectResponse(server, { cause: fault });
 }
 
 /**
@@ -106,8 +106,8 @@ function isBrokenSocket(error: Error | undefined): boolean {
  * Returns an error if the server's first bytes are text. A ZooKeeper frame starts with its length, and four printable
  * bytes would be a length far greater than that of any connect response.
  */
-export function findOtherProtocol(answer: Buffer, server: Server): NotZooKeeper | undefined {
-  const text = leadingText(answer);
+export function findOtherProtocol(reply: Buffer, server: Server): NotZooKeeper | undefined {
+  const text = leadingText(reply);
   if (text === undefined) return undefined;
   const mismatch: Mismatch = ["no ZooKeeper", "the port on which ZooKeeper serves clients (clientPort)"];
   return new NotZooKeeper(mismatch, `${formatAddress(server)} answered ${JSON.stringify(text)}`);

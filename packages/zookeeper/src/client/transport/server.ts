@@ -11,7 +11,7 @@ export interface Server {
   readonly address?: string;
 }
 
-const lookupTimeout = 1_000;
+const lookupTimeoutMs = 1_000;
 
 /**
  * Resolves all servers to their IP addresses and shuffles them, so that clients spread over the ensemble. Never
@@ -25,11 +25,11 @@ export async function addressesOf(servers: readonly Server[]): Promise<Server[]>
     .map(({ server }) => server);
 }
 
-async function resolve({ host: named, port }: Server): Promise<Server[]> {
-  const host = named.replace(/^\[(.*)\]$/, "$1");
+async function resolve({ host: configuredHost, port }: Server): Promise<Server[]> {
+  const host = configuredHost.replace(/^\[(.*)\]$/, "$1");
   if (isIP(host) !== 0) return [{ host, port }];
-  const late = () => new Error(`${host} was not resolved in time`);
-  const found = withDeadline(() => lookup(host, { all: true }), monotonicNow() + lookupTimeout, late, {
+  const timeoutError = () => new Error(`${host} was not resolved in time`);
+  const found = withDeadline(() => lookup(host, { all: true }), monotonicNow() + lookupTimeoutMs, timeoutError, {
     background: true,
   });
   // If the lookup fails, keep the host name, so that the connection attempt reports the DNS error.

@@ -7,32 +7,32 @@ import type { Server } from "./server.js";
 import { openTlsSocket } from "./tls-socket.js";
 
 /** A batch larger than this is flushed early, so that the server can start on it while the client encodes more. */
-const batchSize = 2_048;
+const maxBatchBytes = 2_048;
 /** How long a half-closed socket waits for the server to close its side. */
-const longestFarewell = 30_000;
+const closeTimeoutMs = 30_000;
 
 // Capture `nextTick` at load time. Fake timers replace it, and the CommonJS build would look it up on every call.
-const afterStep = nextTick;
+const onNextTick = nextTick;
 
-interface WireListener {
+interface FrameListener {
   /** Receives each frame, including its length prefix. If this throws, the socket closes. */
-  received(frame: Buffer): void;
+  onFrame(frame: Buffer): void;
   /** `error` is `undefined` if the server closed the connection cleanly. This is not called after `close`. */
-  closed(error: Error | undefined): void;
+  onClose(error: Error | undefined): void;
 }
 
 /**
  * A socket that batches writes and splits incoming data into frames. The socket is unref'd, so only calls that wait for
  * a reply keep the process alive.
  */
-export class Wire {
+export class FramedSocket {
   /** Resolves when requests can be sent. With TLS, that is after the server has presented its certificate. */
   readonly opened: Promise<void>;
   readonly #socket: Socket;
   readonly #frames = new FrameSplitter();
   #isClosed = false;
 
-  constructor(server: Server, tls: ConnectionOptions | undefined, listener: WireListener) {
+  constructor(server: Server, tls: ConnectionOptions | undefined, listener: FrameListener) {
     const { host, port, address = host } = server;
     const socket = tls ? openTlsSocket(server, tls) : connect({ host: address, port });
     this.#socket = socket;
@@ -41,8 +41,8 @@ export class Wire {
     socket.once("connect", () => socket.unref());
     this.opened = new Promise((resolve) => socket.once(tls ? "secureConnect" : "connect", resolve));
     socket.once("data", (chunk: Buffer) => {
-      const other = findOtherProtocol(chunk, server);
-      if (other) socket.destroy(other);
+      const mismatch = findOtherProtocol(chunk, server);
+      if (mismatch) socket.destroy(mismatch);
     });
     socket.on("data", (chunk: Buffer) => this.#read(chunk, listener));
     let reason: Error | undefined;
@@ -51,7 +51,7 @@ export class Wire {
       reason ??= error;
     });
     socket.once("close", () => {
-      if (!this.#isClosed) listener.closed(reason);
+      if (!this.#isClosed) listener.onClose(reason);
     });
   }
 
@@ -65,10 +65,10 @@ export class Wire {
     const socket = this.#socket;
     if (socket.writableCorked === 0) {
       socket.cork();
-      afterStep(() => socket.uncork());
+      onNextTick(() => socket.uncork());
     }
     socket.write(request);
-    if (socket.writableLength > batchSize) socket.uncork();
+    if (socket.writableLength > maxBatchBytes) socket.uncork();
   }
 
   close(): void {
@@ -80,15 +80,15 @@ export class Wire {
   /** Sends a final request, ignores its reply, and closes the socket once the server has read it. */
   finish(request: Buffer): void {
     this.#isClosed = true;
-    this.#socket.setTimeout(longestFarewell, () => this.#socket.destroy());
+    this.#socket.setTimeout(closeTimeoutMs, () => this.#socket.destroy());
     this.#socket.end(request);
   }
 
-  #read(chunk: Buffer, listener: WireListener): void {
+  #read(chunk: Buffer, listener: FrameListener): void {
     try {
       for (const frame of this.#frames.push(chunk)) {
         if (this.#isClosed || this.#socket.destroyed) return;
-        listener.received(frame);
+        listener.onFrame(frame);
       }
     } catch (error) {
       this.#socket.destroy(error as Error);

@@ -78,9 +78,9 @@ export class ContainerSweeper {
   /** Runs a final sweep with a short timeout, and leaves the remaining containers to the servers. Never rejects. */
   async close(): Promise<void> {
     if (this.#containers.size === 0) return;
-    const late = (): Error => new Error("the last sweep timed out");
+    const timeoutError = (): Error => new Error("the last sweep timed out");
     const deadline = monotonicNow() + closeTimeoutMs;
-    await withDeadline(() => this.sweepVacated(), deadline, late, { background: false }).catch(() => {});
+    await withDeadline(() => this.sweepVacated(), deadline, timeoutError, { background: false }).catch(() => {});
     this.#containers.clear();
   }
 

@@ -18,14 +18,14 @@ export class Deployment {
   constructor(
     { servers, chroot, auth, tls }: EnsembleAddress,
     settings: Settings,
-    reconnected: (session: Session) => void,
+    onReconnect: (session: Session) => void,
   ) {
     this.settings = settings;
     this.sweeper = new ContainerSweeper(() => this.sessions.live);
     this.namespace = new Namespace(chroot, settings, this.sweeper, (code, message) => this.notice(code, message));
-    const { sessionTimeout: timeout, tickTime, sasl, emit } = settings;
-    const options = { servers, auth, sasl, tls, timeout, tickTime };
-    this.sessions = new SessionPool(() => new SharedSession(options, emit, reconnected));
+    const { sessionTimeout: timeoutMs, tickTime, sasl, emit } = settings;
+    const options = { servers, auth, sasl, tls, timeoutMs, tickTime };
+    this.sessions = new SessionPool(() => new SharedSession(options, emit, onReconnect));
   }
 
   /** Closes the sessions. Never rejects. */

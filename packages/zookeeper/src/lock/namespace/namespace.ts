@@ -5,7 +5,7 @@ import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { ContainerSweeper } from "./container-sweeper.js";
 import { keyOf, nodeName, offsetName } from "./node-name.js";
-import { Ownership } from "./ownership.js";
+import { AclChecker } from "./ownership.js";
 import { TokenOffset } from "./token-offset.js";
 
 /** The server replaces the scheme `auth` with every identity of the session that creates the node. */
@@ -18,7 +18,7 @@ export class Namespace {
   readonly acl: readonly Acl[];
   readonly tokenOffset: TokenOffset;
   /** Set only with `acl: "creator"`, where other users must not be able to change the nodes. */
-  readonly ownership: Ownership | undefined;
+  readonly aclChecker: AclChecker | undefined;
   readonly #chroot: string;
   readonly #sweeper: ContainerSweeper;
   /** Falls back to `persistent` on servers before 3.5, which have no containers. */
@@ -35,8 +35,8 @@ export class Namespace {
     notice: (code: string, message: string) => void,
   ) {
     this.acl = acl === "creator" ? creatorAcl : openAcl;
-    this.ownership = acl === "creator" ? new Ownership(chroot, notice) : undefined;
-    this.tokenOffset = new TokenOffset(`${chroot}/${offsetName}`, this.acl, this.ownership);
+    this.aclChecker = acl === "creator" ? new AclChecker(chroot, notice) : undefined;
+    this.tokenOffset = new TokenOffset(`${chroot}/${offsetName}`, this.acl, this.aclChecker);
     this.#chroot = chroot;
     this.#sweeper = sweeper;
     // A kazoo lock object creates its lock node only once. If the server removes that node, every later acquire fails.
@@ -52,8 +52,8 @@ export class Namespace {
   async keys(session: Session): Promise<readonly string[]> {
     const path = this.#chroot === "" ? "/" : this.#chroot;
     // Sync first, because this session's server may lag behind the servers on which other sessions acquired locks.
-    const [, listed] = await Promise.all([session.sync(path), session.getChildren(path).catch(ignoring("NO_NODE"))]);
-    return listed?.children.map(keyOf).filter((key) => key !== undefined) ?? [];
+    const [, listing] = await Promise.all([session.sync(path), session.getChildren(path).catch(ignoring("NO_NODE"))]);
+    return listing?.children.map(keyOf).filter((key) => key !== undefined) ?? [];
   }
 
   /**
@@ -65,8 +65,8 @@ export class Namespace {
     const hadChroot = this.#hasChroot;
     const names = hadChroot ? [] : this.#chroot.split("/").slice(1);
     const parents = names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
-    const made = parents.map((parent) => this.#create(session, parent, "persistent"));
-    const outcomes = await Promise.allSettled([...made, this.#create(session, path, this.#lockNodeKind)]);
+    const created = parents.map((parent) => this.#create(session, parent, "persistent"));
+    const outcomes = await Promise.allSettled([...created, this.#create(session, path, this.#lockNodeKind)]);
     // An error for an ancestor does not matter if the ancestor exists, because the client may still have permission to
     // create nodes under it.
     const last = outcomes.at(-1);
@@ -82,7 +82,7 @@ export class Namespace {
   }
 
   async #create(session: Session, path: string, kind: NodeKind): Promise<void> {
-    const made = await session.create(path, noData, { kind, acl: this.acl }).catch(ignoring("NODE_EXISTS"));
-    if (made !== undefined && kind === "container") this.#sweeper.add(path, made.czxid);
+    const created = await session.create(path, noData, { kind, acl: this.acl }).catch(ignoring("NODE_EXISTS"));
+    if (created !== undefined && kind === "container") this.#sweeper.add(path, created.czxid);
   }
 }

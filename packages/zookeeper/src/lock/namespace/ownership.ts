@@ -6,7 +6,7 @@ import { ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.
 import type { Session } from "../../client/session.js";
 
 /** The permissions that allow changes, with their bits in `perms`. This is every permission except `read`. */
-const changes = [
+const writePermissions = [
   [2, "write"],
   [4, "create"],
   [8, "delete"],
@@ -14,7 +14,7 @@ const changes = [
 ] as const;
 
 /** The permissions that an ACL gives to other users. */
-interface ForeignRights {
+interface ForeignPermissions {
   /** One entry for each identity, such as `world:anyone (create, delete)`. */
   readonly others: readonly string[];
   /**
@@ -31,18 +31,18 @@ type Notice = (code: string, message: string) => void;
  * Verifies that only the creator may change a node, as `acl: "creator"` guarantees. The check is needed because a node
  * that already existed keeps its original ACL, which may be open.
  */
-export class Ownership {
+export class AclChecker {
   /** The paths of the chroot and its ancestors. */
-  readonly #above: readonly string[];
+  readonly #ancestors: readonly string[];
   readonly #notice: Notice;
   /** This client's identities, as they appear in ACLs. */
-  #own: readonly string[] | undefined;
+  #identities: readonly string[] | undefined;
 
   constructor(chroot: string, notice: Notice) {
     const names = chroot.split("/").slice(1);
     // The root of a new ensemble is open to all clients. That matters only without a chroot, because a chroot that has
     // children cannot be deleted.
-    this.#above = chroot === "" ? ["/"] : names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
+    this.#ancestors = chroot === "" ? ["/"] : names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
     this.#notice = notice;
   }
 
@@ -64,57 +64,59 @@ export class Ownership {
    * was replaced.
    */
   async #learnIdentities(session: Session, { path, czxid }: CreatedNode, acl: readonly Acl[]): Promise<void> {
-    if (this.#own !== undefined && this.#foreignRights(acl).others.length === 0) return;
-    const [made, above] = await Promise.all([
+    if (this.#identities !== undefined && this.#foreignPermissions(acl).others.length === 0) return;
+    const [created, ancestors] = await Promise.all([
       session.getAcl(path),
-      Promise.all(this.#above.map((each) => session.getAcl(each).catch(ignoring("NO_AUTH", "NO_NODE")))),
+      Promise.all(this.#ancestors.map((ancestor) => session.getAcl(ancestor).catch(ignoring("NO_AUTH", "NO_NODE")))),
     ]);
-    if (made.stat.czxid !== czxid) throw new ZooKeeperError("NO_NODE", `${path} is gone`, { noEffect: true });
+    if (created.stat.czxid !== czxid) throw new ZooKeeperError("NO_NODE", `${path} is gone`, { noEffect: true });
     // Keep the old identities, because nodes from before a password rotation still belong to this client.
-    this.#own = [...new Set([...(this.#own ?? []), ...made.acl.map(nameOf)])];
-    this.#warn(above.map((each) => each && this.#foreignRights(each.acl)));
+    this.#identities = [...new Set([...(this.#identities ?? []), ...created.acl.map(nameOf)])];
+    this.#warn(ancestors.map((ancestor) => ancestor && this.#foreignPermissions(ancestor.acl)));
   }
 
   /** Throws a `LockConfigError` if the ACL lets other users change the node. */
   check(path: string, acl: readonly Acl[], key?: string): void {
-    const { others, isHidden } = this.#foreignRights(acl);
+    const { others, isHidden } = this.#foreignPermissions(acl);
     // The server shows hashes to clients with the `admin` permission, which the creator always has. A hidden hash
     // therefore means that another user created the node.
     const hidden = isHidden ? ["a user with the same name whose password hash is hidden"] : [];
-    const strangers = [...others, ...hidden];
-    if (strangers.length === 0) return;
-    const accepted = `"open", or a node ${path} that only its creator may change. The existing node grants permissions to ${strangers.join(" and ")}. Revoke them with setAcl ${path} auth::cdrwa, or delete the node so that dlock recreates it`;
+    const otherUsers = [...others, ...hidden];
+    if (otherUsers.length === 0) return;
+    const accepted = `"open", or a node ${path} that only its creator may change. The existing node grants permissions to ${otherUsers.join(" and ")}. Revoke them with setAcl ${path} auth::cdrwa, or delete the node so that dlock recreates it`;
     throw new LockConfigError("acl", "creator", accepted, key);
   }
 
-  #warn(above: readonly (ForeignRights | undefined)[]): void {
-    const open = above.flatMap((rights, index) =>
-      rights === undefined || rights.others.length === 0 ? [] : `${this.#above[index]}: ${rights.others.join(", ")}`,
+  #warn(ancestors: readonly (ForeignPermissions | undefined)[]): void {
+    const open = ancestors.flatMap((permissions, index) =>
+      permissions === undefined || permissions.others.length === 0
+        ? []
+        : `${this.#ancestors[index]}: ${permissions.others.join(", ")}`,
     );
-    const unread = this.#above.filter((_, index) => above[index]?.isHidden !== false);
+    const unreadable = this.#ancestors.filter((_, index) => ancestors[index]?.isHidden !== false);
     if (open.length > 0) {
       const message = `other users may change the parent nodes of the locks (${open.join("; ")}). They can delete nodes, or create lock nodes first, which dlock then refuses to use. Revoke their permissions with setAcl … auth::cdrwa`;
       this.#notice("ACL_OPEN", message);
     }
-    if (unread.length > 0) {
-      this.#notice("ACL_UNREADABLE", `dlock may not read who else may change ${unread.join(", ")}`);
+    if (unreadable.length > 0) {
+      this.#notice("ACL_UNREADABLE", `dlock may not read who else may change ${unreadable.join(", ")}`);
     }
   }
 
-  #foreignRights(acl: readonly Acl[]): ForeignRights {
-    const own = this.#own ?? [];
-    const entries = acl.filter((entry) => rightsOf(entry).length > 0 && !own.includes(nameOf(entry)));
+  #foreignPermissions(acl: readonly Acl[]): ForeignPermissions {
+    const own = this.#identities ?? [];
+    const entries = acl.filter((entry) => permissionsOf(entry).length > 0 && !own.includes(nameOf(entry)));
     // The server replaces password hashes with `x` for clients that lack the `admin` permission.
-    const mayBeOurs = (entry: Acl): boolean =>
-      entry.id.endsWith(":x") && own.some((one) => userOf(one) === userOf(nameOf(entry)));
-    const others = entries.filter((entry) => !mayBeOurs(entry));
+    const mayBeOwn = (entry: Acl): boolean =>
+      entry.id.endsWith(":x") && own.some((identity) => userOf(identity) === userOf(nameOf(entry)));
+    const others = entries.filter((entry) => !mayBeOwn(entry));
     return {
       // Keep password hashes out of messages.
       others: others.map(
         (entry) =>
-          `${entry.scheme === "digest" ? userOf(nameOf(entry)) : nameOf(entry)} (${rightsOf(entry).join(", ")})`,
+          `${entry.scheme === "digest" ? userOf(nameOf(entry)) : nameOf(entry)} (${permissionsOf(entry).join(", ")})`,
       ),
-      isHidden: entries.some(mayBeOurs),
+      isHidden: entries.some(mayBeOwn),
     };
   }
 }
@@ -128,6 +130,6 @@ function userOf(name: string): string {
   return name.replace(/:[^:]*$/, "");
 }
 
-function rightsOf({ perms }: Acl): readonly string[] {
-  return changes.filter(([bit]) => (perms & bit) !== 0).map(([, right]) => right);
+function permissionsOf({ perms }: Acl): readonly string[] {
+  return writePermissions.filter(([bit]) => (perms & bit) !== 0).map(([, permission]) => permission);
 }

@@ -2,23 +2,23 @@ import { type FencingToken, LockBackendError } from "@dlock/core";
 import { largestToken } from "@dlock/core/adapter";
 import type { Acl } from "../../client/protocol/acl.js";
 import { failedWith } from "../../client/protocol/zookeeper-error.js";
-import type { ServersStart } from "../../client/servers-start.js";
+import type { ServerIncarnation } from "../../client/servers-start.js";
 import type { Session } from "../../client/session.js";
-import { markedOffset, markOf, startIn } from "./offset-mark.js";
+import { markedOffset, markOf, markedIncarnation } from "./offset-mark.js";
 import { OffsetNode, type StoredOffset } from "./offset-node.js";
-import type { Ownership } from "./ownership.js";
+import type { AclChecker } from "./ownership.js";
 
 /** A time in 2001, in Unix microseconds. Tokens start at the current time, so a valid token is never smaller. */
-const leastToken = 10n ** 15n;
+const minToken = 10n ** 15n;
 
 /** An offset without a mark counts as just set by an operator for this long after its last change. */
-const newFor = 60_000;
+const manualChangeGraceMs = 60_000;
 
 /** The node of a claim that is about to be granted its lock. */
 export interface GrantedNode {
   readonly czxid: bigint;
   /** Resolves with the leader's Unix time in milliseconds. Rejects with `NO_NODE` if the node is gone. */
-  clock(): Promise<number>;
+  leaderTime(): Promise<number>;
 }
 
 /**
@@ -41,11 +41,11 @@ export class TokenOffset {
   /**
    * The server incarnations for which the offset has been raised. Each session has its own object for an incarnation.
    */
-  readonly #caughtUp = new WeakSet<ServersStart>();
+  readonly #caughtUp = new WeakSet<ServerIncarnation>();
 
   /** With an `aclChecker`, an offset that other users may change is rejected. */
-  constructor(path: string, acl: readonly Acl[], ownership: Ownership | undefined) {
-    this.node = new OffsetNode(path, acl, ownership);
+  constructor(path: string, acl: readonly Acl[], aclChecker: AclChecker | undefined) {
+    this.node = new OffsetNode(path, acl, aclChecker);
   }
 
   /**
@@ -53,8 +53,8 @@ export class TokenOffset {
    */
   tokenOf(czxid: bigint, offset: bigint): FencingToken {
     const token = czxid + offset;
-    if (token >= leastToken && token <= largestToken) return token;
-    throw this.node.invalid(`${offset}, which puts the next token (${token}) outside the range 10^15 to 2^63 - 1`);
+    if (token >= minToken && token <= largestToken) return token;
+    throw this.node.invalidError(`${offset}, which puts the next token (${token}) outside the range 10^15 to 2^63 - 1`);
   }
 
   /**
@@ -66,10 +66,10 @@ export class TokenOffset {
     let [offset, before]: (StoredOffset | undefined)[] = [seen];
     for (;;) {
       offset ??= await this.#create(session, granted);
-      if (offset !== undefined && (await this.node.isOurs(session, offset, this.#largest))) {
+      if (offset !== undefined && (await this.node.checkAcl(session, offset, this.#largest))) {
         const token = this.tokenOf(granted.czxid, offset.value);
         if (this.#isCaughtUp(session)) {
-          this.#checkGrown(before, offset);
+          this.#checkNotDecreased(before, offset);
           if (offset.value >= (this.#largest?.value ?? offset.value)) {
             this.#largest = offset;
             if (token > this.#lastToken) this.#lastToken = token;
@@ -86,7 +86,7 @@ export class TokenOffset {
   }
 
   /** Raises the offset to at least `min`. */
-  async raise(session: Session, least: bigint): Promise<void> {
+  async raise(session: Session, min: bigint): Promise<void> {
     for (;;) {
       const before = this.#largest;
       const found = await this.#readLatest(session);
@@ -94,11 +94,11 @@ export class TokenOffset {
       if (found === undefined) {
         throw new LockBackendError(`${this.node.path} is gone`, { retryable: true, noEffect: true });
       }
-      if (!(await this.node.isOurs(session, found, this.#largest))) continue;
-      if (this.#isCaughtUp(session)) this.#checkGrown(before, found);
-      const start = startIn(found.value);
-      const value = start === undefined ? least : markedOffset(least, start);
-      if (found.value >= least || (await this.node.replace(session, found, value))) return;
+      if (!(await this.node.checkAcl(session, found, this.#largest))) continue;
+      if (this.#isCaughtUp(session)) this.#checkNotDecreased(before, found);
+      const incarnation = markedIncarnation(found.value);
+      const value = incarnation === undefined ? min : markedOffset(min, incarnation);
+      if (found.value >= min || (await this.node.replace(session, found, value))) return;
     }
   }
 
@@ -112,19 +112,19 @@ export class TokenOffset {
   }
 
   /** True if the offset has been raised since the servers last restarted. */
-  #isCaughtUp({ start }: Session): boolean {
-    return start !== undefined && this.#caughtUp.has(start);
+  #isCaughtUp({ incarnation }: Session): boolean {
+    return incarnation !== undefined && this.#caughtUp.has(incarnation);
   }
 
   /** Creates the offset. Resolves with `undefined` if another client created it first. */
   async #create(session: Session, granted: GrantedNode): Promise<StoredOffset | undefined> {
-    const { start } = session;
-    const now = microseconds(await granted.clock());
+    const { incarnation } = session;
+    const now = microseconds(await granted.leaderTime());
     // In an open chroot, another client may have deleted the offset. The new offset must not be below the old one.
-    const least = largestOf((now > leastToken ? now : leastToken) - granted.czxid, this.#floorFor(granted));
-    const made = await this.node.create(session, markedOffset(least, start?.id ?? 0n));
-    if (made !== undefined && start !== undefined) this.#caughtUp.add(start);
-    return made;
+    const min = maxOf((now > minToken ? now : minToken) - granted.czxid, this.#floorFor(granted));
+    const created = await this.node.create(session, markedOffset(min, incarnation?.id ?? 0n));
+    if (created !== undefined && incarnation !== undefined) this.#caughtUp.add(incarnation);
+    return created;
   }
 
   /**
@@ -132,22 +132,22 @@ export class TokenOffset {
    * restarted. Resolves with the offset, or with `undefined` if another client changed it concurrently.
    */
   async #catchUp(session: Session, offset: StoredOffset, granted: GrantedNode): Promise<StoredOffset | undefined> {
-    const { start } = session;
-    const [marked, floor] = [startIn(offset.value), this.#floorFor(granted)];
+    const { incarnation } = session;
+    const [marked, floor] = [markedIncarnation(offset.value), this.#floorFor(granted)];
     let current: StoredOffset | undefined = offset;
-    if (start?.id === undefined || marked !== markOf(start.id) || offset.value < floor) {
-      const least = largestOf(grownOffset(offset, granted.czxid, await granted.clock()), floor);
-      const value = markedOffset(least, start?.id ?? marked ?? 0n);
+    if (incarnation?.id === undefined || marked !== markOf(incarnation.id) || offset.value < floor) {
+      const min = maxOf(advancedOffset(offset, granted.czxid, await granted.leaderTime()), floor);
+      const value = markedOffset(min, incarnation?.id ?? marked ?? 0n);
       try {
         current = await this.node.replace(session, offset, value);
       } catch (error) {
         // If this client may only read the offset, use it unchanged, provided that it has not decreased.
         if (!failedWith(error, "NO_AUTH")) throw error;
-        this.#checkGrown(this.#largest, offset);
+        this.#checkNotDecreased(this.#largest, offset);
       }
     }
     if (current === undefined) return undefined;
-    if (start !== undefined) this.#caughtUp.add(start);
+    if (incarnation !== undefined) this.#caughtUp.add(incarnation);
     this.#largest = current;
     return current;
   }
@@ -155,11 +155,11 @@ export class TokenOffset {
   /** Returns the smallest offset that keeps both the offset and the tokens of this process from going backwards. */
   #floorFor({ czxid }: GrantedNode): bigint {
     const next = this.#lastToken + 1n - czxid;
-    return largestOf(next, this.#largest?.value ?? next);
+    return maxOf(next, this.#largest?.value ?? next);
   }
 
   /** Throws if the offset has decreased. `before` is the largest offset that was known when the read was sent. */
-  #checkGrown(before: StoredOffset | undefined, { value }: StoredOffset): void {
+  #checkNotDecreased(before: StoredOffset | undefined, { value }: StoredOffset): void {
     if (before === undefined || value >= before.value) return;
     const message = `${this.node.path} went from ${before.value} to ${value}, so fencing tokens would repeat. Another client recreated the node, or the servers lost their data`;
     throw new LockBackendError(
@@ -169,17 +169,17 @@ export class TokenOffset {
 }
 
 /** Returns the offset, advanced by the microseconds since its last change. `now` is the Unix time in milliseconds. */
-function grownOffset({ value, mtime }: StoredOffset, czxid: bigint, now: number): bigint {
-  const passed = Math.max(0, now - mtime);
+function advancedOffset({ value, mtime }: StoredOffset, czxid: bigint, now: number): bigint {
+  const elapsedMs = Math.max(0, now - mtime);
   // An operator has just set the offset on purpose, so keep it.
-  if (startIn(value) === undefined && passed < newFor) return value;
+  if (markedIncarnation(value) === undefined && elapsedMs < manualChangeGraceMs) return value;
   // Each new leader epoch adds 2^32 to the tokens, which is about an hour in microseconds. While the tokens are ahead
   // of the clock, advance them at half speed, so that the clock catches up.
   const isAhead = czxid + value > microseconds(now);
-  return value + BigInt(Math.round(passed * (isAhead ? 500 : 1_000)));
+  return value + BigInt(Math.round(elapsedMs * (isAhead ? 500 : 1_000)));
 }
 
-function largestOf(a: bigint, b: bigint): bigint {
+function maxOf(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 

@@ -10,14 +10,14 @@ export interface Blocker {
 
 /** Returns what blocks a claim that is queued after the nodes `before`, or `undefined` if the claim holds the lock. */
 export function findBlocker({ mode, limit }: LockKind, before: readonly QueueNode[]): Blocker | undefined {
-  const hasOtherLimit = (other: QueueNode): boolean => other.limit !== limit;
+  const hasOtherLimit = (node: QueueNode): boolean => node.limit !== limit;
   const lastOther = before.findLast(hasOtherLimit);
   const [first] = before;
   if (first !== undefined && hasOtherLimit(first)) return { node: first, limit: first.limit };
   // The first node determines the limit. This later node has a different limit, and will leave when its claim notices.
   if (lastOther !== undefined) return { node: lastOther };
   if (mode === "shared") {
-    const writer = before.findLast((other) => other.mode !== "shared");
+    const writer = before.findLast((node) => node.mode !== "shared");
     return writer && { node: writer };
   }
   if (before.length < limit) return undefined;

@@ -2,28 +2,28 @@ import type { FencingToken } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 
 /** How long a token stays cached after its last use. A forced release polls several times a second. */
-const keptFor = 600_000;
+const retentionMs = 600_000;
 
 /**
  * Caches the tokens by which forced releases in this process identify holds. A node does not store its token, which is
  * its czxid plus the offset. If the offset grew during a hold, a forced release would compute a larger token and
  * mistake the same hold for its successor.
  */
-export class KeptTokens {
+export class TokenCache {
   /** Ordered from least to most recently used. */
-  readonly #kept = new Map<string, { readonly token: FencingToken; readonly until: number }>();
+  readonly #entries = new Map<string, { readonly token: FencingToken; readonly until: number }>();
 
-  of(hold: string): FencingToken | undefined {
-    return this.#kept.get(hold)?.token;
+  get(holdId: string): FencingToken | undefined {
+    return this.#entries.get(holdId)?.token;
   }
 
-  keep(hold: string, token: FencingToken): void {
+  set(holdId: string, token: FencingToken): void {
     const now = monotonicNow();
-    this.#kept.delete(hold);
-    for (const [other, { until }] of this.#kept) {
+    this.#entries.delete(holdId);
+    for (const [oldestId, { until }] of this.#entries) {
       if (until > now) break;
-      this.#kept.delete(other);
+      this.#entries.delete(oldestId);
     }
-    this.#kept.set(hold, { token, until: now + keptFor });
+    this.#entries.set(holdId, { token, until: now + retentionMs });
   }
 }

@@ -23,7 +23,7 @@ const marked = /(lock-|__(?:WRIT|READ|lock|rlock)__)-?\d+$/;
  */
 export function otherLibraryOf(name: string, own: Settings["curator"]): Settings["curator"] | undefined {
   const [, marker] = marked.exec(name) ?? [];
-  const suits = (value: Settings["curator"]): boolean =>
+  const matches = (value: Settings["curator"]): boolean =>
     markersOf[value].exclusive === marker || markersOf[value].shared === marker;
-  return suits(own) ? undefined : (["read-write", "mutex", "kazoo"] as const).find(suits);
+  return matches(own) ? undefined : (["read-write", "mutex", "kazoo"] as const).find(matches);
 }

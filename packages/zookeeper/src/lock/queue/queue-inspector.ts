@@ -6,7 +6,7 @@ import type { Stat } from "../../client/protocol/stat.js";
 import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import { holdersIn } from "./blocker.js";
-import { KeptTokens } from "./kept-tokens.js";
+import { TokenCache } from "./kept-tokens.js";
 import { ownerLabel, type QueueNode, queueNodesIn, revokedMark } from "./queue-node.js";
 import { orderQueue } from "./queue-order.js";
 import { readQueue } from "./queue-snapshot.js";
@@ -26,7 +26,7 @@ interface NodeDescription {
 /** Inspects queues and forcibly releases holds, without a claim of its own. */
 export class QueueInspector {
   readonly #tokenOffset: TokenOffset;
-  readonly #keptTokens = new KeptTokens();
+  readonly #tokenCache = new TokenCache();
 
   constructor(tokenOffset: TokenOffset) {
     this.#tokenOffset = tokenOffset;
@@ -41,12 +41,12 @@ export class QueueInspector {
     const { holding, waiting } = await this.#describeAll(session, lockPath, holdersOnly);
     const holders = holding.map(({ node, owner, id, fencingToken: read, tokenMayDiffer, stat }): HolderStatus => {
       // A concurrent call may have cached a token since this call read the node.
-      const fencingToken = this.#keptTokens.of(id) ?? read;
-      if (keepTokens) this.#keptTokens.keep(id, fencingToken);
-      const doubt = keepTokens && tokenMayDiffer ? { tokenMayDiffer } : {};
+      const fencingToken = this.#tokenCache.get(id) ?? read;
+      if (keepTokens) this.#tokenCache.set(id, fencingToken);
+      const uncertainty = keepTokens && tokenMayDiffer ? { tokenMayDiffer } : {};
       // A node that is not ephemeral never expires.
       const end = stat.ephemeralOwner === 0n ? { expiresIn: Number.POSITIVE_INFINITY } : {};
-      return { owner, mode: node.mode, fencingToken, since: stat.ctime, ...end, ...doubt };
+      return { owner, mode: node.mode, fencingToken, since: stat.ctime, ...end, ...uncertainty };
     });
     return { holders, waiters: waiting.map(({ node, owner }): WaiterStatus => ({ owner, mode: node.mode })) };
   }
@@ -108,9 +108,9 @@ export class QueueInspector {
     holdersOnly: boolean,
   ): Promise<Readonly<Record<"holding" | "waiting", readonly NodeDescription[]>>> {
     const { queue, offset } = await this.#read(session, lockPath);
-    const asked = holdersOnly ? holdersIn(queue) : queue;
-    const descriptions = await Promise.all(asked.map((node) => this.#describe(session, lockPath, node, offset)));
-    const present = descriptions.filter((one) => one !== undefined);
+    const selected = holdersOnly ? holdersIn(queue) : queue;
+    const descriptions = await Promise.all(selected.map((node) => this.#describe(session, lockPath, node, offset)));
+    const present = descriptions.filter((description) => description !== undefined);
     const holders = new Set(holdersIn(present.map(({ node }) => node)));
     return {
       holding: present.filter(({ node }) => holders.has(node)),
@@ -131,7 +131,7 @@ export class QueueInspector {
       const czxid = node.replacedCzxid ?? stat.czxid;
       const id = `${stat.ephemeralOwner} ${czxid}`;
       const fencingToken =
-        this.#keptTokens.of(id) ?? (offset === undefined ? czxid : this.#tokenOffset.tokenOf(czxid, offset.value));
+        this.#tokenCache.get(id) ?? (offset === undefined ? czxid : this.#tokenOffset.tokenOf(czxid, offset.value));
       // A downgraded hold's node was created after its token was issued, so its `ctime` proves nothing.
       const tokenMayDiffer =
         offset !== undefined && offset.version > 0 && (offset.mtime >= stat.ctime || czxid !== stat.czxid);
@@ -144,10 +144,10 @@ export class QueueInspector {
   }
 
   /** Finds the reader node that replaced a missing node in a downgrade, if there is one. */
-  async #downgraded(session: Session, lockPath: string, gone: QueueNode): Promise<QueueNode | undefined> {
-    if (gone.mode === "shared") return undefined;
-    const listed = await session.getChildren(lockPath).catch(ignoring("NO_NODE"));
-    const nodes = queueNodesIn(listed?.children ?? []);
-    return nodes.find(({ sequence, replacedCzxid }) => sequence === gone.sequence && replacedCzxid !== undefined);
+  async #downgraded(session: Session, lockPath: string, missing: QueueNode): Promise<QueueNode | undefined> {
+    if (missing.mode === "shared") return undefined;
+    const listing = await session.getChildren(lockPath).catch(ignoring("NO_NODE"));
+    const nodes = queueNodesIn(listing?.children ?? []);
+    return nodes.find(({ sequence, replacedCzxid }) => sequence === missing.sequence && replacedCzxid !== undefined);
   }
 }

@@ -3,7 +3,7 @@ import type { Session } from "../../client/session.js";
 import { isOrderedBySequence, type QueueNode, soleNodeName } from "./queue-node.js";
 
 /** The number of nodes to read in the first batch. Each later batch is twice as large. */
-const firstBatch = 16;
+const firstBatchSize = 16;
 
 /** A subset of the queue, in queue order. */
 interface OrderedPart {
@@ -35,20 +35,22 @@ export async function* orderedParts(
   index: number,
 ): AsyncGenerator<OrderedPart, void, void> {
   const nearestFirst = [...nodes.slice(0, index + 1).toReversed(), ...nodes.slice(index + 1).toReversed()];
-  const ages = new Map<QueueNode, bigint>();
-  for (let from = 0, size = firstBatch; from < nearestFirst.length; from += size, size *= 2) {
+  const creationZxids = new Map<QueueNode, bigint>();
+  for (let from = 0, size = firstBatchSize; from < nearestFirst.length; from += size, size *= 2) {
     const batch = nearestFirst.slice(from, from + size);
     const stats = await Promise.all(batch.map(({ name }) => session.exists(`${lockPath}/${name}`)));
-    for (const [position, node] of batch.entries()) {
-      const age = ageOf(node, stats[position]);
-      if (age !== undefined) ages.set(node, age);
+    for (const [queueEntry, node] of batch.entries()) {
+      const creationZxid = creationZxidOf(node, stats[queueEntry]);
+      if (creationZxid !== undefined) creationZxids.set(node, creationZxid);
     }
-    const ordered = [...ages.keys()].toSorted((a, b) => ((ages.get(a) ?? 0n) < (ages.get(b) ?? 0n) ? -1 : 1));
+    const ordered = [...creationZxids.keys()].toSorted((a, b) =>
+      (creationZxids.get(a) ?? 0n) < (creationZxids.get(b) ?? 0n) ? -1 : 1,
+    );
     yield { nodes: ordered, isComplete: from + size >= nearestFirst.length };
   }
 }
 
 /** Returns the zxid by which the node sorts, or `undefined` if the node is gone. */
-function ageOf({ name, replacedCzxid }: QueueNode, stat: Stat | undefined): bigint | undefined {
+function creationZxidOf({ name, replacedCzxid }: QueueNode, stat: Stat | undefined): bigint | undefined {
   return stat && (name === soleNodeName ? 0n : (replacedCzxid ?? stat.czxid));
 }

@@ -17,11 +17,11 @@ export interface QueueSnapshot {
  * equally recent, because the server sends watch events before the replies to later reads.
  */
 export async function readQueue(session: Session, lockPath: string, offsetNode: OffsetNode): Promise<QueueSnapshot> {
-  const listed = session.getChildren(lockPath);
-  if (offsetNode.known(session) === undefined) {
-    const [{ children }, offset] = await Promise.all([listed, offsetNode.read(session)]);
+  const listing = session.getChildren(lockPath);
+  if (offsetNode.cached(session) === undefined) {
+    const [{ children }, offset] = await Promise.all([listing, offsetNode.read(session)]);
     return { nodes: queueNodesIn(children), offset };
   }
-  const { children } = await listed;
-  return { nodes: queueNodesIn(children), offset: offsetNode.known(session) ?? (await offsetNode.read(session)) };
+  const { children } = await listing;
+  return { nodes: queueNodesIn(children), offset: offsetNode.cached(session) ?? (await offsetNode.read(session)) };
 }

@@ -4,7 +4,7 @@ import { isOrderedBySequence, type LockKind, type QueueNode } from "./queue-node
 import { orderedParts } from "./queue-order.js";
 
 /** The position of one node in its queue. */
-export interface Standing {
+export interface Position {
   readonly before: readonly QueueNode[];
   readonly behind: readonly QueueNode[];
   /** `undefined` if the node holds the lock. */
@@ -20,27 +20,27 @@ interface QueuedClaim extends LockKind {
 /**
  * Resolves with the claim's position, or `undefined` if its node is gone. Stops reading nodes once it finds a blocker.
  */
-export async function findStanding(
+export async function findPosition(
   session: Session,
   lockPath: string,
   nodes: readonly QueueNode[],
   own: QueuedClaim,
-): Promise<Standing | undefined> {
-  if (isOrderedBySequence(nodes)) return standingOf(own, nodes);
+): Promise<Position | undefined> {
+  if (isOrderedBySequence(nodes)) return positionOf(own, nodes);
   const index = nodes.findIndex(({ name }) => name === own.name);
   for await (const part of orderedParts(session, lockPath, nodes, index)) {
-    const standing = standingOf(own, part.nodes);
-    if (standing === undefined || part.isComplete) return standing;
+    const position = positionOf(own, part.nodes);
+    if (position === undefined || part.isComplete) return position;
     // A subset does not show which node is first or which node has the last permit, so report no limit conflict, and
     // let a semaphore claim watch all children.
-    const { blocker } = standing;
-    if (blocker) return { ...standing, blocker: { node: own.limit > 1 ? undefined : blocker.node } };
+    const { blocker } = position;
+    if (blocker) return { ...position, blocker: { node: own.limit > 1 ? undefined : blocker.node } };
   }
   return undefined;
 }
 
 /** Returns `undefined` if the node is not in the queue. `queue` must be in queue order. */
-function standingOf(own: QueuedClaim, queue: readonly QueueNode[]): Standing | undefined {
+function positionOf(own: QueuedClaim, queue: readonly QueueNode[]): Position | undefined {
   const index = queue.findIndex(({ name }) => name === own.name);
   if (index < 0) return undefined;
   const behind = queue.slice(index + 1);
