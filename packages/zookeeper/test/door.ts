@@ -4,16 +4,16 @@ import { onTestFinished } from "vitest";
 
 export interface Forwarder {
   readonly port: number;
-  /** Where it leads. */
+  /** The port to which connections are forwarded. */
   targetPort: number;
-  /** What is done to whoever comes instead. */
+  /** If set, handles new connections instead of forwarding them. */
   refuse: ((client: Socket) => void) | undefined;
   refused: number;
   /** Breaks all connections. */
   cut(): void;
 }
 
-/** One address, behind which another server may come. */
+/** Starts a TCP forwarder, so that a test can switch the server behind one address. */
 export async function forwardTo(targetPort: number): Promise<Forwarder> {
   const clients = new Set<Socket>();
   const server = createServer((client) => {
@@ -35,7 +35,7 @@ export async function forwardTo(targetPort: number): Promise<Forwarder> {
   return forwarder;
 }
 
-/** A peer that is no ZooKeeper, at a port of its own. */
+/** Starts a fake server on a free port, and closes it when the test ends. */
 export async function listening<Listener extends Server>(server: Listener): Promise<number> {
   const sockets = new Set<Socket>();
   server.on("connection", (socket: Socket) => sockets.add(socket.on("error", () => {})));

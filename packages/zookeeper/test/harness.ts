@@ -13,21 +13,27 @@ export const guarantees: Guarantees = {
   modes: ["exclusive", "shared", "semaphore"],
 };
 
-/** ms of every session in the laws: twenty of the testbed's ticks. */
+/** The session timeout in the conformance tests, which is twenty of the testbed's ticks. */
 export const sessionTimeout = 2_000;
-/** ms, as the testbed sets it. */
+/** The tick time that the testbed configures, in milliseconds. */
 export const tickTime = 100;
-/** As slowly as elsewhere: where a lock's node is gone, taking the lock costs a second round trip, for which some laws have no time. */
+/**
+ * Reap containers at the normal rate. A missing lock node costs a second round trip, for which some tests leave no
+ * time.
+ */
 export const reaping = { "-Dznode.container.checkIntervalMs": "60000" };
 
-/** What one server and an ensemble have in common. Servers end a session up to a tick after its time, and tell of it a moment later. */
+/**
+ * The settings that a standalone server and an ensemble share. Servers expire a session up to a tick late, and send the
+ * notification a moment after that.
+ */
 export const common: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade"],
   timing: { ttl: sessionTimeout, slack: 1_000, deadWaiter: sessionTimeout + 200 },
 };
 
-/** The same locks by other words. */
+/** Different URLs for the same locks. */
 function aliasesOf(url: string, options?: ZooKeeperOptions): readonly Alias[] {
   const { host } = new URL(url.replace(/^\w+:/, "http:"));
   const open = (other: string, more?: ZooKeeperOptions) => async () => peerOf(other, { ...options, ...more });
@@ -51,7 +57,7 @@ export function peerOf(url: string, options?: ZooKeeperOptions) {
   return { provider, close: () => provider.close() };
 }
 
-/** What a server lends, as long as it is left alone. */
+/** The parts of the harness that work without disturbing the server. */
 export function harnessOf(
   zookeeper: ZooKeeper,
   options?: ZooKeeperOptions,
@@ -75,7 +81,10 @@ export function harnessOf(
   };
 }
 
-/** Who holds and who waits. The nodes of the locks themselves are containers: the server takes empty ones away when it looks. */
+/**
+ * Lists the holders and waiters. Lock nodes are left out, because they are containers, which the server removes
+ * periodically.
+ */
 export function residueIn(paths: readonly string[]): string[] {
   return paths.filter((path) => path.split("/").length > 2);
 }

@@ -4,7 +4,7 @@ import { requestFor } from "@dlock/testbed/kit";
 import { zookeeperProvider, type ZooKeeperOptions } from "@dlock/zookeeper";
 import type { ZooKeeperClaim } from "../src/lock/zookeeper-claim.js";
 
-/** Returns a function that opens a provider. It returns the provider, a short way to make claims, and the notices of the provider. */
+/** Returns a function that opens a provider and returns it with a shorthand for claims and an array of its notices. */
 export function opener(onClose: (close: () => Promise<void>) => void) {
   return (url: string, options: ZooKeeperOptions = {}) => {
     const notices: ProviderNotice[] = [];

@@ -1,6 +1,6 @@
 import { zookeeperProvider } from "@dlock/zookeeper";
 
-/** What a spawned holder opens: locks of its own at the URL. */
+/** Opens the provider of a spawned holder process. */
 export function open(url, sessionTimeout, tickTime) {
   const provider = zookeeperProvider({ url }, { sessionTimeout: Number(sessionTimeout), tickTime: Number(tickTime) });
   return { provider, close: () => provider.close() };

@@ -10,11 +10,11 @@ import { opener } from "../side.js";
 
 const open = opener((close) => onTestFinished(close));
 
-describe.runIf(isSelected("zookeeper"))("an end", async () => {
+describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
   const zookeeper = await startZooKeeper();
   afterAll(() => zookeeper.stop());
 
-  test("an end by close is told to the holder before anybody else is granted the lock", async () => {
+  test("close notifies the holder before another client gets the lock", async () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
     const { claim, provider } = open(way.url, { sessionTimeout: 30_000 });
@@ -24,14 +24,14 @@ describe.runIf(isSelected("zookeeper"))("an end", async () => {
     await win(mine);
     const served = win(next).then(() => ({ lost: mine.lost.aborted, certainUntil: mine.certainUntil() }));
     await until(async () => (await zookeeper.watches()).size > 0);
-    // The servers' answer comes long after they have let the other one in.
+    // The reply to `close` arrives long after the servers have granted the lock to the other client.
     way.delay(300);
     const closed = provider.close();
     expect(await served).toEqual({ lost: true, certainUntil: Number.NEGATIVE_INFINITY });
     await closed;
   });
 
-  test("a refused try leaves nothing behind, although nobody releases it", async () => {
+  test("a refused attempt leaves nothing behind, even without a release", async () => {
     const key = name();
     await win(open(zookeeper.url).claim(key));
     const provider = providerOfSource({ url: zookeeper.url });
@@ -54,7 +54,7 @@ describe.runIf(isSelected("zookeeper"))("an end", async () => {
     expect(listeners).toBe(0);
   });
 
-  test("a release that failed is asked for again", async () => {
+  test("a failed release is retried", async () => {
     const provider = providerOfSource({ url: zookeeper.url });
     onTestFinished(() => provider.close());
     const key = name();
@@ -70,7 +70,7 @@ describe.runIf(isSelected("zookeeper"))("an end", async () => {
   });
 });
 
-test("close does not wait for a server that says nothing", async () => {
+test("close does not wait for an unresponsive server", async () => {
   const sockets: Socket[] = [];
   const server = createServer((socket) => void sockets.push(socket.resume()));
   onTestFinished(() => void server.close());

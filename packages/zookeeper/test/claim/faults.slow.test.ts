@@ -14,7 +14,7 @@ import { listening } from "../door.js";
 import { reaping } from "../harness.js";
 import { opener } from "../side.js";
 
-describe.runIf(isSelected("zookeeper"))("when things break", async () => {
+describe.runIf(isSelected("zookeeper"))("under faults", async () => {
   const zookeeper = await startZooKeeper(reaping);
   const { tree } = zookeeper;
   afterAll(() => zookeeper.stop());
@@ -27,7 +27,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
   const nodesOf = async (key: string) => (await tree.paths()).filter((path) => path.startsWith(`/${key}/`));
 
   describe.each(["fifo", "none"] as const)("order: %s", (order) => {
-    test("a node whose answer was lost is found again: there is one, and one token", async () => {
+    test("a node whose create reply was lost is found again, with no duplicate node or token", async () => {
       const way = await link();
       const { claim, provider } = open(way.url, { order });
       await provider.connect();
@@ -48,7 +48,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
       expect(await nodesOf(key)).toEqual([]);
     });
 
-    test("a node whose answer was lost is removed when nobody asked again", async () => {
+    test("a node whose create reply was lost is removed even if the claim does not retry", async () => {
       const way = await link();
       const { claim, provider } = open(way.url, { order });
       await provider.connect();
@@ -64,7 +64,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
       await win(claim(key));
     });
 
-    test("a release whose answer was lost is repeated until it is certain, and frees nobody else's lock", async () => {
+    test("a release whose reply was lost is retried until it is confirmed, and frees no other claim's lock", async () => {
       const way = await link();
       const { claim } = open(way.url, { order });
       const { claim: other } = open(zookeeper.url, { order });
@@ -81,7 +81,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
       expect(await nodesOf(key)).toHaveLength(1);
     });
 
-    test("a frame that is cut off in the middle costs a connection and nothing else", async () => {
+    test("a truncated frame only causes a reconnect", async () => {
       const way = await link();
       const { claim, notices } = open(way.url, { order });
       const { claim: other } = open(zookeeper.url, { order });
@@ -104,7 +104,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
       expect(notices.map(({ code }) => code)).toContain("RECONNECTED");
     });
 
-    test("a forced release tells the holder at once, and its own release leaves the successor alone", async () => {
+    test("a forced release notifies the holder immediately, and its late release does not affect the next holder", async () => {
       const { claim, provider } = open(zookeeper.url, { order });
       const key = name();
       const [mine, next] = [claim(key), claim(key)];
@@ -122,7 +122,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
   });
 
   for (const mode of ["exclusive", "shared"] as const) {
-    test(`a forced release of a ${mode} hold whose answer is cut is sent once, and the next in the queue keeps what it gets`, async () => {
+    test(`a forced release of a ${mode} hold is not resent after a lost reply, so the next holder keeps the lock`, async () => {
       const link = await zookeeper.link();
       onTestFinished(() => link.close());
       const [ours, others] = [open(link.url), open(zookeeper.url)];
@@ -163,7 +163,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await next.tryAcquire(soon())).toBe(token);
   });
 
-  test("a waiter keeps its node through a short loss of the connection, also when an attempt fails meanwhile", async () => {
+  test("a waiter keeps its node through a brief disconnect, even if an attempt fails meanwhile", async () => {
     const way = await link();
     const { claim } = open(way.url, { sessionTimeout: 20_000 });
     const key = name();
@@ -178,7 +178,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await nodesOf(key)).toEqual(before);
   });
 
-  test("a server that restarts within the session's time costs no hold and no place in the queue", async () => {
+  test("holds and queue entries survive a server restart within the session timeout", async () => {
     const { provider, claim, notices } = open(zookeeper.url, { sessionTimeout: 20_000 });
     const locks = await createLocks(provider);
     const key = name();
@@ -194,7 +194,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await win(waiter)).toBeGreaterThan(lock.fencingToken);
   });
 
-  test("a server that is away for longer than that tells its holder in time, and serves a new claim when it is back", async () => {
+  test("after a longer outage, the holder is notified in time, and a new claim succeeds once the server is back", async () => {
     const { provider } = open(zookeeper.url, { sessionTimeout: 2_000 });
     const lost: LockEvents["lost"][] = [];
     await using locks = await createLocks(provider, { on: { lost: (event) => void lost.push(event) } });
@@ -214,7 +214,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     await next.release();
   });
 
-  test("a try right after the process stood still for too long is made in a new session", async () => {
+  test("an attempt right after a long process stall uses a new session", async () => {
     const { provider, claim, notices } = open(zookeeper.url, { sessionTimeout: 1_000 });
     const key = name();
     const before = claim(key);
@@ -229,7 +229,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await lock?.release()).toBe(true);
   });
 
-  test("a connection that breaks at the very moment of a call does not keep the process busy with itself", async () => {
+  test("a connection that breaks just as a call starts does not cause a busy loop", async () => {
     const way = await link();
     const { claim } = open(way.url);
     const key = name();
@@ -248,7 +248,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await nodesOf(key)).toEqual([]);
   });
 
-  test("a provider tells once that a ttl was raised, when it is connected again, and when its session is over", async () => {
+  test("a provider emits one notice each for a raised ttl, a reconnect and a lost session", async () => {
     const way = await link();
     const { claim, notices } = open(way.url, { sessionTimeout: 1_000 });
     const codes = () => notices.map(({ code }) => code);
@@ -270,7 +270,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     await win(claim(key));
   });
 
-  test("who waits is told by the end of backendTimeout that no server is there any more, however long a session lasts", async () => {
+  test("a waiter fails within backendTimeout when no server is reachable, however long the session timeout is", async () => {
     const way = await link();
     const key = name();
     const { claim } = open(zookeeper.url, { sessionTimeout: 30_000 });
@@ -285,7 +285,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     await holder.release();
   });
 
-  test("a leader who is cut off leads until its renew deadline, however long its session is certain", async () => {
+  test("a partitioned leader's term ends at its renew deadline, even if its session is guaranteed for longer", async () => {
     const way = await link();
     const locks = await createLocks(open(way.url, { sessionTimeout: 30_000 }).provider);
     for await (const term of leader(locks, name(), { renewDeadline: 1_000, retry: 100 }).terms()) {
@@ -299,7 +299,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     }
   });
 
-  test("a leader on a session and a lease goes on beyond its renew deadline", async () => {
+  test("a leader on both a session and a lease continues beyond its renew deadline", async () => {
     const sides = { from: memoryProvider(), to: open(zookeeper.url).provider, names: { from: "a", to: "b" } };
     const locks = await createLocks(migrate(sides));
     for await (const term of leader(locks, name(), { lease: 8_000, renewDeadline: 500, retry: 100 }).terms()) {
@@ -309,7 +309,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     }
   });
 
-  test("many who wait for long ask who holds, and not who else waits", async () => {
+  test("long-waiting claims read only the holders, not the other waiters", async () => {
     const key = name();
     await win(open(zookeeper.url).claim(key));
     const waiters = 40;
@@ -317,7 +317,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     const aborter = new AbortController();
     const { packets_received = 0 } = await zookeeper.count(async () => {
       const waits = all.map((locks) => locks.acquire(key, { signal: aborter.signal }).catch(() => {}));
-      // After a second of waiting they look for the first time.
+      // They first inspect the lock after waiting for a second.
       await sleep(1_600);
       aborter.abort();
       await Promise.all(waits);
@@ -325,7 +325,10 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(packets_received).toBeLessThan(30 * waiters);
   });
 
-  /** A server that answers this request as those do that do not know it: it hangs up. Returns its port, and how often it was asked. */
+  /**
+   * Simulates an old server that rejects this operation and disconnects. Returns its port and a count of those
+   * requests.
+   */
   async function serverWithout(operation: number) {
     const seen = { asked: 0 };
     const old = createServer((client) => {
@@ -334,7 +337,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
       client.on("error", () => {}).on("close", () => on.destroy());
       on.on("close", () => client.destroy()).pipe(client);
       client.on("data", (chunk) => {
-        // Each write has whole frames. The first frame asks for a session.
+        // Each write contains whole frames. The first frame is the connect request.
         for (let at = 0; at < chunk.length; at += 4 + chunk.readInt32BE(at)) {
           if (frames++ > 0 && chunk.readInt32BE(at + 8) === operation) {
             seen.asked += 1;
@@ -352,7 +355,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     return { port: await listening(old), seen };
   }
 
-  test("servers before 3.5, which know no containers and hang up when they are asked for one, serve a chroot", async () => {
+  test("a chroot works on servers before 3.5, which disconnect on a request to create a container", async () => {
     const { port, seen } = await serverWithout(19);
     const locks = await createLocks(`zookeeper://127.0.0.1:${port}/${name()}`, { backendTimeout: 4_000 });
     onTestFinished(() => locks.close());
@@ -360,7 +363,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(seen.asked).toBe(1);
   });
 
-  test("servers before 3.6, which cannot tell the nodes of a session, are asked for them once, and the hold goes on", async () => {
+  test("servers before 3.6 get only one getEphemerals request, and the hold survives", async () => {
     const { port, seen } = await serverWithout(103);
     const way = await Proxy.start(port);
     onTestFinished(() => way.close());
@@ -370,7 +373,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     for (let round = 1; round <= 2; round++) {
       way.cut();
       way.heal();
-      // The first time once more, after the question.
+      // The rejected request causes one extra reconnect in the first round.
       await until(() => notices.filter(({ code }) => code === "RECONNECTED").length === round + 1);
     }
     expect(seen.asked).toBe(1);
@@ -378,7 +381,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await lock.release()).toBe(true);
   });
 
-  test("after the machine slept, a new lock is had at once", async () => {
+  test("a new lock is acquired immediately after the machine was suspended", async () => {
     const program = `
       import { syncBuiltinESMExports } from "node:module";
       import os from "node:os";
@@ -400,7 +403,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(Number(stdout)).toBeLessThan(2_500);
   });
 
-  test("order: none keeps and gives up its node, whoever wrote into it", async () => {
+  test("order: none keeps and releases its node even if another client changed its data", async () => {
     const { claim } = open(zookeeper.url, { order: "none" });
     const key = name();
     const mine = claim(key);
@@ -413,7 +416,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect(await nodesOf(key)).toEqual([]);
   });
 
-  test("with acl: creator nobody else touches the nodes, and who may not is told so at once", async () => {
+  test("with acl: creator, other users cannot change the nodes and get an error immediately", async () => {
     const url = zookeeper.url.replace("//", "//user:secret@");
     const { claim } = open(`${url}/mine`, { acl: "creator" });
     const key = name();
@@ -429,7 +432,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     await expect(below(key).tryAcquire(soon())).rejects.toMatchObject(refused);
   });
 
-  test("an offset that is not ours is an error that does not pass", async () => {
+  test("a foreign offset causes a non-retryable error", async () => {
     await tree.create("/odd/%offset", "twelve");
     const refused = { code: "LOCK_BACKEND", retryable: false, message: expect.stringContaining("/odd/%offset") };
     const { claim } = open(`${zookeeper.url}/odd`);
@@ -439,7 +442,7 @@ describe.runIf(isSelected("zookeeper"))("when things break", async () => {
     expect((await tree.paths("/odd")).filter((path) => path.includes("lock-"))).toEqual([]);
   });
 
-  test("nothing works after close, which also ends what is being opened", async () => {
+  test("close aborts a pending connect, and all later calls fail", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const attempt = claim(key).tryAcquire(soon());

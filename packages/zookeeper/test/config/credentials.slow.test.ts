@@ -14,7 +14,7 @@ describe.runIf(isSelected("zookeeper")).each([
   ["a user and password", digestOnly, ""],
   ["SASL", saslOnly, ""],
   ["SASL, and is given a user and password", saslOnly, "me:hunter2@"],
-] as const)("a server that demands %s", (_, config, credentials) => {
+] as const)("a server that requires %s", (_, config, credentials) => {
   let zookeeper: StartedZooKeeper;
   beforeAll(async () => {
     zookeeper = await startZooKeeper(config);
@@ -28,7 +28,7 @@ describe.runIf(isSelected("zookeeper")).each([
     message: expect.stringMatching(/AUTH_FAILED: the server requires credentials(?!.*hunter2)/),
   };
 
-  test("says so at once, to every call", async () => {
+  test("makes every call fail immediately with a clear error", async () => {
     const warnings: string[] = [];
     const locks = await createLocks(url(), { on: { warning: ({ code }) => void warnings.push(code) } });
     onTestFinished(() => locks.close());
@@ -48,7 +48,7 @@ describe.runIf(isSelected("zookeeper")).each([
     expect(warnings).toEqual([]);
   });
 
-  test("is not asked again and again", async () => {
+  test("is not retried in a loop", async () => {
     const locks = await createLocks(url());
     onTestFinished(() => locks.close());
     const counted = await zookeeper.count(async () => {
@@ -59,8 +59,8 @@ describe.runIf(isSelected("zookeeper")).each([
   });
 });
 
-describe.runIf(isSelected("zookeeper"))("a server that demands a user and password, and gets it,", () => {
-  test("gives locks", async () => {
+describe.runIf(isSelected("zookeeper"))("a server that gets the user and password it requires", () => {
+  test("grants locks", async () => {
     const zookeeper = await startZooKeeper(digestOnly);
     onTestFinished(() => zookeeper.stop());
     const locks = await createLocks(`${zookeeper.url.replace("//", "//me:pw@")}/app`, { connect: true });
@@ -69,11 +69,11 @@ describe.runIf(isSelected("zookeeper"))("a server that demands a user and passwo
   });
 });
 
-describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user and password", () => {
-  test("is ridden out by whoever was let in before", async () => {
+describe.runIf(isSelected("zookeeper"))("a server that starts to require a user and password", () => {
+  test("is treated as an outage by clients that were connected before", async () => {
     const [open, strict] = await Promise.all([startZooKeeper(), startZooKeeper(digestOnly)]);
     onTestFinished(() => Promise.all([open.stop(), strict.stop()]).then(() => {}));
-    // A server lets nobody in who has seen more than it has.
+    // A server rejects clients that have seen a later transaction than it has.
     await using others = await createLocks(strict.url.replace("//", "//me:pw@"));
     for (let n = 0; n < 20; n++) await others.withLock(name(), () => undefined);
     await others.close();

@@ -35,7 +35,7 @@ describe("a URL", () => {
     });
   });
 
-  test("a URL needs no more than a host, by either scheme", () => {
+  test("a URL needs only a host, with either scheme", () => {
     for (const url of ["zookeeper://h", "zk://h", "ZK://h/", "zk://h?"]) {
       expect(parseUrl({ url }).address).toEqual({
         servers: [{ host: "h", port: 2181 }],
@@ -46,12 +46,12 @@ describe("a URL", () => {
     }
   });
 
-  test("a URL may have spaces between its servers, as lists of environments have them", () => {
+  test("a URL may have spaces between its servers, as is common in environment variables", () => {
     const { servers } = parseUrl({ url: "zookeeper://h1:2181, h2:2181/a" }).address;
     expect(servers.map(({ host }) => host)).toEqual(["h1", "h2"]);
   });
 
-  test("a URL that cannot work is refused", () => {
+  test("an invalid URL is rejected", () => {
     const urls = [
       "zookeeper://",
       "zookeeper:h",
@@ -73,22 +73,22 @@ describe("a URL", () => {
       "zk://:password@h",
       "zk://us%3Aer:password@h",
       "zk://h /a b,c",
-      // Half a password, and servers behind a chroot of their own: nobody would be excluded there.
+      // Half a password, and servers after a chroot. Locks under such a path would exclude no other process.
       "zk://user:p@ss/word@h:2181",
       "zk://user:12/34@h:2181",
       "zk://h1:2181/a,h2:2181/a",
       "zk://h1/a,h2/a",
-      // The first server would be a part of the user's name.
+      // The first server would be parsed as part of the credentials.
       "zk://user:pw@h1:2181,user:pw@h2:2181/a",
     ];
     for (const url of urls) expect(refusal(() => parseUrl({ url })).field, url).toBe("url");
   });
 
-  test("white space around a URL is no part of it", () => {
+  test("white space around a URL is ignored", () => {
     expect(parseUrl({ url: " zk://h/app \r\n" }).address.chroot).toBe("/app");
   });
 
-  test("a URL that is refused does not show its password", () => {
+  test("the error for an invalid URL does not show its password", () => {
     for (const url of ["zk://user:secret@h:x", "zk://user:se/cret@h:x", "redis://user:secret@h"]) {
       const { message, value } = refusal(() => parseUrl({ url }));
       expect(`${message} ${String(value)}`).not.toContain("cret");
@@ -97,7 +97,7 @@ describe("a URL", () => {
 });
 
 describe("options", () => {
-  test("options stand in the query or beside the URL; where both say something, the one beside it counts", () => {
+  test("options can be set in the query or in the entry, and the entry takes precedence", () => {
     const url = "zk://h?order=none&sessionTimeout=5000&tickTime=100";
     expect(createProvider({ url }, context).guarantees.order).toBe("none");
     expect(createProvider({ url: "zk://h", order: "none" }, context).guarantees.order).toBe("none");
@@ -105,7 +105,7 @@ describe("options", () => {
     expect(refusal(() => createProvider({ url: "zk://h?order=none&order=none" }, context)).value).toBe("order");
   });
 
-  test("a prefix is refused everywhere, with what to write instead", () => {
+  test("a prefix is rejected everywhere, with advice on what to write instead", () => {
     const places = [
       () => createProvider({ url: "zk://h", prefix: "app:" }, context),
       () => createProvider({ url: "zk://h?prefix=app:" }, context),
@@ -116,7 +116,7 @@ describe("options", () => {
     for (const place of places) expect(refusal(place).message).toMatch(/createLocks\(…, \{ prefix \}\).*chroot/);
   });
 
-  test("options that cannot work are refused by their names", () => {
+  test("an invalid option is rejected by name", () => {
     const fields = (options: object) => refusal(() => createProvider({ url: "zk://h", ...options }, context)).field;
     for (const sessionTimeout of [0, -1, 1.5, Number.NaN, 2 ** 31, "1000", null]) {
       expect(fields({ sessionTimeout })).toBe("sessionTimeout");
@@ -133,7 +133,7 @@ describe("options", () => {
     expect(refusal(() => zookeeperProvider({ url: "zk://h" }, { emit: 1 as never })).field).toBe("emit");
   });
 
-  test("TLS is asked for in the query or by options beside the URL, which do not contradict each other", () => {
+  test("TLS is enabled in the query or in the entry, and the two must not contradict each other", () => {
     const tlsOf = (url: string, tls?: object) => parseUrl({ url, tls }).address.tls;
     expect(tlsOf("zk://h")).toBeUndefined();
     expect(tlsOf("zk://h?tls=false")).toBeUndefined();
@@ -163,7 +163,7 @@ describe("options", () => {
     }
   });
 
-  test("keys and certificates that cannot be read are refused before anything is sent, and not shown", () => {
+  test("unreadable keys and certificates are rejected before anything is sent, and are not shown", () => {
     for (const tls of [
       { ca: "hunter2" },
       { cert: "hunter2" },
@@ -179,7 +179,7 @@ describe("options", () => {
     }
   });
 
-  test("acl: creator needs somebody to be the creator", () => {
+  test("acl: creator requires credentials", () => {
     expect(refusal(() => createProvider({ url: "zk://h", acl: "creator" }, context)).field).toBe("acl");
     createProvider({ url: "zk://user:password@h", acl: "creator" }, context);
   });
@@ -194,7 +194,7 @@ describe("options", () => {
   });
 });
 
-test("a server that is not there is an error of the first call, and of connect", async () => {
+test("an unreachable server makes the first call and connect fail", async () => {
   const url = "zookeeper://127.0.0.1:1";
   await using locks = await createLocks(url);
   await expect(locks.tryAcquire("a")).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });

@@ -8,7 +8,7 @@ import { name } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../session/session-side.js";
 
-describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
+describe.runIf(isSelected("zookeeper"))("password rotation", () => {
   let zookeeper: StartedZooKeeper;
   beforeAll(async () => {
     zookeeper = await startZooKeeper();
@@ -18,7 +18,7 @@ describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
   const openSession = opener((close) => onTestFinished(close));
   const asKept = (credentials: string) => `me:${createHash("sha1").update(credentials).digest("base64")}`;
 
-  /** Whom the server takes us for: whoever made a lock may do everything with it. */
+  /** Resolves with the identity in the node's ACL, which is the identity that the server saw for its creator. */
   async function ownerOf(path: string, password: string): Promise<string | undefined> {
     const side = await openSession(zookeeper.port, { auth: [{ scheme: "digest", auth: `me:${password}` }] });
     return (await side.getAcl(path)).acl[0]?.id;
@@ -30,44 +30,41 @@ describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
     return join(folder, "pass word");
   }
 
-  test.each(["function", "file", "file in the URL"])(
-    "a password that changes is read before each connect: %s",
-    async (how) => {
-      const file = await newFile();
-      let current = "";
-      const change = async (password: string) => writeFile(file, `${(current = password)}\n`);
-      await change("to:k@n/1");
-      const link = await zookeeper.link();
-      const chroot = `/${name()}`;
-      const place = how === "file in the URL" ? `//me:\${file:${file}}@` : "//me@";
-      const beside = how === "function" ? { password: () => current } : how === "file" ? { passwordFile: file } : {};
-      const where = (path: string) => ({ url: link.url.replace("//", place) + path, ...beside, acl: "creator" });
-      const first = await createLocks(where(chroot));
-      onTestFinished(() => first.close());
-      const held = await first.acquire("key");
-      expect(await ownerOf(chroot, current)).toBe(asKept("me:to:k@n/1"));
-      await change("to:k@n/2");
-      link.cut();
-      link.heal();
-      // In the same session, which is somebody else from now on.
-      const others = `/${name()}`;
-      await expect
-        .poll(() =>
-          first.inspect("key").then(
-            () => "seen",
-            ({ message }: Error) => message,
-          ),
-        )
-        .toContain("NO_AUTH");
-      expect(held.signal.aborted).toBe(false);
-      const second = await createLocks(where(others));
-      onTestFinished(() => second.close());
-      await second.withLock("key", async () => {});
-      expect(await ownerOf(others, current)).toBe(asKept("me:to:k@n/2"));
-    },
-  );
+  test.each(["function", "file", "file in the URL"])("the password is read before each connect: %s", async (how) => {
+    const file = await newFile();
+    let current = "";
+    const change = async (password: string) => writeFile(file, `${(current = password)}\n`);
+    await change("to:k@n/1");
+    const link = await zookeeper.link();
+    const chroot = `/${name()}`;
+    const place = how === "file in the URL" ? `//me:\${file:${file}}@` : "//me@";
+    const beside = how === "function" ? { password: () => current } : how === "file" ? { passwordFile: file } : {};
+    const where = (path: string) => ({ url: link.url.replace("//", place) + path, ...beside, acl: "creator" });
+    const first = await createLocks(where(chroot));
+    onTestFinished(() => first.close());
+    const held = await first.acquire("key");
+    expect(await ownerOf(chroot, current)).toBe(asKept("me:to:k@n/1"));
+    await change("to:k@n/2");
+    link.cut();
+    link.heal();
+    // The session is the same, but it now has a different identity.
+    const others = `/${name()}`;
+    await expect
+      .poll(() =>
+        first.inspect("key").then(
+          () => "seen",
+          ({ message }: Error) => message,
+        ),
+      )
+      .toContain("NO_AUTH");
+    expect(held.signal.aborted).toBe(false);
+    const second = await createLocks(where(others));
+    onTestFinished(() => second.close());
+    await second.withLock("key", async () => {});
+    expect(await ownerOf(others, current)).toBe(asKept("me:to:k@n/2"));
+  });
 
-  test("nodes made after a change of the password are ours as well, in a chroot that is open", async () => {
+  test("in an open chroot, nodes created after a rotation are recognised as the client's own", async () => {
     const chroot = `/${name()}`;
     const anybody = await openSession(zookeeper.port);
     await anybody.create(chroot, Buffer.from(""), { kind: "persistent" });
@@ -80,12 +77,12 @@ describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
     password = "second";
     link.cut();
     link.heal();
-    // Its rights are those of the first password.
+    // Its ACL names the identity of the first password.
     await zookeeper.tree.remove(`${chroot}/%offset`);
     await expect.poll(() => locks.withLock("after", () => "held").catch(({ message }: Error) => message)).toBe("held");
   });
 
-  test("a lock is free after its release, also if its session is somebody else since", async () => {
+  test("a release frees the lock even if the session's identity has changed", async () => {
     const chroot = `/${name()}`;
     const link = await zookeeper.link();
     let password = "first";
@@ -108,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
     expect(await (await waiting).release()).toBe(true);
   });
 
-  test("a password that cannot be read is told at once, by its kind", async () => {
+  test("an unreadable password fails immediately with the matching error type", async () => {
     const url = zookeeper.url.replace("//", "//me@");
     const none = await createLocks({ url, passwordFile: await newFile() });
     onTestFinished(() => none.close());
@@ -128,7 +125,7 @@ describe.runIf(isSelected("zookeeper"))("a password that changes", () => {
     expect(await (await waiting).release()).toBe(true);
   });
 
-  test("a password needs the name of a user in the URL", async () => {
+  test("a password requires a user name in the URL", async () => {
     await expect(createLocks({ url: zookeeper.url, password: "pw" })).rejects.toThrow("user@");
   });
 });

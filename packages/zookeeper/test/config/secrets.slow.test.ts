@@ -3,7 +3,7 @@ import { createLocks, LockConfigError } from "@dlock/core";
 import { createProvider, zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, test } from "vitest";
 
-/** An @ in one is told from that before a host only where it is percent-encoded. */
+/** An @ in a secret can be distinguished from the @ before the host only if it is percent-encoded. */
 const secrets = ["hunter2", "pa@hunter2", "pa/hunter2", "pa?hunter2", "pa&hunter2", "pa:hunter2", "12345:hunter2"];
 
 function everyView(error: unknown): string {
@@ -20,7 +20,7 @@ async function failureOf(work: () => unknown): Promise<unknown> {
   throw new Error("it was not refused");
 }
 
-describe.each(secrets)("a refusal does not show %s", (secret) => {
+describe.each(secrets)("an error does not show %s", (secret) => {
   test.each(
     ["zookeeper", "zk"].flatMap((scheme) => [
       `${scheme}://me:${secret}`,
@@ -51,7 +51,7 @@ describe.each(secrets)("a refusal does not show %s", (secret) => {
   });
 });
 
-test("nobody who answers is told of without the credentials that were meant for it", async () => {
+test("the error for an unreachable server does not contain the credentials", async () => {
   const events: unknown[] = [];
   const hear = (event: unknown) => void events.push(event);
   const url = "zookeeper://me:hunter2@127.0.0.1:9/app";

@@ -19,7 +19,7 @@ interface Secured extends TlsPort {
   readonly zookeeper: StartedZooKeeper;
 }
 
-// What is thrown into the process fails the run: vitest looks for it.
+// Vitest fails the run on any unhandled error, so the tests need not check for those.
 describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   let authority: CertificateAuthority;
   let stranger: CertificateAuthority;
@@ -57,7 +57,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
   afterAll(() => Promise.all(started.map((zookeeper) => zookeeper.stop())));
 
-  test("locks are granted by a server of a private authority, by its address and by its name", async () => {
+  test("a server with a private CA grants locks, by address and by host name", async () => {
     const key = name();
     const tls = { ca: authority.ca };
     const [address, byName] = [right.url, right.url.replace("127.0.0.1", "localhost")];
@@ -78,7 +78,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     expect((await right.zookeeper.say("cons")).match(/queued/g)?.length ?? 0).toBeLessThan(10);
   });
 
-  test("waiters are woken, and holds go on over another connection", async () => {
+  test("waiters are woken, and holds survive a reconnect", async () => {
     const key = name();
     // A server may take seconds to start again.
     const [server, patient] = [{ url: right.url, tls: { ca: authority.ca } }, { sessionTimeout: 20_000 }];
@@ -93,13 +93,13 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     await (await next).release();
   });
 
-  test("a client's certificate is shown where one is demanded", async () => {
+  test("the client certificate is sent if the server requires it", async () => {
     const tls = { ca: authority.ca, ...(await authority.issue({ name: "alice" })) };
     const locks = await locksAt({ url: demanding.url, tls });
     expect(await locks.withLock(name(), async () => "works")).toBe("works");
   });
 
-  test("a certificate that a function returns is the one of now", async () => {
+  test("a certificate function is called again for the current certificate", async () => {
     let shown = await stranger.issue();
     const tls = { ca: authority.ca, cert: () => shown.cert, key: async () => shown.key };
     const locks = await locksAt({ url: demanding.url, tls });
@@ -108,7 +108,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     expect(await locks.withLock(name(), async () => "works")).toBe("works");
   });
 
-  test("whoever has shown a certificate, or said a password, can be the creator", async () => {
+  test("a client can be the creator through a certificate or a password", async () => {
     const tls = { ca: authority.ca, ...(await authority.issue({ name: "alice" })) };
     for (const where of [
       { url: `${demanding.url}/certified`, tls },
@@ -125,7 +125,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
 
   test.each(oddIdentityChecks)(
-    "a checkServerIdentity that %s takes no server, and ends no process",
+    "a checkServerIdentity that %s rejects the server without crashing the process",
     async (_, checkServerIdentity, said) => {
       const locks = await locksAt({ url: right.url, tls: { ca: authority.ca, checkServerIdentity } });
       await expect(locks.tryAcquire("key")).rejects.toThrow(said);
@@ -137,20 +137,20 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     expect(await locks.withLock(name(), async () => "works")).toBe("works");
   });
 
-  test("a certificate that its server never asked for makes nobody the creator, which is said", async () => {
+  test("a certificate that the server never requested cannot identify the creator, and the error explains that", async () => {
     const tls = { ca: authority.ca, ...(await authority.issue({ name: "alice" })) };
     const locks = await locksAt({ url: `${right.url}/unasked`, tls }, { acl: "creator" });
     await expect(locks.tryAcquire("key")).rejects.toThrow(/INVALID_ACL.*ssl\.clientAuth.*user:password@/);
   });
 
-  describe("each of these is one clear error, at once, for every call:", () => {
+  describe("every call fails immediately with one clear error for", () => {
     const cases: readonly (readonly [
       what: string,
       where: () => Promise<ZooKeeperServer> | ZooKeeperServer,
       said: RegExp,
     ])[] = [
       [
-        "an authority that nobody named",
+        "an unknown certificate authority",
         () => ({ url: `${right.url}/?tls=true` }),
         /unknown authority" .* tls: \{ ca \}; .*no TLS with 127\.0\.0\.1:\d+: unable to verify the first certificate/,
       ],
@@ -183,17 +183,17 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         /not for servers.*serverAuth.*purpose/,
       ],
       [
-        "no certificate where one is demanded",
+        "no client certificate where one is required",
         () => ({ url: demanding.url, tls: { ca: authority.ca } }),
         /a client without a certificate.* tls: \{ cert, key \} with one; .*alert/,
       ],
       [
-        "a certificate of another authority where one is demanded",
+        "a client certificate from another authority",
         async () => ({ url: demanding.url, tls: { ca: authority.ca, ...(await stranger.issue({ name: "alice" })) } }),
         /a client without a certificate.* tls: \{ cert, key \} with one; .*alert/,
       ],
       [
-        "an expired certificate where one is demanded",
+        "an expired client certificate",
         async () => ({
           url: demanding.url,
           tls: { ca: authority.ca, ...(await authority.issue({ name: "alice", validFor: -60_000 })) },
@@ -255,9 +255,9 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   describe.each([
     ["resets connections", (client: Socket) => client.resetAndDestroy()],
     ["ends them", (client: Socket) => client.end()],
-  ])("a server that %s before there is TLS", (_, refuse) => {
+  ])("a server that %s before the TLS handshake", (_, refuse) => {
     test.each(["acquire", "tryAcquire", "inspect", "connect"] as const)(
-      "may be about to start: %s tries again, and comes in",
+      "may be starting, so %s retries and succeeds",
       async (call) => {
         const forwarder = await forwardTo(right.port);
         forwarder.refuse = refuse;
@@ -275,7 +275,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       },
     );
 
-    test("and never speaks it is told of with both that it may be", async () => {
+    test("and never uses TLS causes an error that names both possible causes", async () => {
       const forwarder = await forwardTo(right.port);
       forwarder.refuse = refuse;
       const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
@@ -286,27 +286,27 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       await Promise.all([
         expect(locks.acquire("key", options)).rejects.toMatchObject(error),
         expect(locks.tryAcquire("key", options)).rejects.toMatchObject(error),
-        // Waits as long as a session may take.
+        // This waits for the whole startup timeout.
         expect(locks.inspect("key")).rejects.toMatchObject(error),
       ]);
       expect(forwarder.refused).toBeGreaterThan(3);
     });
   });
 
-  test("rejectUnauthorized: false trusts anybody, as it says", async () => {
+  test("rejectUnauthorized: false trusts any server", async () => {
     for (const { url } of [elsewhere, expired]) {
       const locks = await locksAt({ url, tls: { rejectUnauthorized: false } });
       expect(await locks.withLock(name(), async () => "works")).toBe("works");
     }
   });
 
-  test("of several servers, those with a wrong certificate are passed over", async () => {
+  test("servers with a wrong certificate are skipped", async () => {
     const hosts = [elsewhere, expired, right].map(({ port }) => `127.0.0.1:${port}`);
     const locks = await locksAt({ url: `zookeeper://${hosts.join(",")}`, tls: { ca: authority.ca } });
     expect(await locks.withLock(name(), async () => "works")).toBe("works");
   });
 
-  test("while some of several servers are away, a wrong certificate of the others may be no reason for ever", async () => {
+  test("a wrong certificate is not a permanent error while some servers are unreachable", async () => {
     const locks = await locksAt({
       url: `zookeeper://127.0.0.1:1,127.0.0.1:${expired.port}`,
       tls: { ca: authority.ca },
@@ -314,7 +314,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     await expect(locks.tryAcquire("key")).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   });
 
-  test("nothing is said before the server has shown who it is", async () => {
+  test("nothing is sent before the server has presented its certificate", async () => {
     const said: Buffer[] = [];
     const inClear = await listening(createServer((socket) => socket.on("data", (chunk) => said.push(chunk))));
     const { cert, key } = await authority.issue({ hosts: ["elsewhere.example"] });
@@ -329,13 +329,13 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         code: expect.stringMatching(/^LOCK_(BACKEND|CONFIG)$/),
       });
     }
-    // A handshake, of somebody who dialled an address, so that it names no host.
+    // This is a handshake to an IP address, so it contains no host name.
     expect(Buffer.concat(said)[0]).toBe(0x16);
     expect(Buffer.concat(said).toString("latin1")).not.toMatch(/hunter2|127\.0\.0\.1/);
     expect(Buffer.concat(read)).toHaveLength(0);
   });
 
-  test("a server that never ends the handshake is left", async () => {
+  test("a server that never finishes the handshake times out", async () => {
     const port = await listening(createServer(() => {}));
     const locks = await locksAt({ url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } });
     const outcome = locks.tryAcquire("key");
@@ -343,7 +343,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     await expect(outcome).rejects.toMatchObject({ message: expect.stringContaining("no answer for 3000 ms") });
   });
 
-  test("closing falls into no handshake that would end the process", async () => {
+  test("closing during a handshake does not crash the process", async () => {
     for (const port of [right.port, expired.port, demanding.port, right.zookeeper.port]) {
       for (const ms of [0, 1, 2, 4, 8, 16, 32]) {
         const locks = await createLocks({ url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } });
@@ -355,7 +355,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     }
   });
 
-  test("bytes that are no TLS, at any moment of the handshake, are an error like another", async () => {
+  test("non-TLS bytes at any point of the handshake cause an ordinary error", async () => {
     const { cert, key } = await authority.issue();
     const sound = createTlsServer({ cert, key }, (socket) => socket.on("error", () => {}));
     const there = await listening(sound.on("tlsClientError", () => {}));
@@ -384,7 +384,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     }
   });
 
-  test("a certificate that expires under holders and waiters ends holds in time, and is the reason that is told", async () => {
+  test("a certificate that expires during holds and waits ends the holds in time, and is reported as the cause", async () => {
     // The server has to start within this time, which takes it seconds on a busy machine.
     const validFor = 12_000;
     const expiry = Date.now() + validFor;
@@ -395,7 +395,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     const lock = await holder.acquire(key);
     const waiting = waiter.acquire(key, { backendTimeout: 6_000 }).catch((error: unknown) => error);
     await sleep(expiry - Date.now() + 1_500);
-    // An open connection goes on: certificates are looked at when one begins.
+    // An open connection keeps working, because certificates are checked only during the handshake.
     lock.throwIfLost();
     await server.zookeeper.server.restart({ keepData: true });
     await until(() => lock.signal.aborted, 30_000);
@@ -403,7 +403,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     expect(await lock.release()).toBe(false);
     const message = expect.stringContaining("certificate has expired");
     expect(await waiting).toMatchObject({ code: "LOCK_BACKEND", retryable: true, message });
-    // Whoever begins now never saw another one.
+    // A new client has never seen a valid certificate.
     await expect((await open()).acquire(key)).rejects.toMatchObject({ code: "LOCK_CONFIG", message });
   });
 
@@ -434,20 +434,21 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       forwarder.cut();
       await lock.release();
       await (await waiting).release();
-      // Side by side: it waits for what was asked in the outage and may still arrive.
+      // Close both in parallel, because each waits for requests from the outage that may still arrive.
       await Promise.all([holder.close(), waiter.close()]);
     };
     const outages = [
       [expired.port, /certificate has expired/],
       [elsewhere.port, /not in the cert's list/],
       [demanding.port, /tls: \{ cert, key \}/],
-      // A port without TLS just breaks off what it does not understand.
+      // A plaintext port simply closes a connection that it does not understand.
       [right.zookeeper.port, /(?:)/],
     ] as const;
-    // Sessions that are over while somebody waits, and such that go on. The short ones must outlast the handshakes of all sixteen clients.
+    // Test sessions that expire during the wait and sessions that survive. The short ones must outlast the handshakes
+    // of all sixteen clients.
     await Promise.all(
       outages.flatMap(([port, reason]) => [3_000, 30_000].map((timeout) => rideOut(port, reason, pace * timeout))),
     );
   };
-  test("once it was connected, a certificate that is not good any more is an outage with a reason", paced(outage));
+  test("after a successful connect, an invalid certificate is reported as an outage with its cause", paced(outage));
 });

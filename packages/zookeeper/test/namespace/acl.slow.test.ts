@@ -14,7 +14,7 @@ import { opener } from "../side.js";
 const all = 31;
 const [read, write, create, remove, admin] = [1, 2, 4, 8, 16] as const;
 
-/** As the server keeps it. */
+/** The ACL entry in the form in which the server stores it. */
 function user(credentials: string, perms: number = all): Acl {
   const [who] = credentials.split(":");
   return { perms, scheme: "digest", id: `${who}:${createHash("sha1").update(credentials).digest("base64")}` };
@@ -36,7 +36,7 @@ async function setAcl(credentials: string, port: number, path: string, { perms, 
   client.close();
 }
 
-/** What lets others change something, beside what lets us do everything. */
+/** ACLs that give the client full access but also let other users change something. */
 const weaker: readonly (readonly [what: string, acl: readonly Acl[]])[] = [
   ["everybody may do everything", [world(all)]],
   ["everybody may create", [user(me), world(create | read)]],
@@ -60,7 +60,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
   const openSession = sessionOpener((close) => onTestFinished(close));
   const nodesIn = async (path: string) => (await zookeeper.tree.paths()).filter((each) => each.startsWith(`${path}/`));
   const stranger = (): Promise<Session> => openSession(zookeeper.port);
-  /** Whoever may make nodes with any ACL. */
+  /** Creates a node with the given ACL. */
   const plant = async (path: string, acl: readonly Acl[], data = ""): Promise<void> => {
     const by = await openSession(zookeeper.port, { auth: [{ scheme: "digest", auth: me }] });
     await by.create(path, bytes(data), { kind: "persistent", acl });
@@ -69,7 +69,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
   const here = (chroot: string) => open(url(chroot), { acl: "creator" });
   const root = (): string => `/${name()}`;
 
-  test("what we make nobody else may touch, and there is nothing to warn of", async () => {
+  test("other users cannot change the nodes that dlock creates, and there is no warning", async () => {
     const chroot = root();
     const { claim, notices } = here(`${chroot}/locks`);
     const held = claim("key");
@@ -98,7 +98,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       ["semaphore", { limit: 3 }, {}],
       ["one try", { join: false }, {}],
       ["order none", {}, { order: "none" }],
-    ] as const)("a lock's node is refused by its name: %s", async (__, request, options) => {
+    ] as const)("the lock node is rejected by name: %s", async (__, request, options) => {
       const chroot = root();
       await plant(chroot, [user(me)]);
       await plant(`${chroot}/key`, acl);
@@ -109,15 +109,15 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
         expect(error).toBeInstanceOf(LockConfigError);
         expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "acl", key: "key" });
         expect((error as Error).message).toContain(`setAcl ${chroot}/key auth::cdrwa`);
-        // No hash of a password.
+        // The message contains no password hash.
         expect((error as Error).message).not.toMatch(/=\s|= \(/);
         expect(await nodesIn(`${chroot}/key`)).toEqual([]);
       }
-      // Another one is not.
+      // Other locks still work.
       await win(claim("other"));
     });
 
-    test("the offset of the tokens is refused by its name", async () => {
+    test("the token offset is rejected by name", async () => {
       const chroot = root();
       await plant(chroot, [user(me)]);
       await plant(`${chroot}/%offset`, acl, "1000000000000000");
@@ -129,7 +129,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await until(async () => (await nodesIn(`${chroot}/key`)).length === 0);
     });
 
-    test.each(["chroot", "parent", "both"])("there is one warning of a %s", async (which) => {
+    test.each(["chroot", "parent", "both"])("an open %s causes one warning", async (which) => {
       const chroot = root();
       await plant(chroot, which === "chroot" ? [user(me)] : acl);
       await plant(`${chroot}/locks`, which === "parent" ? [user(me)] : acl);
@@ -143,7 +143,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     });
   });
 
-  test("nor does one without acl=creator, which stays locked until the right is there", async () => {
+  test("without acl=creator, an undeletable node ends no other hold, and stays until the permission is granted", async () => {
     const chroot = root();
     await plant(chroot, [world(create | read | write | remove)]);
     await plant(`${chroot}/key`, [world(create | read | write), user(me)]);
@@ -158,7 +158,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     expect(await other.release()).toBe(true);
   });
 
-  test("a lock's node in which we may not delete costs no other hold", async () => {
+  test("a lock node without delete permission does not end other holds", async () => {
     const chroot = root();
     await plant(chroot, [user(me)]);
     await plant(`${chroot}/key`, [world(create | read), user("mallory:pw")]);
@@ -169,12 +169,12 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     await expect(locks.acquire("key", { ttl: 4_000 })).rejects.toMatchObject(refused);
     await expect(locks.tryAcquire("key", { ttl: 4_000 })).rejects.toMatchObject(refused);
     expect(await other.release()).toBe(true);
-    // As the message says.
+    // Follow the advice in the message.
     await setAcl("mallory:pw", zookeeper.port, `${chroot}/key`, user(me));
     expect(await locks.withLock("key", { ttl: 4_000 }, () => "held")).toBe("held");
   });
 
-  test("without a chroot there is one warning of the root, unless that was closed", async () => {
+  test("without a chroot, an open root causes one warning", async () => {
     const { claim, notices } = open(zookeeper.url.replace("//", `//${me}@`), { acl: "creator" });
     await win(claim(name()));
     await win(claim(name()));
@@ -182,7 +182,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     expect(notices[0]?.message).toContain("(/: world:anyone (write, create, delete, admin))");
   });
 
-  test("that others may read is nothing to refuse", async () => {
+  test("read permission for other users is accepted", async () => {
     const chroot = root();
     const acl = [user(me), world(read)];
     await plant(chroot, acl);
@@ -207,7 +207,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     ]);
   });
 
-  test("a lock's node that is replaced by an open one, where the chroot is, is refused from then on", async () => {
+  test("a lock node that is replaced by an open node is rejected from then on", async () => {
     const chroot = root();
     await plant(chroot, [world(all)]);
     const { claim } = here(chroot);
@@ -223,7 +223,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     await win(claim("key"));
   });
 
-  test("nobody gets in unseen while an answer is lost: what is found again is looked at too", async () => {
+  test("the ACL is also checked for a node that is found again after a lost reply", async () => {
     const chroot = root();
     await plant(chroot, [world(all)]);
     const way = await zookeeper.link();
@@ -240,11 +240,11 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     expect(await nodesIn(`${chroot}/key`)).toEqual([]);
   });
 
-  describe("strangers cannot lower the tokens", () => {
+  describe("other users cannot lower the tokens", () => {
     test.each([
       ["open", () => [world(all)], "LOCK_CONFIG"],
       ["with our own rights", () => [user(me)], "LOCK_BACKEND"],
-    ] as const)("by making the offset anew, %s", async (_, acl, code) => {
+    ] as const)("by recreating the offset, %s", async (_, acl, code) => {
       const chroot = root();
       await plant(chroot, [world(all)]);
       const { claim, notices } = here(chroot);
@@ -269,7 +269,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       expect(notices.map(({ code: told }) => told)).toContain("ACL_OPEN");
     });
 
-    test("strangers cannot lower the tokens by removing the offset", async () => {
+    test("other users cannot lower the tokens by deleting the offset", async () => {
       const chroot = root();
       await plant(chroot, [world(all)]);
       const { claim } = here(chroot);
@@ -285,7 +285,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       expect(await win(claim("key"))).toBeGreaterThan(token + 3_600_000_000n);
     });
 
-    test("strangers cannot lower the tokens by writing into the offset, nor raise them by one of theirs", async () => {
+    test("other users can neither lower nor raise the tokens by writing the offset", async () => {
       const chroot = root();
       await plant(chroot, [world(all)]);
       const { claim } = here(chroot);
@@ -299,9 +299,9 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     });
   });
 
-  test("in the steady state acl: creator costs one read more, in the same round trip", async () => {
+  test("in the steady state, acl: creator costs one extra read in the same round trip", async () => {
     const chroot = root();
-    // With few heartbeats, which are counted too.
+    // Keep heartbeats rare, because they are counted too.
     const options = { sessionTimeout: 60_000 };
     const [open_, mine] = [open(url(chroot), options), open(url(`${chroot}-mine`), { acl: "creator", ...options })];
     const requests = async ({ claim }: typeof mine): Promise<number> => {
@@ -320,7 +320,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     expect((await requests(mine)) - (await requests(open_))).toBe(1);
   });
 
-  test("createLocks tells of it, and a refusal reaches who acquires and who tries", async () => {
+  test("createLocks emits the warning, and both acquire and tryAcquire get the error", async () => {
     const chroot = root();
     await plant(chroot, [world(all)]);
     await plant(`${chroot}/planted`, [world(all)]);

@@ -40,7 +40,7 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
     ["readers", "", { mode: "shared" }],
     ["permits", "", { limit: 3 }],
     ["locks without a queue", "?order=none", {}],
-  ] as const)("are deleted after %s, and tokens go on growing", async (_, query, options) => {
+  ] as const)("are deleted after %s, and tokens keep increasing", async (_, query, options) => {
     const chroot = `/${name()}`;
     const locks = await openLocks(chroot + query);
     const tokenOf = (key: string): Promise<bigint> => locks.withLock(key, options, (lock) => lock.fencingToken);

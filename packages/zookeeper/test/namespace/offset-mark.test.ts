@@ -3,7 +3,7 @@ import { markedOffset, markOf, markedIncarnation } from "../../src/lock/namespac
 
 describe("a marked offset", () => {
   test.each([0n, 1n, 1_798_009_724_312_041n, -5n, -123_456_789n])(
-    "tells its start, and is %d or a little more",
+    "contains its incarnation, and is %d or slightly more",
     (least) => {
       for (const start of [0n, 7n, 9_999n, 123_456_789n]) {
         const offset = markedOffset(least, start);
@@ -15,7 +15,7 @@ describe("a marked offset", () => {
     },
   );
 
-  test("an offset that somebody wrote by hand has no mark", () => {
+  test("a manually written offset has no mark", () => {
     expect(markedIncarnation(10n ** 15n)).toBeUndefined();
   });
 });

@@ -42,7 +42,7 @@ const poisons = [
 ];
 let spaces = 0;
 
-/** Typed, final, and of use to whoever has to repair it. */
+/** Asserts that the error is typed, is not retryable, and explains the repair. */
 function expectDiagnosis(error: unknown, path: string): void {
   expect(error).toBeInstanceOf(LockBackendError);
   expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
@@ -66,7 +66,7 @@ async function space() {
 describe.each(poisons.map((text) => [JSON.stringify(text.slice(0, 40)), text] as const))(
   "an offset of %s",
   (_, text) => {
-    test("an invalid offset makes no token for anybody, is named, and stays as it is", async () => {
+    test("an invalid offset yields no token, is named in the error, and is left unchanged", async () => {
       const { url, chroot, path } = await space();
       await tree.create(path, text);
       const key = name();
@@ -84,12 +84,12 @@ describe.each(poisons.map((text) => [JSON.stringify(text.slice(0, 40)), text] as
       expectDiagnosis(await failureOf(locks.tryAcquire(key)), path);
       await until(async () => (await tree.paths(chroot)).every((node) => !node.includes("lock-")));
       expect(await tree.data(path)).toBe(text);
-      // As the error says.
+      // Follow the advice in the error.
       await tree.remove(path);
       expect((await locks.acquire(key)).fencingToken).toBeGreaterThan(10n ** 15n);
     });
 
-    test("an invalid offset that comes under a holder lets it release, and is told to whoever waits and whoever looks", async () => {
+    test("if the offset becomes invalid during a hold, the holder can release, and waiters and inspect get the error", async () => {
       const { url, path } = await space();
       const key = name();
       const holder = open(url).claim(key);
@@ -125,20 +125,20 @@ test("a floor that no token could exceed is refused, and raises nothing", async 
   expect(await open(url).claim(key).tryAcquire(soon())).toBeGreaterThan(token);
 });
 
-test("a clock that was never set begins the offset where tokens are tokens", async () => {
+test("tokens are valid even if the server's clock was never set", async () => {
   const { url } = await space();
   const clock = vi.spyOn(Date, "now").mockReturnValue(5_000);
   onTestFinished(() => clock.mockRestore());
   expect(await open(url).claim("k").tryAcquire(soon())).toBeGreaterThanOrEqual(10n ** 15n);
 });
 
-test("who holds is shown where nobody has begun the offset, as where only Curator locks", async () => {
+test("inspect shows the holder if there is no offset, as when only Curator has locked", async () => {
   const { url, chroot } = await space();
   await tree.create(`${chroot}/k/_c_0f-lock-0000000001`, "of Curator");
   expect((await open(url).provider.inspect("k")).holders).toMatchObject([{ owner: "of Curator" }]);
 });
 
-describe.each([{}, { acl: "creator" }] as const)("with %j tokens do not go back", (options) => {
+describe.each([{}, { acl: "creator" }] as const)("with %j, tokens never decrease", (options) => {
   const credentials = "acl" in options ? "me:pw@" : "";
   const raised = async () => {
     const { url, chroot, path } = await space();
@@ -158,7 +158,7 @@ describe.each([{}, { acl: "creator" }] as const)("with %j tokens do not go back"
     return { chroot, path, claim, token, session };
   };
 
-  test("tokens do not go back when the offset is lowered, which is named", async () => {
+  test("a lowered offset is reported instead of decreasing the tokens", async () => {
     const { path, claim, token, session } = await raised();
     const before = BigInt(Buffer.from((await session.getData(path)).data).toString());
     await session.setData(path, Buffer.from(String(token)), -1);
@@ -169,12 +169,12 @@ describe.each([{}, { acl: "creator" }] as const)("with %j tokens do not go back"
       expect((error as Error).message).toContain(`${path} went from ${before} to ${token}`);
       await one.release();
     }
-    // As the error says.
+    // Follow the advice in the error.
     await session.setData(path, Buffer.from(String(before)), -1);
     expect(await claim("k").tryAcquire(soon())).toBeGreaterThan(token + 3_600_000_000n);
   });
 
-  test("tokens do not go back when the offset is removed", async () => {
+  test("tokens do not decrease when the offset is deleted", async () => {
     const { path, claim, token, session } = await raised();
     await session.delete(path, -1);
     expect(await claim("k").tryAcquire(soon())).toBeGreaterThan(token + 3_600_000_000n);

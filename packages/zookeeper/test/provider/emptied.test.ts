@@ -3,7 +3,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { startZooKeeper } from "@dlock/testbed";
 import { expect, onTestFinished, test } from "vitest";
 
-test("a process that saw more than a server that came back empty locks there as soon as others do", async () => {
+test("after a server lost its data, an existing client can lock again as soon as new clients can", async () => {
   const zookeeper = await startZooKeeper();
   onTestFinished(() => zookeeper.stop());
   const locksOf = async (): Promise<Locks> => {

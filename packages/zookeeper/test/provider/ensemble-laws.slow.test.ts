@@ -4,7 +4,7 @@ import { afterAll, describe, test } from "vitest";
 import { common, harnessOf, peerOf, reaping, residueIn, sessionTimeout, tickTime } from "../harness.js";
 
 describe.runIf(isSelected("zookeeper"))("on an ensemble of three", async () => {
-  // Servers that stand still for two seconds on a busy machine must not elect anew under laws that are about other things.
+  // A two-second stall on a busy machine must not trigger an election during unrelated tests.
   const ensemble = await startZooKeeperEnsemble(3, { ...reaping, syncLimit: "100" });
   afterAll(() => ensemble.stop());
 
@@ -38,12 +38,14 @@ describe.runIf(isSelected("zookeeper"))("on an ensemble of three", async () => {
   const isWanted = portion(1, 3);
   conformance(test.concurrent, harness, (id) => !slow(id) && isWanted(id));
   const [node] = ensemble.nodes;
-  // Its answers take 60 % of the session's time. Who knows several servers asks another one long before that.
+  // In this test, replies take 60% of the session timeout. A client that knows several servers would fail over long
+  // before that.
   if (node) {
-    describe("of which one is known", () => conformance(test.concurrent, { ...harness, ...harnessOf(node) }, slow));
+    describe("of which the client knows one", () =>
+      conformance(test.concurrent, { ...harness, ...harnessOf(node) }, slow));
   }
 
-  // Not beside the others, some of which have less time than an election takes.
+  // Run this apart from the other tests, some of which allow less time than an election takes.
   describe("whose leader dies", () =>
     conformance(
       test.concurrent,

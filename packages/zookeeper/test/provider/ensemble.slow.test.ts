@@ -7,7 +7,7 @@ import { forwardTo } from "../door.js";
 import { opener } from "../side.js";
 
 describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
-  // A follower that hears nothing from its leader goes on answering for ten seconds.
+  // A follower that loses contact with its leader keeps replying for ten seconds.
   const ensemble = await startZooKeeperEnsemble(3, { syncLimit: "100" });
   afterAll(() => ensemble.stop());
   beforeEach(() => ensemble.settle());
@@ -19,7 +19,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     return locks;
   }
 
-  /** Somebody who waits for the lock, and when he got it. */
+  /** Starts a waiter, and records when it gets the lock. */
   function wait(locks: Awaited<ReturnType<typeof locksOf>>, key: string) {
     const seen: { lock?: Lock; at?: number } = {};
     const served = locks.acquire(key).then((lock) => Object.assign(seen, { lock, at: performance.now() }));
@@ -33,40 +33,37 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     return told;
   }
 
-  test.each(["killed", "stopped"] as const)(
-    "a leader that is %s costs no hold and no place in the queue",
-    async (how) => {
-      const key = name();
-      const side = () => open(ensemble.url, { sessionTimeout: 60_000 });
-      const sides = [side(), side()] as const;
-      const [holder, other] = [await locksOf(sides[0].provider), await locksOf(sides[1].provider)];
-      const lock = await holder.acquire(key);
-      const { seen, served } = wait(other, key);
-      await until(async () => (await holder.inspect(key)).waiters.length === 1);
-      const leader = await ensemble.leader();
-      if (how === "killed") await leader.server.kill();
-      else await leader.server.pause();
-      onTestFinished(() => (how === "killed" ? leader.server.restart({ keepData: true }) : leader.server.resume()));
-      await ensemble.settle(ensemble.nodes.filter((node) => node !== leader));
-      await until(() => sides.every(({ notices }) => notices.some(({ code }) => code === "RECONNECTED")));
-      lock.throwIfLost(30_000);
-      expect((await holder.inspect(key)).waiters).toHaveLength(1);
-      expect(seen.lock).toBeUndefined();
-      expect(await lock.release()).toBe(true);
-      const { lock: next } = await served;
-      expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
-      await next.release();
-    },
-  );
+  test.each(["killed", "stopped"] as const)("holds and queue entries survive a leader that is %s", async (how) => {
+    const key = name();
+    const side = () => open(ensemble.url, { sessionTimeout: 60_000 });
+    const sides = [side(), side()] as const;
+    const [holder, other] = [await locksOf(sides[0].provider), await locksOf(sides[1].provider)];
+    const lock = await holder.acquire(key);
+    const { seen, served } = wait(other, key);
+    await until(async () => (await holder.inspect(key)).waiters.length === 1);
+    const leader = await ensemble.leader();
+    if (how === "killed") await leader.server.kill();
+    else await leader.server.pause();
+    onTestFinished(() => (how === "killed" ? leader.server.restart({ keepData: true }) : leader.server.resume()));
+    await ensemble.settle(ensemble.nodes.filter((node) => node !== leader));
+    await until(() => sides.every(({ notices }) => notices.some(({ code }) => code === "RECONNECTED")));
+    lock.throwIfLost(30_000);
+    expect((await holder.inspect(key)).waiters).toHaveLength(1);
+    expect(seen.lock).toBeUndefined();
+    expect(await lock.release()).toBe(true);
+    const { lock: next } = await served;
+    expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
+    await next.release();
+  });
 
-  test("a server that stands still behind the only address costs no hold", async () => {
+  test("a hold survives a paused server behind the only address", async () => {
     const [follower, ...others] = await ensemble.followers();
     if (follower === undefined) throw new Error("there is no follower");
     const forwarder = await forwardTo(follower.port);
     const sessionTimeout = 6_000;
     const { provider } = open(`zookeeper://127.0.0.1:${forwarder.port}`, { sessionTimeout, tickTime: undefined });
     const lock = await (await locksOf(provider)).acquire(name());
-    // At the connect, a session is certain for longer than later.
+    // A session is guaranteed for longer right after the connect than later on.
     await sleep(sessionTimeout);
     await follower.server.pause();
     onTestFinished(() => follower.server.resume());
@@ -75,7 +72,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     lock.throwIfLost();
   });
 
-  test("whoever comes while there is no quorum is told so", async () => {
+  test("a client that connects while there is no quorum gets an error that says so", async () => {
     const [left, ...others] = ensemble.nodes;
     for (const node of others) await node.server.kill();
     onTestFinished(async () => void (await Promise.all(others.map((node) => node.server.restart({ keepData: true })))));
@@ -88,7 +85,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     });
   });
 
-  test("a lost majority ends the hold in time and grants nothing; when it is back everybody goes on", async () => {
+  test("losing the majority ends the hold in time and grants nothing, and locking resumes when it returns", async () => {
     const key = name();
     const sessionTimeout = 3_000;
     const [holder, other] = [
@@ -101,7 +98,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     await sleep(500);
     const watch = new Stopwatch();
     const followers = await ensemble.followers();
-    // Whatever fails here, the tests after this one need all three.
+    // Restore the servers even after a failure, because later tests need all three.
     let back: Promise<unknown> | undefined;
     const bringBack = () => (back ??= Promise.all(followers.map(({ server }) => server.restart({ keepData: true }))));
     onTestFinished(async () => void (await bringBack()));
@@ -134,7 +131,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
       lock.throwIfLost();
       ensemble.between(leader, follower).freeze();
       await served;
-      // It still answers whoever asks it.
+      // The partitioned follower still replies to reads.
       expect(await follower.role()).toBe("follower");
       expect(told.at).toBeDefined();
       expect(told.at).toBeLessThan(seen.at ?? 0);
@@ -145,7 +142,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     }
   });
 
-  test("a waiter whose turn came, and whose follower is cut off since then, does not believe what that follower says", async () => {
+  test("a waiter whose turn has come does not trust a follower that has been partitioned since", async () => {
     const [follower] = await ensemble.followers();
     const leader = await ensemble.leader();
     if (follower === undefined) throw new Error("there is no follower");

@@ -2,8 +2,8 @@ import { fuzz, fuzzLimit, startZooKeeper } from "@dlock/testbed";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { onTestFinished, test } from "vitest";
 
-// What is demanded is said at `fuzz`; what the session alone has to stand, in session-fuzz.test.ts.
-test("whatever ZooKeeper answers, every call ends and no grant is wrong", { timeout: fuzzLimit }, async () => {
+// `fuzz` documents the requirements. session-fuzz.slow.test.ts fuzzes the session alone.
+test("whatever ZooKeeper replies, every call settles and no grant is wrong", { timeout: fuzzLimit }, async () => {
   const zookeeper = await startZooKeeper();
   onTestFinished(() => zookeeper.stop());
   await fuzz({

@@ -34,8 +34,8 @@ describe.runIf(isSelected("zookeeper"))("on one server", async () => {
     ));
 });
 
-// A server of its own: tokens that were raised beyond the clock are forgotten with its data.
-describe.runIf(isSelected("zookeeper"))("on one server that restarts and stands still", async () => {
+// Use a separate server, because tokens that were raised beyond the clock are lost with its data.
+describe.runIf(isSelected("zookeeper"))("on one server that restarts and pauses", async () => {
   const zookeeper = await startZooKeeper(reaping);
   afterAll(() => zookeeper.stop());
 

@@ -42,12 +42,12 @@ describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
     const kept = await old.acquire(held);
     const restore = await zookeeper.backUp();
     await lock.release();
-    // Others go on from there, so that the process that comes back does not see that transactions are missing.
+    // Other clients add transactions, so that the returning process cannot see that some are missing.
     await restore();
     for (let turn = 0; turn < 20; turn++) await other.withLock(name(), () => {});
     expect(await took(other.withLock(key, () => {}))).toBeLessThan(5_000);
     await old.withLock(key, () => {});
-    // What it has held all the time stays.
+    // The lock that the process held throughout stays held.
     kept.throwIfLost();
     expect(await other.tryAcquire(held)).toBeUndefined();
     expect(await kept.release()).toBe(true);

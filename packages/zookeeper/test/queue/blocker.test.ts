@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { holdersIn, findBlocker } from "../../src/lock/queue/blocker.js";
 import { queueNodesIn, type LockKind } from "../../src/lock/queue/queue-node.js";
 
-/** A queue by its first letters: readers, writers, permits of two or three. */
+/** Builds a queue from one character per node: readers, writers, and permits with a limit of two or three. */
 function queueOf(kinds: string) {
   const names: { [kind: string]: string } = { r: "__READ__", w: "lock-", 2: "limit-2-lock-", 3: "limit-3-lock-" };
   return queueNodesIn(Array.from(kinds, (kind, place) => `_c_x-${names[kind]}${String(place).padStart(10, "0")}`));
@@ -11,8 +11,8 @@ const reader: LockKind = { mode: "shared", limit: 1 };
 const writer: LockKind = { mode: "exclusive", limit: 1 };
 const permit: LockKind = { mode: "exclusive", limit: 2 };
 
-describe("who waits", () => {
-  /** The place of what it waits for. */
+describe("the blocker of a claim", () => {
+  /** Returns the index of the blocking node. */
   const waitsFor = (kind: LockKind, before: string): number | "any" | undefined => {
     const blocker = findBlocker(kind, queueOf(before));
     return blocker && (blocker.node?.sequence ?? "any");
@@ -32,11 +32,11 @@ describe("who waits", () => {
     expect(["", "r", "rwr"].map((before) => waitsFor(writer, before))).toEqual([undefined, 0, 2]);
   });
 
-  test("the first who waits for a permit waits for any holder, the others for the node before theirs", () => {
+  test("the first waiter for a permit waits for any holder, and the others wait for their predecessor", () => {
     expect(["2", "22", "222", "2222"].map((before) => waitsFor(permit, before))).toEqual([undefined, "any", 2, 3]);
   });
 
-  test("nodes of another limit that came too late are waited for too; another limit that is in use is told", () => {
+  test("a claim waits for later nodes with another limit, and reports a different limit that is in use", () => {
     expect(waitsFor(permit, "23")).toBe(1);
     expect(waitsFor(permit, "2322")).toBe(1);
     expect(findBlocker(permit, queueOf("32"))?.limit).toBe(3);
@@ -46,7 +46,7 @@ describe("who waits", () => {
   });
 });
 
-test("who holds: readers up to the first writer, the first writer alone, as many permits as there are", () => {
+test("the holders are the readers before the first writer, the first writer alone, or as many nodes as permits", () => {
   const places = (kinds: string) => holdersIn(queueOf(kinds)).map(({ sequence }) => sequence);
   expect(["", "w", "wr", "rrwr", "222", "232", "322"].map(places)).toEqual([[], [0], [0], [0, 1], [0, 1], [0], [0]]);
 });

@@ -36,7 +36,7 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     expect(hasEnded).toBe(false);
     expect(await holder.renew(20_000)).toBe(false);
     await holder.release();
-    // A claim without core signs no receipt.
+    // A bare claim does not confirm the revocation, because core does that.
     expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: false });
   });
 
@@ -50,7 +50,7 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     await other.raise(floor + 1_000_000n);
     const { fencingToken } = (await operator.inspect("k")).holders[0]!;
     expect(fencingToken).toBeGreaterThan(lock.fencingToken);
-    // The holder finds its receipt only by a token that it has seen too.
+    // The holder can confirm the revocation only with a token that it has also seen.
     await holder.inspect("k");
     await other.raise(floor + 2_000_000n);
     const forced = operator.forceRelease("k", { fencingToken });
@@ -63,7 +63,7 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: true });
   });
 
-  test("is not certain if the token may be that of a holder whom inspect shows with a larger one", async () => {
+  test("is uncertain if the token may belong to a holder for which inspect shows a larger token", async () => {
     const { key, fencingToken, operator, raise } = await held();
     await raise();
     expect(await operator.forceRelease(key, { fencingToken })).toEqual({ ended: [], certain: false });

@@ -3,7 +3,9 @@ import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
-/** What other releases of dlock, and Curator, have in the same tree. Who changes this changes the layout: see LAYOUT.md. */
+/**
+ * Pins the node layout that dlock shares with its other releases and with Curator. See LAYOUT.md before changing it.
+ */
 describe.runIf(isSelected("zookeeper"))("layout", async () => {
   const zookeeper = await startZooKeeper();
   const { tree } = zookeeper;
@@ -14,7 +16,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
   const below = async (parent: string) =>
     (await tree.paths()).filter((path) => path.startsWith(`${parent}/`)).map((path) => path.slice(parent.length + 1));
 
-  test("a hold is one node, in the order of the server, with the label in it", async () => {
+  test("a hold is one sequential node that contains the owner label", async () => {
     const { claim } = open(`${zookeeper.url}/app/locks`);
     const key = `a/b ${name()}`;
     const parent = `/app/locks/${key.replace("/", "%2F")}`;
@@ -34,7 +36,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     expect(Math.abs(Number(token / 1_000n) - Date.now())).toBeLessThan(30_000);
   });
 
-  test("a hold without an order is the sole node, with its guid and the label in it", async () => {
+  test("with order: none, a hold is the sole node, which contains its guid and the owner label", async () => {
     const { claim } = open(zookeeper.url, { order: "none" });
     const key = name();
     await win(claim(key, { owner: "the läbel" }));
@@ -63,7 +65,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     expect(await tree.data(`/${limited}/${permit}`)).toBe("has a permit");
   });
 
-  test("a downgraded hold is a reader of the same number, with the czxid that its token is counted from", async () => {
+  test("a downgraded hold is a reader with the same number, whose name contains the original czxid", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const mine = claim(key, { owner: "the label" });
@@ -108,7 +110,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     ["mutex", "_c_0f-lock-", undefined],
     ["mutex", "_c_0f-__READ__", undefined],
     ["kazoo", "0f__rlock__", undefined],
-  ] as const)("with curator %s, a node %s brings a warning that names: %s", async (curator, node, other) => {
+  ] as const)("with curator %s, a node %s causes a warning that names: %s", async (curator, node, other) => {
     const { claim, notices } = open(zookeeper.url, { curator });
     const key = name();
     await tree.create(`/${key}/${node}0000000000`, "");
@@ -117,10 +119,10 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     expect(named).toEqual(other === undefined ? [] : [["MIXED_NODE_NAMES", other]]);
   });
 
-  test("what others wrote is understood: their nodes, whoever made them, and the offset", async () => {
+  test("nodes and offsets that other clients wrote are understood", async () => {
     const { claim, provider } = open(`${zookeeper.url}/others`);
     await tree.create("/others/%offset", "1000000000000000");
-    // Clients of Curator, one of them with its read-write lock, and one of kazoo; and what is no lock.
+    // Two Curator clients, one of them with the read-write lock, a kazoo client, and an unrelated node.
     const nodes = ["_c_0f-lock-0000000001", "_c_0f-__WRIT__0000000000", "0f__lock__0000000002", "lock-", "config"];
     for (const node of nodes) await tree.create(`/others/a/${node}`, `of ${node}`);
     const waiter = claim("a", { owner: "ours" });
@@ -136,7 +138,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     for (const node of nodes) await tree.remove(`/others/a/${node}`);
     const token = await win(waiter);
     expect((await provider.inspect("a")).holders).toMatchObject([{ owner: "ours", fencingToken: token }]);
-    // A writer of Curator that reads too, readers of Curator and of kazoo, and a writer behind them.
+    // A Curator writer that also reads, Curator and kazoo readers, and a writer behind them.
     const pair = ["_c_0f-__WRIT__0000000020", "_c_0f-__READ__0000000020"];
     const group = [...pair, "_c_1f-__READ__0000000021", "0f__rlock__0000000022", "_c_2f-__WRIT__0000000023"];
     for (const node of group) await tree.create(`/others/b/${node}`, node);

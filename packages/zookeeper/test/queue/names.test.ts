@@ -4,7 +4,7 @@ import { markersOf } from "../../src/lock/queue/markers.js";
 import { queueNodesIn, downgradedName, isOrderedBySequence } from "../../src/lock/queue/queue-node.js";
 
 describe("the name of a key's node", () => {
-  test("the name of a node is the key wherever ZooKeeper takes it", () => {
+  test("a node's name equals the key if ZooKeeper accepts it", () => {
     for (const key of [
       "stock:42",
       "a b",
@@ -22,7 +22,7 @@ describe("the name of a key's node", () => {
     }
   });
 
-  test("the name of a node is percent-encoded where ZooKeeper does not take the key, or means something by it", () => {
+  test("a node's name is percent-encoded if the key is invalid or reserved in ZooKeeper", () => {
     const names = ["a/b", "/", "%", "%2F", ".", "..", "zookeeper", "\n", "\u0085", "🔒", "\ue000", "\uffff", "%offset"];
     expect(names.map(nodeName)).toMatchInlineSnapshot(`
       [
@@ -43,7 +43,7 @@ describe("the name of a key's node", () => {
     `);
   });
 
-  test("the names of nodes tell keys apart, and can be read back", () => {
+  test("node names are unique for each key, and can be decoded", () => {
     const characters = ["/", "%", ".", "2", "F", "\0", "\u0001", "é", "\u0301", "🔒", "\ue000", "\ufff0", "z"];
     const keys = characters.flatMap((a) => characters.flatMap((b) => characters.map((c) => a + b + c)));
     expect(new Set(keys.map(nodeName)).size).toBe(keys.length);
@@ -58,7 +58,7 @@ describe("the name of a key's node", () => {
 describe("the queue", () => {
   const names = (children: readonly string[]) => queueNodesIn(children).map(({ name }) => name);
 
-  test("the queue is sorted by what the server counted, not by name", () => {
+  test("the queue is sorted by sequence number, not by name", () => {
     expect(names(["_c_b-lock-0000000010", "_c_a-lock-0000000011", "_c_c-lock-0000000009"])).toEqual([
       "_c_c-lock-0000000009",
       "_c_b-lock-0000000010",
@@ -71,14 +71,14 @@ describe("the queue", () => {
     expect(names(children)).toEqual(children.toReversed());
   });
 
-  test("the queue has a writer of Curator before the reader of the same number, which its holder is too", () => {
+  test("a Curator writer sorts before its own reader node with the same number", () => {
     const pair = ["_c_a-__READ__0000000002", "_c_a-__WRIT__0000000002"];
     expect(names(pair)).toEqual(pair.toReversed());
     expect(isOrderedBySequence(queueNodesIn(pair))).toBe(true);
     expect(isOrderedBySequence(queueNodesIn(["_c_a-__READ__0000000002", "_c_b-__READ__0000000002"]))).toBe(false);
   });
 
-  test("readers, permits and downgraded holds are known by their names, and all others are taken for writers", () => {
+  test("readers, permits and downgraded holds are recognised by name, and all other nodes count as writers", () => {
     const of = (name: string) => {
       const { mode, limit, replacedCzxid } = queueNodesIn([name])[0] ?? {};
       return { mode, limit, replacedCzxid };
@@ -105,18 +105,18 @@ describe("the queue", () => {
     "12345678-1234-4123-8123-123456789012",
     "abcdefab-1234-4123-9123-999999999999",
     "0f6c5071-36d5-4fc4-8d5e-012345678901",
-  ])("takes no guid for a czxid, whatever it ends in: %s", (guid) => {
+  ])("the end of a guid is not mistaken for a czxid: %s", (guid) => {
     const [reader] = queueNodesIn([`_c_${guid}-__READ__0000000007`]);
     expect(reader).toMatchObject({ mode: "shared", sequence: 7, replacedCzxid: undefined });
     const downgraded = downgradedName(guid, { name: `_c_${guid}-lock-0000000007`, czxid: 5n }, markersOf.mutex);
     expect(queueNodesIn([downgraded])[0]).toMatchObject({ mode: "shared", sequence: 7, replacedCzxid: 5n });
   });
 
-  test("the queue has nothing in it that is no lock", () => {
+  test("the queue ignores unrelated children", () => {
     expect(names(["config", "lock", "_c_a-lease-0000000000", "lock-1", "lock-00000000000", "clock"])).toEqual([]);
   });
 
-  test("the queue is not in order by its numbers when they are used up", () => {
+  test("sequence numbers do not give the order after the counter overflows", () => {
     const counted = (...children: string[]) => isOrderedBySequence(queueNodesIn(children));
     expect(counted("lock-", "a-lock-0000000000", "b-lock-2147483646")).toBe(true);
     expect(counted("a-lock-2147483646", "b-lock-2147483647")).toBe(false);

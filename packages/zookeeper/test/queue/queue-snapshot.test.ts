@@ -5,7 +5,7 @@ import type { Session } from "../../src/client/session.js";
 
 test("the offset is read after the children: a holder that raised it may leave the queue between the two", async () => {
   const asked: string[] = [];
-  // A session has private members, so that nothing else is one.
+  // `Session` has private members, so a mock needs a cast.
   const session = {
     getChildren: async (path: string) => (asked.push(path), { children: ["_c_a-lock-0000000001"] }),
     getData: async (path: string) => (asked.push(path), { data: Buffer.from("7"), stat: { version: 0 } }),

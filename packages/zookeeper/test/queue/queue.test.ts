@@ -10,9 +10,9 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
   afterAll(() => zookeeper.stop());
   const open = opener((close) => onTestFinished(close));
   test.each(["fifo", "none"] as const)(
-    "a free lock costs one round trip to acquire and one to release, order: %s",
+    "an uncontended lock costs one round trip to acquire and one to release, order: %s",
     async (order) => {
-      // A parent that is reaped meanwhile has to be made anew.
+      // If the lock node were reaped meanwhile, recreating it would cost a round trip.
       const calm = await startZooKeeper(reaping);
       onTestFinished(() => calm.stop());
       const way = await calm.link();
@@ -24,7 +24,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       way.delay(300);
       for (const ask of [() => win(second), () => second.release()]) {
         const from = performance.now();
-        // Two round trips would take 1 200 ms.
+        // Two round trips would take 1,200 ms.
         expect(await took(ask())).toBeLessThan(1_150);
         expect(performance.now() - from).toBeGreaterThan(595);
       }
@@ -58,7 +58,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     }
   });
 
-  test("a floor that another process has raised counts at once, also where the offset was read before", async () => {
+  test("a floor that another process raised applies immediately, even if the offset was cached", async () => {
     const [{ claim }, { claim: other }] = [open(zookeeper.url), open(zookeeper.url)];
     const key = name();
     for (let round = 0; round < 5; round++) {
@@ -75,7 +75,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     }
   });
 
-  test("nothing stays in the tree but the offset, and the chroot that was asked for", async () => {
+  test("only the offset and the chroot remain in the tree", async () => {
     for (const order of ["fifo", "none"] as const) {
       const { claim, provider } = open(`${zookeeper.url}/residue/here`, { order });
       const keys = Array.from({ length: 5 }, name);
@@ -94,7 +94,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     }
   });
 
-  test("a lock whose node was taken away, as it was empty, begins anew with larger tokens", async () => {
+  test("a lock whose empty lock node was deleted continues with larger tokens", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     const tokens: bigint[] = [];
@@ -107,7 +107,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     expect(tokens).toEqual(tokens.toSorted((one, other) => (one < other ? -1 : 1)));
   });
 
-  test("who came first goes first also when the server's numbers are used up", async () => {
+  test("arrival order is kept after the sequence counter overflows", async () => {
     const { claim, provider } = open(zookeeper.url);
     // The last one is that of the node that comes next.
     for (const used of ["0-lock-2147483647", "0-lock--2147483648", "0-lock--000000001", "z-lock-0000000001"]) {
@@ -143,7 +143,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     expect(served).toBe(40);
   });
 
-  test("who is first without being asked keeps the lock from others and takes it when asked", async () => {
+  test("a claim that reaches the head of the queue blocks others, and gets the lock on its next attempt", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     const [holder, first, second] = [claim(key), claim(key), claim(key)];

@@ -16,7 +16,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
   const refused = expect.objectContaining({ code: "LOCK_CONFIG", message: expect.stringContaining("3") });
 
   test.each(["481036337152", "999999999999", "100000000000"])(
-    "a reader whose guid ends in %s has the token that inspect shows, also when the answer about its node was lost",
+    "a reader whose guid ends in %s has the token that inspect shows, even after a lost create reply",
     async (digits) => {
       const way = await zookeeper.link();
       onTestFinished(() => way.close());
@@ -37,13 +37,13 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
       expect((await provider.inspect(key)).holders).toMatchObject([{ fencingToken: second }]);
       expect(second).toBeGreaterThan(first);
       await other.release();
-      // It would repeat the tokens of days to come.
+      // Such a token would collide with future tokens.
       const third = await win(claim(key));
       expect(third).toBeGreaterThan(second);
     },
   );
 
-  test("a downgrade whose answer was lost is done once, and the hold goes on under its new name", async () => {
+  test("a downgrade whose reply was lost happens once, and the hold continues under its new name", async () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
     const { claim } = open(way.url);
@@ -57,7 +57,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const downgraded = mine.downgrade?.();
     await until(async () => (await nodesOf(key)).some((path) => path.includes("__READ__")));
     way.heal();
-    // These find its node by another name than they began with.
+    // The node is renamed while these calls are in flight.
     const during = Promise.all([mine.renew(20_000), mine.tryAcquire(soon())]);
     expect(await downgraded).toBe(true);
     expect(await during).toEqual([true, token]);
@@ -71,7 +71,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(await win(writer)).toBeGreaterThan(floor);
   });
 
-  test("a downgrade goes together with everything else that the claim is asked for at the same time", async () => {
+  test("a downgrade can run concurrently with any other call on the claim", async () => {
     const { claim } = open(zookeeper.url);
     const keys = Array.from({ length: 50 }, name);
     for (const [round, key] of keys.entries()) {
@@ -97,7 +97,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(await Promise.all(keys.map(nodesOf))).toEqual(keys.map(() => []));
   });
 
-  test("a hold that somebody ended by force is not downgraded, and one that was downgraded is told of such an end", async () => {
+  test("a forcibly released hold cannot be downgraded, and a downgraded hold is notified of a forced release", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const [ended, mine] = [claim(key), claim(key)];
@@ -110,13 +110,13 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     await until(() => mine.lost.aborted);
   });
 
-  test("a downgraded hold keeps its place when the server's numbers are used up", async () => {
+  test("a downgraded hold keeps its position after the sequence counter overflows", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     await tree.create(`/${key}`);
     const mine = claim(key, { owner: "ours" });
     const token = await win(mine);
-    // Of the same number: then the age of the nodes decides.
+    // The numbers are equal, so the nodes' czxids decide.
     const number = (await nodesOf(key))[0]?.slice(-10);
     await tree.create(`/${key}/_c_0-lock-${number}`, "younger");
     expect(await mine.downgrade?.()).toBe(true);
@@ -125,19 +125,19 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(waiters).toEqual([{ owner: "younger", mode: "exclusive" }]);
   });
 
-  test("a downgraded hold whose number is below zero keeps a writer out that came after it", async () => {
+  test("a downgraded hold with a negative number excludes a later writer", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     await tree.create(`/${key}/_c_0-lock--000000002`, "holder");
     const writer = claim(key);
     expect(await writer.tryAcquire(soon())).toBeUndefined();
-    // As `downgrade` makes it, with the age of the node whose place it takes.
+    // Create the node as `downgrade` does, with the czxid of the node that it replaces.
     await tree.create(`/${key}/_c_00000000-0000-4000-8000-000000000000-1-__READ__-000000002`, "holder");
     await tree.remove(`/${key}/_c_0-lock--000000002`);
     expect(await writer.tryAcquire(soon())).toBeUndefined();
   });
 
-  test("a waiter for a permit that is out of reach costs those behind it no more than that permit", async () => {
+  test("an unreachable waiter for a permit withholds only that permit from later waiters", async () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
     const [{ claim }, cutOff] = [
@@ -156,8 +156,8 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(await took(next)).toBeLessThan(5_000);
   });
 
-  test.each([5, 200])("a permit that is given back wakes one of %i waiters", async (size) => {
-    // Each looks by itself after a part of it.
+  test.each([5, 200])("a released permit wakes one of %i waiters", async (size) => {
+    // Each waiter also polls after a fraction of the session timeout.
     const { claim } = open(zookeeper.url, { sessionTimeout: 60_000 });
     const key = name();
     const limit = 3;
@@ -173,7 +173,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
       while (!over.signal.aborted) {
         await waiter.waitTurn(over.signal);
         woken += 1;
-        // Those who are still waiting in the end are woken by that.
+        // The cleanup wakes the claims that are still waiting at the end.
         if ((await waiter.tryAcquire(soon()).catch(() => {})) !== undefined) return waiter;
       }
       return undefined;
@@ -183,13 +183,13 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
       const next = await served[round];
       if (next) running.push(next);
       await sleep(50);
-      // It, and who is the first of those who wait after it.
+      // The new holder, and the first waiter behind it.
       expect(woken).toBeLessThanOrEqual(3 * (round + 1));
     }
   });
 
-  test("the second waiter for a permit is woken when the first has entered, long before it would look by itself", async () => {
-    // It looks by itself after a twelfth of the session at the earliest.
+  test("the second waiter for a permit is woken when the first gets one, long before it would poll", async () => {
+    // It polls after a twelfth of the session timeout at the earliest.
     const { claim } = open(zookeeper.url, { sessionTimeout: 60_000 });
     const key = name();
     const permit = () => claim(key, { limit: 2 });
@@ -203,7 +203,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     await win(second);
   });
 
-  test("who learns too late that the one before it has entered is woken all the same", async () => {
+  test("a waiter is woken even if its predecessor got a permit before the watch was set", async () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
     const { claim } = open(zookeeper.url);
@@ -218,7 +218,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const late = slow.claim(key, { limit });
     const attempt = late.tryAcquire(soon());
     await until(async () => (await nodesOf(key)).length === 4);
-    // Before it has set its watch.
+    // This happens before the waiter has set its watch.
     await first.release();
     await win(waiter);
     expect(await attempt).toBeUndefined();
@@ -228,13 +228,13 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     await win(late, 3_000);
   });
 
-  test("who asks for another limit leaves no trace, and refuses nobody else", async () => {
+  test("a claim with a different limit leaves no trace, and makes no other claim fail", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const limit = 3;
     const holder = claim(key, { limit });
     await win(holder);
-    // As one that has not found out yet.
+    // Simulate a claim that has not yet noticed the conflict.
     const odd = "_c_0-limit-4-lock-0000000001";
     await tree.create(`/${key}/${odd}`, "odd");
     const next = claim(key, { limit });
@@ -250,7 +250,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(await nodesOf(key)).toHaveLength(2);
   });
 
-  test("those without a queue are not let in beside readers, nor beside permits", async () => {
+  test("claims with order: none are excluded by readers and by permits", async () => {
     const { claim } = open(zookeeper.url);
     const { claim: sole } = open(zookeeper.url, { order: "none" });
     const [read, limited] = [name(), name()];

@@ -6,7 +6,7 @@ import { reaping } from "../harness.js";
 import { bytes, opener as sessionOpener } from "../session/session-side.js";
 import { opener } from "../side.js";
 
-/** Names that look like ours and stand in no queue. */
+/** Names that resemble dlock's but are not queue nodes. */
 const junk = (n: number): string[] => [
   `junk-${n}`,
   `_c_${crypto.randomUUID()}-lock-${n}`,
@@ -19,10 +19,10 @@ const junk = (n: number): string[] => [
   `__proto__${n}`,
 ];
 
-describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
+describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () => {
   let zookeeper: StartedZooKeeper;
   beforeAll(async () => {
-    // Empty nodes are to stay while their children are replaced.
+    // Keep empty lock nodes while their children are replaced.
     zookeeper = await startZooKeeper(reaping);
   });
   afterAll(() => zookeeper?.stop());
@@ -40,7 +40,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
         "the name that it would have after a downgrade",
         (node: string) => [node.replace(/lock-(\d{10})$/, "5-__READ__$1")],
       ],
-    ])("no claim takes %s for its own, when the answer about its node was lost", async (_, namesOf) => {
+    ])("after a lost create reply, a claim does not mistake %s for its own node", async (_, namesOf) => {
       const way = await zookeeper.link();
       onTestFinished(() => way.close());
       const { claim, provider } = open(way.url, { sessionTimeout: 20_000 });
@@ -59,7 +59,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
       const planted = [...new Set(namesOf(node))];
       for (const path of planted) await other.create(path, bytes("test"), { kind });
       way.heal();
-      // It stands behind them, with a node of its own.
+      // The claim queues behind them with its own node.
       await attempt.catch(() => {});
       await until(async () => (await mine.tryAcquire(soon())) === undefined);
       await mine.release();
@@ -68,7 +68,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
       await win(claim(key));
     });
 
-    test("no claim without a queue takes another's node for its own by what is in it", async () => {
+    test("a claim with order: none does not mistake another node for its own because of its data", async () => {
       const way = await zookeeper.link();
       onTestFinished(() => way.close());
       const { claim, provider } = open(way.url, { sessionTimeout: 20_000, order: "none" });
@@ -95,7 +95,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
       ["exclusive", {}],
       ["shared", { mode: "shared" }],
       ["semaphore", { limit: 2 }],
-    ] as const)("who waits holds nothing by a node that took the place of its own: %s", async (_, request) => {
+    ] as const)("a waiter does not get the lock through a node that replaced its own: %s", async (_, request) => {
       const { claim } = open(zookeeper.url);
       const key = name();
       const holders = Array.from({ length: "limit" in request ? 2 : 1 }, () =>
@@ -117,7 +117,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
       await win(claim(key, request));
     });
 
-    test("a hold is over when another node has the name of its own", async () => {
+    test("a hold is lost when another node takes its node's name", async () => {
       const { claim } = open(zookeeper.url);
       const key = name();
       const mine = claim(key);
@@ -131,7 +131,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
     });
   });
 
-  test("thousands of other children, with names like ours and much in them, cost nothing but their listing", async () => {
+  test("thousands of unrelated children with similar names and large data cost only their listing", async () => {
     const { claim, provider } = open(zookeeper.url, { sessionTimeout: 20_000 });
     const key = name();
     const once = async (): Promise<void> => {
@@ -155,7 +155,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
       );
     }
     for (let n = 0; n < 5; n++) await other.create(`/${key}/huge-${n}`, Buffer.alloc(900_000), { kind: "persistent" });
-    // The look from the side is a session too.
+    // The test's own observer is a session too.
     expect(Math.abs((await packets()) - alone)).toBeLessThan(6);
     expect(await took(once())).toBeLessThan(1_500);
     expect(await provider.inspect(key)).toMatchObject({ holders: [], waiters: [] });
@@ -163,7 +163,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
     expect((await nodesOf(key)).length).toBe(names.length + 5);
   });
 
-  test("thousands of names in the queue, all of one number, cost those who come later a few questions", async () => {
+  test("thousands of queue nodes with the same number cost a later claim only a few requests", async () => {
     const { claim } = open(zookeeper.url, { sessionTimeout: 20_000 });
     const key = name();
     const holder = claim(key);
@@ -196,7 +196,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
     ["of a node that was there from the beginning", "x-1-__READ__0000000000", undefined],
     ["of another limit", "x-limit-9-lock-0000000000", "LOCK_CONFIG"],
     ["of no queue", "lock-", undefined],
-  ])("a name in the queue holds back, and lets nobody in: one %s", async (_, planted, code) => {
+  ])("any queue node blocks later claims and admits none: one %s", async (_, planted, code) => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const before = claim(key);
@@ -215,7 +215,7 @@ describe.runIf(isSelected("zookeeper"))("strangers in an open chroot", () => {
     await win(claim(key));
   });
 
-  test("watches of others' doings are hints: a claim that is told for nothing asks, and goes on waiting", async () => {
+  test("after a spurious watch event, a claim rereads the queue and keeps waiting", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     const [holder, mine] = [claim(key), claim(key)];

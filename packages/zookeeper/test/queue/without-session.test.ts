@@ -5,15 +5,15 @@ import { name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
-describe.runIf(isSelected("zookeeper"))("a node that no session ends", async () => {
+describe.runIf(isSelected("zookeeper"))("a node without a session", async () => {
   const zookeeper = await startZooKeeper();
   afterAll(() => zookeeper.stop());
   const open = opener((close) => onTestFinished(close));
 
-  test("a node without a session is named to whoever waits for it, and forceRelease removes it", async () => {
+  test("waiters get a warning that names the node, and forceRelease removes it", async () => {
     const key = name();
     const path = `/${key}/_c_731a020f-eb42-4a92-83a7-0bebde99a041-lock-0000000000`;
-    // The owner's process has ended: no process has this number.
+    // The owner's process has exited, so no process has this id.
     await zookeeper.tree.create(path, `${hostname()}:4194305`);
     const { provider, notices } = open(zookeeper.url);
     const locks = await createLocks(provider, { on: { warning: (notice) => void notices.push(notice) } });

@@ -13,7 +13,7 @@ describe.runIf(isSelected("zookeeper"))("a fleet of two versions", async () => {
   describe.each(releases)("with processes of %s", (release) => {
     const old = released(release);
 
-    /** Four processes take turns at the versions. Whichever is first is a case of its own. */
+    /** Opens four clients that alternate between the versions. Each version comes first in one test case. */
     async function fleet(oldIsFirst: boolean): Promise<Locks[]> {
       const core = old?.("@dlock/core") as { createLocks: typeof createLocks };
       const versions = oldIsFirst ? [core.createLocks, createLocks] : [createLocks, core.createLocks];

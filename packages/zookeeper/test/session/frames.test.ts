@@ -12,14 +12,14 @@ const long = (value: bigint): Buffer => {
   return buffer;
 };
 
-/** What that client would send or read: a record of its protocol with these values. */
+/** Builds a record of node-zookeeper-client's protocol with these values. */
 function record(name: string, ...values: readonly unknown[]) {
   const Record = jute.protocol[name];
   if (Record === undefined) throw new Error(`there is no ${name}`);
   return new Record(...values);
 }
 
-/** The frame of a request without a number. */
+/** Encodes a request without an xid. */
 function frame(code: string, name?: string, ...values: readonly unknown[]): Buffer {
   const header = record("RequestHeader", 0, jute.OP_CODES[code]);
   return new jute.Request(header, name === undefined ? null : record(name, ...values)).toBuffer();
@@ -27,7 +27,7 @@ function frame(code: string, name?: string, ...values: readonly unknown[]): Buff
 
 const watch = () => {};
 
-/** The operation that a call sends. It gets no answer. */
+/** Captures the operation that a call sends. The call never gets a reply. */
 function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
   const sent: Operation<unknown>[] = [];
   class Recorder extends NodeClient {
@@ -41,11 +41,11 @@ function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
   return sent[0];
 }
 
-describe("dlock speaks as node-zookeeper-client does", () => {
+describe("dlock's wire format matches that of node-zookeeper-client", () => {
   test.each([
     newSession(30_000),
     { id: 0x12_3456_789a_bcden, password: Buffer.from("0123456789abcdef"), timeoutMs: 7 },
-  ])("it asks for the session $id, and says in one more byte that it is to be no read-only one", (ticket) => {
+  ])("it requests the session $id, with one extra byte that declines a read-only session", (ticket) => {
     const { id, password, timeoutMs: timeout } = ticket;
     const theirs = record("ConnectRequest", 0, long(0n), timeout, long(id), Buffer.from(password));
     const expected = Buffer.concat([new jute.Request(null, theirs).toBuffer(), Buffer.from([0])]);
@@ -53,7 +53,7 @@ describe("dlock speaks as node-zookeeper-client does", () => {
     expect(connectRequest(ticket)).toEqual(expected);
   });
 
-  test("it reads the same from a greeting", () => {
+  test("it reads the same values from a connect response", () => {
     const greeting = Buffer.alloc(4 + 36);
     greeting.writeInt32BE(36, 0);
     greeting.writeInt32BE(4_000, 8);
@@ -66,7 +66,7 @@ describe("dlock speaks as node-zookeeper-client does", () => {
     expect(theirs).toMatchObject({ timeOut: timeout, sessionId: long(id), passwd: Buffer.from(password) });
   });
 
-  test("it proves who it is with the same frame", () => {
+  test("it sends the same frame to authenticate", () => {
     const theirs = record("AuthPacket", 0, "digest", bytes);
     const header = record("RequestHeader", jute.XID_AUTHENTICATION, jute.OP_CODES["AUTH"]);
     expect(authRequest({ scheme: "digest", auth: bytes })).toEqual(new jute.Request(header, theirs).toBuffer());

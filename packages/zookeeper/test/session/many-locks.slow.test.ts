@@ -20,7 +20,7 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
   const zookeeper = await startZooKeeper(moreMemory);
   afterAll(() => zookeeper.stop());
 
-  test("leaves a server that starts again after its sessions have expired", async () => {
+  test("does not prevent the server from restarting after its sessions have expired", async () => {
     const own = await startZooKeeper(moreMemory);
     onTestFinished(() => own.stop());
     const link = await own.link();
@@ -43,7 +43,7 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
     expect(await own.tree.data(`${chroot}/%offset`)).toMatch(/^\d+$/);
   });
 
-  test("is refused at the limit, keeps its claims, and closes the further sessions when they are empty", async () => {
+  test("is refused at the limit, keeps its claims, and closes the overflow sessions when they are empty", async () => {
     const sessions = async (): Promise<number | undefined> => (await zookeeper.counters())["global_sessions"];
     const { claim, provider } = open(zookeeper.url + hugeChroot(), { sessionTimeout: 60_000 });
     const queue = Array.from({ length: 32 * 4 }, () => claim("key"));
@@ -66,7 +66,7 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
     await expect.poll(sessions).toBe(0);
   });
 
-  test("gets the room back from claims that were released, refused, lost or failed", async () => {
+  test("reclaims the budget of claims that were released, refused, lost or failed", async () => {
     const chroot = hugeChroot();
     const { claim, provider } = open(zookeeper.url + chroot, { sessionTimeout: 30_000 });
     await win(claim("held"));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeChecks } from "../../src/client/node-checks.js";
 
-test("many nodes with the longest names are asked about in requests that a server accepts", async () => {
+test("checks of many nodes with the longest names are split into requests that a server accepts", async () => {
   const lengths: number[] = [];
   const checks = new NodeChecks(async (paths) => {
     lengths.push(paths.join("").length);

@@ -1,25 +1,25 @@
 import { describe, expect, test } from "vitest";
 import { nextIncarnation } from "../../src/client/servers-start.js";
 
-/** The id of a session of a single server that started at this ms. */
+/** Returns a session id of a standalone server that started at this time. */
 const sessionSince = (startedAt: bigint): bigint => (1n << 56n) + (startedAt << 16n) + 7n;
 const inEpoch = (number: bigint, transaction: bigint): bigint => (number << 32n) + transaction;
 
-describe("the start of the servers", () => {
-  test("all new sessions of one start see the same start, and those of the next start another one", () => {
+describe("the server incarnation", () => {
+  test("is the same for all new sessions until the server restarts", () => {
     const at = (startedAt: bigint, session: bigint) =>
       nextIncarnation(undefined, { zxid: 9n, lastZxid: 0n, session: sessionSince(startedAt) + session }).id;
     expect(at(5_000n, 1n)).toBe(at(5_000n, 300n));
     expect(at(5_000n, 1n)).not.toBe(at(9_000n, 1n));
   });
 
-  test("in an ensemble it is the leader's epoch, whichever server gave the session", () => {
+  test("is the leader's epoch in an ensemble, whichever server granted the session", () => {
     const one = nextIncarnation(undefined, { zxid: inEpoch(4n, 9n), lastZxid: 0n, session: sessionSince(5_000n) });
     const other = nextIncarnation(undefined, { zxid: inEpoch(4n, 99n), lastZxid: 0n, session: sessionSince(6_000n) });
     expect([one.id, other.id]).toEqual([4n, 4n]);
   });
 
-  test("a session that is served again stays with its start, unless transactions are missing or there is another leader", () => {
+  test("stays the same after a reconnect, unless transactions are missing or the leader has changed", () => {
     const session = sessionSince(5_000n);
     const before = nextIncarnation(undefined, { zxid: 10n, lastZxid: 0n, session });
     expect(nextIncarnation(before, { zxid: 21n, lastZxid: 20n, session })).toBe(before);

@@ -8,11 +8,11 @@ const open = opener((close) => onTestFinished(close));
 
 describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
   let ensemble: ZooKeeperEnsemble;
-  // A follower that is cut off goes on serving for so many ticks of 100 ms.
+  // A partitioned follower keeps serving for this many ticks of 100 ms.
   beforeAll(async () => void (ensemble = await startZooKeeperEnsemble(3, { syncLimit: "60" })), 60_000);
   afterAll(() => ensemble?.stop());
 
-  /** A node by a session that keeps it. */
+  /** Creates a node and keeps checking it. */
   async function kept(session: Session): Promise<string> {
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
@@ -20,13 +20,13 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     return path;
   }
 
-  test("a session is uncertain before the leader ends it, while the server that is cut off still answers", async () => {
+  test("a session's guarantee ends before the leader expires it, even while a partitioned server still replies", async () => {
     const [leader, [follower]] = [await ensemble.leader(), await ensemble.followers()];
     if (follower === undefined) throw new Error("no follower");
     for (let round = 0; round < 4; round++) {
       const tickTime = round % 2 === 0 ? undefined : 100;
       const session = await open(follower.port, { timeoutMs: 1_000, tickTime });
-      // It asks nothing of the leader, and so is answered.
+      // This session sends nothing through the leader, so it keeps getting replies.
       const onlooker = await open(follower.port, { timeoutMs: 10_000 });
       const path = await kept(session);
       const elsewhere = await open(leader.port, { timeoutMs: 10_000 });
@@ -49,11 +49,11 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
         await sleep(2);
       }
       const gone = performance.now();
-      // Otherwise this shows nothing: it goes on answering for six seconds.
+      // The test proves nothing unless the follower is still replying, which it does for six seconds.
       await until(() => answered > gone, 5_000);
       clearInterval(asking);
       expect(session.certainUntil()).toBeLessThan(gone);
-      // Not that it gave up at once either.
+      // The guarantee must not end immediately either.
       expect(session.certainUntil()).toBeGreaterThan(stillThere - 1_000);
       ensemble.between(leader, follower).heal();
       await until(() => session.lost.aborted, 10_000);
@@ -75,7 +75,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     toOther.cut();
     await until(async () => (await ensemble.leader()) !== leader, 5_000);
     const elsewhere = await open(other.port, { timeoutMs: 10_000 });
-    // A third of a session after the election, the old leader is all that can be reached.
+    // A third of a session timeout after the election, only the old leader is reachable.
     await sleep(1_000);
     expect(await elsewhere.exists(path)).toBeDefined();
     toLeader.heal();
@@ -87,7 +87,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     await ensemble.settle();
   });
 
-  test("a session goes to another server when its own is cut off from the leader, and is certain all along", async () => {
+  test("a session fails over when its server is partitioned from the leader, and stays guaranteed throughout", async () => {
     const session = await withFollower();
     const path = await kept(session);
     const around = ensemble.around(await serverOf(session));
@@ -103,7 +103,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     await ensemble.settle();
   });
 
-  /** A session that knows all servers, and has met one that follows. */
+  /** Opens a session that knows all servers and is connected to a follower. */
   async function withFollower(): Promise<Session> {
     const ports = ensemble.nodes.map(({ port }) => port);
     for (;;) {

@@ -13,7 +13,7 @@ const unsent = { name: "ZooKeeperError", reason: "CONNECTION_LOSS", noEffect: tr
 const unknown = { name: "ZooKeeperError", reason: "CONNECTION_LOSS", noEffect: false };
 const timeout = 1_000;
 
-describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
+describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
   let zookeeper: StartedZooKeeper;
   beforeAll(async () => void (zookeeper = await startZooKeeper()));
   afterAll(() => zookeeper?.stop());
@@ -24,13 +24,13 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     return link;
   };
 
-  test("a session is refused at once when there is no server, and says what the socket said", async () => {
+  test("opening fails immediately with the socket's error if there is no server", async () => {
     const opening = open([1, 2], {}, 20_000);
     await expect(took(opening)).resolves.toBeLessThan(500);
     await expect(opening).rejects.toMatchObject({ ...unsent, cause: { code: "ECONNREFUSED" } });
   });
 
-  test("a session is refused by the deadline when a server accepts the connection and says nothing", async () => {
+  test("opening fails by the deadline if a server accepts the connection but never replies", async () => {
     const link = await linked();
     link.freeze();
     const opening = open(link.port, {}, 300);
@@ -39,21 +39,21 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     link.heal();
     await sleep(100);
     const { num_alive_connections: left } = await zookeeper.counters();
-    // The look's own.
+    // This counts the observer's own session.
     expect(left).toBeLessThanOrEqual(2);
   });
 
-  test("a session turns to the next server when one accepts the connection and says nothing", async () => {
+  test("a session tries the next server if one accepts the connection but never replies", async () => {
     const link = await linked();
     link.freeze();
     for (let n = 0; n < 3; n++) {
-      // However long the session is to last.
+      // This holds for any session timeout.
       const session = await open([link.port, zookeeper.port], { timeoutMs: 30_000 }, 5_000);
       expect(session.isConnected).toBe(true);
     }
   });
 
-  test("a session leaves a server that stays silent long before its callers give up, however long it lasts", async () => {
+  test("a session leaves an unresponsive server long before its callers time out, whatever its own timeout", async () => {
     const [link, other] = [await linked(), await linked()];
     other.cut();
     const session = await open([link.port, other.port], { timeoutMs: 30_000 });
@@ -69,7 +69,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(session.id).toBe(id);
   });
 
-  test("a session asks nothing later: what is asked while it is disconnected is rejected at once, and never sent", async () => {
+  test("a request during a disconnect is rejected immediately and never sent", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
@@ -88,7 +88,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect((await session.getChildren(path)).children).toEqual([]);
   });
 
-  test("a session leaves no call without an answer when its connection breaks: nobody knows what became of it", async () => {
+  test("pending calls reject with an unknown outcome when the connection breaks", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: 10_000 });
     link.freeze("replies");
@@ -102,7 +102,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(await session.exists(path)).toBeDefined();
   });
 
-  test("a session leaves a server that stands still, before its session could expire", async () => {
+  test("a session leaves a paused server before it could expire", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: timeout });
     const since = performance.now();
@@ -114,14 +114,14 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(session.lost.aborted).toBe(false);
   });
 
-  test("a session goes to another server when its own stands still, and keeps a certain session", async () => {
+  test("a session fails over when its server pauses, and stays guaranteed", async () => {
     const [one, two] = [await linked(), await linked()];
     for (let n = 0; n < 2; n++) {
       const session = await open([one.port, two.port], { timeoutMs: 1_500 });
       const path = name();
       await session.create(path, bytes(""), { kind: "ephemeral" });
       session.keepChecking(path, () => {});
-      // What the greeting was good for is over then.
+      // By then, the guarantee from the connect has run out.
       await sleep(1_600);
       const [mine] = [one, two].filter((link) => link.connections > 0);
       mine?.freeze();
@@ -136,7 +136,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     }
   });
 
-  test("a session goes on after an answer that broke off in the middle", async () => {
+  test("a session survives a truncated reply", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
@@ -151,7 +151,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(session.lost.aborted).toBe(false);
   });
 
-  test("a session tells watches of what happened while it was disconnected", async () => {
+  test("watches fire for changes that happened during a disconnect", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: 10_000 });
     const path = name();
@@ -175,7 +175,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     const path = name() + "x".repeat(200);
     await session.create(path, bytes(""), { kind: "persistent" });
     const fired = vi.fn();
-    // What 6 000 of them would need is more than a server accepts in one request.
+    // Restoring 6,000 watches would exceed the server's request size limit.
     const paths = Array.from({ length: 6_000 }, (_, n) => `${path}/${"y".repeat(100)}${n}`);
     await Promise.all(paths.map((each) => session.create(each, bytes(""), { kind: "ephemeral" })));
     await Promise.all(paths.map((each) => session.getData(each, fired)));
@@ -186,7 +186,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(session.lost.aborted).toBe(false);
   });
 
-  test("a session that expired is lost for good, and nobody waits for it any more", async () => {
+  test("an expired session is lost permanently, and its waiters are rejected", async () => {
     const link = await linked();
     const session = await open(link.port, { timeoutMs: 400 });
     const path = name();
@@ -232,7 +232,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     link.cut();
     const away = sleep(6_050);
     await sleep(3_000);
-    // Takes seconds on a busy machine, of which the time away has some to spare.
+    // The restart takes seconds on a busy machine, and the downtime leaves room for that.
     await zookeeper.server.restart({ keepData: true });
     await away;
     expect(session.certainUntil()).toBeLessThan(performance.now());
@@ -241,14 +241,15 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(await session.exists(path)).toMatchObject({ ephemeralOwner: session.id });
   });
 
-  test("a session keeps its connection when the process stood still for a while that the session outlived", async () => {
+  test("a session keeps its connection after a process stall that is shorter than its timeout", async () => {
     const session = await open(zookeeper.port, { timeoutMs: 6_000 });
-    // Longer than the two thirds of the timeout for which a server may be silent. The rest is for a busy machine.
+    // This exceeds the maximum reply timeout of two thirds of the session timeout. The rest is a margin for a busy
+    // machine.
     const standStill = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_200);
     const told = vi.fn();
     session.onConnection(told);
     await session.exists("/");
-    // Once with a question under way whose answer is there when it goes on, once without.
+    // Stall once with a request in flight whose reply arrives during the stall, and once without.
     const asked = session.exists("/");
     standStill();
     await asked;
@@ -259,7 +260,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(told).not.toHaveBeenCalled();
   });
 
-  describe("closes without harm", () => {
+  describe("closes cleanly", () => {
     const states: { readonly [state: string]: (link: Proxy) => Promise<Session> } = {
       connected: (link) => open(link.port),
       "whose server stands still": async (link) => {
@@ -306,7 +307,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       test(state, async () => {
         const link = await linked();
         const session = await reach(link);
-        // Only a server that could answer is given a second for it.
+        // Only a server that could reply gets a second to do so.
         const limit = state === "whose server stands still" ? 2_000 : 1_000;
         expect(await took(Promise.all([session.close(), session.close()]))).toBeLessThan(limit);
         expect(session.lost.aborted).toBe(true);
@@ -317,7 +318,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       });
     }
 
-    test("a session closes without harm while it is being opened, at any moment", async () => {
+    test("a session closes cleanly at any moment while it is being opened", async () => {
       for (let n = 0; n < 30; n++) {
         const link = await linked();
         if (n % 2 === 1) link.delay(2);
@@ -334,8 +335,11 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     });
   });
 
-  describe("with a peer of its own making", () => {
-    /** Greets with each of the session ids in turn, the last one from then on, and answers everything with `code`; `after` ms later it hangs up. */
+  describe("with a fake server", () => {
+    /**
+     * Grants the session ids in turn, repeating the last, and replies to every request with `code`. Disconnects after
+     * `after` ms.
+     */
     async function greeter(
       ids: readonly number[],
       after: number,
@@ -353,9 +357,9 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
           greeted += 1;
           socket.write(greeting);
           socket.on("data", (requests) => {
-            // Without an answer to the first request there is no session for whoever asks for one.
+            // The login completes only when the first request gets a reply.
             if (code === undefined && greeted > 1) return;
-            // The session also asks by itself, so several requests may arrive together.
+            // The session also sends heartbeats, so several requests may arrive together.
             for (let start = 0; start < requests.length; start += 4 + requests.readInt32BE(start)) {
               const answer = Buffer.alloc(4 + 16);
               answer.writeInt32BE(16, 0);
@@ -372,7 +376,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       return { port: (server.address() as AddressInfo).port, greeted: () => greeted };
     }
 
-    test("a peer that hangs up after every greeting is not asked in a busy loop", async () => {
+    test("a server that disconnects after every connect response does not cause a busy loop", async () => {
       const peer = await greeter([7], 0);
       await open(peer.port);
       await sleep(1_000);
@@ -380,7 +384,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       expect(peer.greeted()).toBeLessThan(100);
     });
 
-    test("a session goes on when its peer answers with a code that no server had when the client was written", async () => {
+    test("a session survives an unknown error code", async () => {
       const peer = await greeter([7], 5_000, -129);
       const session = await open(peer.port);
       const refused = {
@@ -395,7 +399,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
       expect(peer.greeted()).toBe(1);
     });
 
-    test("a session takes no other session for its own", async () => {
+    test("a session rejects a connect response with a different session id", async () => {
       const peer = await greeter([7, 8], 100);
       const session = await open(peer.port);
       expect(session.id).toBe(7n);
@@ -407,7 +411,7 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     });
   });
 
-  test("a session sends its credentials once, also after attempts that got no greeting", async () => {
+  test("a session sends its credentials once, even after attempts without a connect response", async () => {
     let said = "";
     let sound = false;
     const server = createServer((client) => {
@@ -436,17 +440,17 @@ describe.runIf(isSelected("zookeeper"))("a session in trouble", () => {
     expect(said.split("me:secret").length - 1).toBe(1);
   });
 
-  test("a process ends by itself when its sessions are closed, or were never opened", async () => {
+  test("a process exits on its own when its sessions are closed or were never opened", async () => {
     const program = `
       import { createLocks } from ${JSON.stringify(import.meta.resolve("@dlock/core"))};
       const use = async (port) => {
         const locks = await createLocks("zookeeper://127.0.0.1:" + port, { backendTimeout: 1_000 });
         await locks.tryWithLock("k", () => {}).catch(() => {});
-        // A watch and a heartbeat are under way.
+        // A watch and a heartbeat are active.
         await locks.acquire("k").catch(() => {});
         await locks.close();
       };
-      // Neither connections nor timers of a session do.
+      // Neither a session's connections nor its timers keep the process alive.
       await use(${zookeeper.port});
       await use(1);
       console.log("done", performance.now());`;

@@ -14,14 +14,17 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { bytes, name } from "./session-side.js";
 
-/** ms */
+/** In milliseconds. */
 const sessionTimeout = 800;
-/** The greeting, what came of the credentials, and the first answer: if no byte of them is wrong, the session is known to the server. */
+/**
+ * The bytes of the connect response, the auth reply and the first reply. If they are intact, the server knows the
+ * session.
+ */
 const opening = 41 + 20 + 88;
 
 /**
- * Everything a session can do, once; all that matters is that all of it comes to an end. `openTimeout`: ms in which it is opened. `pace`: how
- * many times longer a session lasts without a word than on a quiet machine.
+ * Runs every session operation once, and requires only that each settles. `openTimeout` is in milliseconds. `pace`
+ * multiplies the session timeout, to compensate for a busy machine.
  */
 async function useSession(port: number, openTimeout = 600, pace = 1): Promise<"usable" | "lost" | "not opened"> {
   const timeout = sessionTimeout * pace;
@@ -51,7 +54,7 @@ async function useSession(port: number, openTimeout = 600, pace = 1): Promise<"u
       session.delete(`${path}/n-0000000000`, -1),
       session.delete(path, -1),
     ]);
-    // Sound again, on the next connection if need be, or over; a session that was never one expires.
+    // The session must recover, if necessary on a new connection, or end. A session that never existed expires.
     for (const end = monotonicNow() + 6 * timeout; !session.lost.aborted;) {
       const asked = await session.exists("/").catch(() => undefined);
       if (asked !== undefined) return "usable";
@@ -65,7 +68,7 @@ async function useSession(port: number, openTimeout = 600, pace = 1): Promise<"u
   }
 }
 
-/** Several at a time: most of them wait. */
+/** Runs several rounds concurrently, because most of them only wait. */
 async function inParallel(rounds: readonly (() => Promise<void>)[], lanes = 24): Promise<void> {
   const left = [...rounds];
   const lane = async (): Promise<void> => {
@@ -74,8 +77,8 @@ async function inParallel(rounds: readonly (() => Promise<void>)[], lanes = 24):
   await Promise.all(Array.from({ length: lanes }, lane));
 }
 
-// What is thrown into the process fails the run: vitest looks for it.
-describe.runIf(isSelected("zookeeper"))("whatever a peer says, nothing is thrown and every call ends", () => {
+// Vitest fails the run on any unhandled error, so the tests need not check for those.
+describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thrown and every call settles", () => {
   let zookeeper: StartedZooKeeper;
   let length = 0;
   beforeAll(async () => {
@@ -88,11 +91,11 @@ describe.runIf(isSelected("zookeeper"))("whatever a peer says, nothing is thrown
   });
   afterAll(() => zookeeper?.stop());
 
-  /** Every ninth byte, which ones by the seed; all of them with a round for each: `pnpm --filter scripts fuzz`. */
+  /** Picks every ninth byte, depending on the seed. `pnpm --filter scripts fuzz` runs a round for every byte. */
   const places = () =>
     Array.from({ length }, (_, place) => place).filter((place) => fuzzRounds >= length || place % 9 === fuzzSeed % 9);
 
-  /** `from`: the first byte that is wrong. */
+  /** `from` is the offset of the first corrupt byte. */
   async function round(mangle: Mangle, from = 0, pace?: number): Promise<string> {
     const way = await SpoiledLink.start(zookeeper.port, mangle);
     try {
@@ -102,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a peer says, nothing is thrown
     }
   }
 
-  test("every call ends when the peer breaks off after a byte", async () => {
+  test("every call settles when the server disconnects after any byte", async () => {
     const seen = new Set<string>();
     const cutAt = (cut: number) => async (pace: number) => {
       const outcome = await round(
@@ -128,7 +131,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a peer says, nothing is thrown
     ["with its highest bit turned around", (byte: number) => byte ^ 0x80],
     ["one larger", (byte: number) => (byte + 1) & 0xff],
   ] as const) {
-    test(`every call ends when one byte is ${what}`, async () => {
+    test(`every call settles when one byte is ${what}`, async () => {
       const seen = new Set<string>();
       const rounds = places().map((at) => async () => {
         const outcome = await round((chunk, offset) => {
@@ -144,11 +147,11 @@ describe.runIf(isSelected("zookeeper"))("whatever a peer says, nothing is thrown
     });
   }
 
-  test(`every call ends when the peer sends any bytes at all (seed ${fuzzSeed})`, async () => {
+  test(`every call settles when the server sends random bytes (seed ${fuzzSeed})`, async () => {
     const rounds = Array.from({ length: 100 }, (_, n) => async () => {
       const random = new Random(fuzzSeed + n);
       await round((chunk, offset) => {
-        // The greeting, in two of three rounds, so that later answers are spoiled too.
+        // Keep the connect response intact in two of three rounds, so that later replies are corrupted too.
         if (offset === 0 && n % 3 > 0) return { chunk };
         const noise = random.bytes(4 + random.below(200));
         if (n % 2 === 1) noise.writeInt32BE(noise.length - 4, 0);

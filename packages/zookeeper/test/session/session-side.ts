@@ -2,14 +2,14 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { took as timeOf } from "@dlock/testbed/kit";
 import { Session, type SessionOptions } from "../../src/client/session.js";
 
-/** Resolves with the ms until the promise settles, also if it rejects, without the time in which the machine stood still. */
+/** Resolves with the milliseconds until the promise resolves or rejects, excluding machine stalls. */
 export const took = (promise: Promise<unknown>): Promise<number> => timeOf(promise.catch(() => {}));
 
 export const name = (): string => `/session-${crypto.randomUUID().slice(0, 8)}`;
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-/** Opens sessions with loopback ports, which are closed when their test is over. */
+/** Returns a function that opens sessions on loopback ports and closes them when the test ends. */
 export function opener(onClose: (close: () => Promise<void>) => void) {
   return async (
     port: number | readonly number[],

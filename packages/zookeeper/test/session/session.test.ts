@@ -10,7 +10,7 @@ import { bytes, name, opener } from "./session-side.js";
 
 const open = opener((close) => onTestFinished(close));
 const secret = { scheme: "digest", auth: "me:secret" };
-/** Whoever made it. */
+/** The ACL that gives access only to the node's creator. */
 const own = [{ perms: 31, scheme: "auth", id: "" }];
 
 describe.runIf(isSelected("zookeeper"))("a session", () => {
@@ -18,14 +18,14 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   beforeAll(async () => void (zookeeper = await startZooKeeper()));
   afterAll(() => zookeeper?.stop());
 
-  test("a session has the timeout that the server grants, not the one asked for", async () => {
+  test("a session has the timeout that the server grants, not the requested one", async () => {
     const short = await open(zookeeper.port, { timeoutMs: 1 });
     expect(short.timeoutMs).toBe(200);
     const long = await open(zookeeper.port, { timeoutMs: 10_000_000 });
     expect(long.timeoutMs).toBe(60_000);
   });
 
-  test("makes, reads, changes and removes nodes", async () => {
+  test("creates, reads, changes and deletes nodes", async () => {
     const session = await open(zookeeper.port);
     const path = name();
     const made = await session.create(path, bytes("one"), { kind: "persistent" });
@@ -46,7 +46,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(await zookeeper.tree.paths()).not.toContain(path);
   });
 
-  test("a session says why the server refused, and that it did nothing", async () => {
+  test("an error reply has the server's reason and is marked noEffect", async () => {
     const session = await open(zookeeper.port);
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
@@ -60,7 +60,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       refused("NO_CHILDREN_FOR_EPHEMERALS"),
     );
     await expect(session.create("odd", bytes(""), { kind: "persistent" })).rejects.toEqual(refused("BAD_ARGUMENTS"));
-    // A code that the client does not know: an ACL of no scheme it has.
+    // An ACL with an unknown scheme provokes another error code.
     const odd = [{ perms: 31, scheme: "nobody", id: "x" }];
     await expect(session.create(`${path}/o`, bytes(""), { kind: "persistent", acl: odd })).rejects.toEqual(
       refused("INVALID_ACL"),
@@ -97,7 +97,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     await session.setData(path, bytes("3"), -1);
   });
 
-  test("a session refuses what is too long for the server, instead of losing the connection by it", async () => {
+  test("an oversized request is rejected locally, so the connection survives", async () => {
     const session = await open(zookeeper.port);
     const long = session.create(name(), Buffer.alloc(1_100_000), { kind: "persistent" });
     await expect(long).rejects.toMatchObject({ reason: "BAD_ARGUMENTS", noEffect: true });
@@ -105,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(session.isConnected).toBe(true);
   });
 
-  test("a session makes containers, which go when they are empty, also after the server has read its log again", async () => {
+  test("containers are removed when they are empty, even after the server has replayed its log", async () => {
     const session = await open(zookeeper.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "container" });
@@ -135,7 +135,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     await expect(stranger.getData(path)).rejects.toMatchObject({ reason: "NO_AUTH" });
   });
 
-  test("a session begins without a word in the server's log about an old client", async () => {
+  test("connecting does not make the server log a message about an old client", async () => {
     const log = async () => zookeeper.server.log();
     await open(zookeeper.port);
     expect(await log()).not.toContain("old client");
@@ -162,7 +162,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     }
   });
 
-  test("requests are counted from 0 again after 2^31, as negative numbers have a meaning", () => {
+  test("request ids wrap to 0 at 2^31, because negative ids are reserved", () => {
     const numbers: number[] = [];
     const calls = new PendingCalls(
       (request) => void numbers.push(request.readInt32BE(4)),
@@ -173,7 +173,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(numbers).toEqual([0x7ffffffe, 0x7fffffff, 0, 1]);
   });
 
-  test("a session answers in order, and what is asked in one turn takes one round trip", async () => {
+  test("replies arrive in order, and the requests of one tick take one round trip", async () => {
     const link = await zookeeper.link();
     onTestFinished(() => link.close());
     link.delay(50);
@@ -193,7 +193,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   describe("its watches", () => {
-    test("watches tell once, whoever asked, of a change of the data or of the children", async () => {
+    test("every watch fires once when the data or the children change", async () => {
       const session = await open(zookeeper.port);
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
@@ -211,7 +211,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       expect(children).toHaveBeenCalledOnce();
     });
 
-    test("many watches here are one at the server, and no warning is printed about them", async () => {
+    test("many local watches share one watch on the server, and cause no warning", async () => {
       const warned = vi.fn();
       process.on("warning", warned);
       onTestFinished(() => void process.off("warning", warned));
@@ -229,7 +229,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       expect(warned).not.toHaveBeenCalled();
     });
 
-    test("watches are not set on a node that is not there", async () => {
+    test("no watch is set on a missing node", async () => {
       const session = await open(zookeeper.port);
       const [path, watch] = [name(), vi.fn()];
       await expect(session.getData(path, watch)).rejects.toMatchObject({ reason: "NO_NODE" });
@@ -240,7 +240,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   describe("its checks of nodes", () => {
-    test("checks tell which nodes are there, in one request for all", async () => {
+    test("one request checks which of many nodes exist", async () => {
       const session = await open(zookeeper.port, { timeoutMs: 20_000 });
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
@@ -251,11 +251,11 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       const { packets_received: requests } = await zookeeper.count(() =>
         Promise.all(Array.from({ length: 300 }, () => session.checkNode(path))),
       );
-      // The looks at the counters and whatever else is connected here ask too.
+      // Reading the counters and any other connected clients also send requests.
       expect(requests).toBeLessThan(20);
     });
 
-    test("repeated checks tell once when a node is gone, and end when they are stopped", async () => {
+    test("repeated checks report a missing node once, and end when they are stopped", async () => {
       const session = await open(zookeeper.port, { timeoutMs: 400 });
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
@@ -271,7 +271,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       expect(unasked).not.toHaveBeenCalled();
     });
 
-    test("repeated checks keep a session certain for more than half of its timeout, many timeouts long", async () => {
+    test("repeated checks keep a session guaranteed for more than half of its timeout, across many timeouts", async () => {
       const session = await open(zookeeper.port, { timeoutMs: 1_000 });
       const path = name();
       await session.create(path, bytes(""), { kind: "ephemeral" });
@@ -285,20 +285,20 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     });
   });
 
-  test("a session is certain for its timeout, from before it was asked for", async () => {
+  test("a session is guaranteed for its timeout, from before the connect request was sent", async () => {
     const link = await zookeeper.link();
     onTestFinished(() => link.close());
     link.delay(100);
     const since = performance.now();
     const session = await open(link.port);
-    // Its answer took 100 ms at least, and they do not count.
+    // The reply took at least 100 ms, which must not extend the guarantee.
     expect(session.certainUntil()).toBeLessThanOrEqual(performance.now() + 900);
     expect(session.certainUntil()).toBeGreaterThan(since + 900);
     await session.close();
     expect(session.certainUntil()).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  test("a session gets no more certain by reads: only by what went through the leader", async () => {
+  test("only requests through the leader extend a session's guarantee, not reads", async () => {
     const session = await open(zookeeper.port, { timeoutMs: 1_000 });
     const opened = performance.now();
     for (const end = opened + 600; performance.now() < end; await sleep(20)) await session.exists("/");
@@ -307,7 +307,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(session.certainUntil()).toBeGreaterThan(opened + 1_200);
   });
 
-  test("a session outlives what it is asked for by far when nobody asks anything", async () => {
+  test("an idle session lives far beyond its timeout", async () => {
     const session = await open(zookeeper.port, { timeoutMs: 400 });
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
@@ -316,7 +316,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(session.lost.aborted).toBe(false);
   });
 
-  test("a session lives although it is only told things, and asks nothing itself", async () => {
+  test("a session stays alive while it only receives events and sends no requests", async () => {
     const [session, other] = [await open(zookeeper.port, { timeoutMs: 400 }), await open(zookeeper.port)];
     const path = name();
     await other.create(path, bytes(""), { kind: "persistent" });
@@ -330,7 +330,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect(session.lost.aborted).toBe(false);
   });
 
-  test("a session ends at the server with close, at once", async () => {
+  test("close ends the session on the server immediately", async () => {
     const session = await open(zookeeper.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "ephemeral" });
@@ -344,7 +344,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     await session.close();
   });
 
-  test("a session opens with the servers that are there", async () => {
+  test("a session opens if only some servers are reachable", async () => {
     const session = await open([1, 2, zookeeper.port]);
     expect(session.isConnected).toBe(true);
     expect(session).toBeInstanceOf(Session);

@@ -8,7 +8,7 @@ import { opener } from "./session-side.js";
 
 const open = opener((close) => onTestFinished(close));
 
-/** Lets the name have these addresses. */
+/** Makes the host name resolve to these addresses. */
 function resolveTo(...addresses: readonly string[]): void {
   const found = addresses.map((address) => ({ address, family: 4 }));
   const lookup = vi.spyOn(dns, "lookup").mockImplementation((async () => found) as unknown as typeof dns.lookup);
@@ -34,7 +34,7 @@ describe("a name with several addresses", () => {
     expect(firsts.size).toBe(3);
   });
 
-  test("a name that is not known is left to the connection, which says so", async () => {
+  test("an unknown host name is left for the connection to report", async () => {
     vi.spyOn(dns, "lookup").mockRejectedValue(new Error("ENOTFOUND"));
     syncBuiltinESMExports();
     onTestFinished(() => {
@@ -46,7 +46,7 @@ describe("a name with several addresses", () => {
 
   // Only Linux has more than one loopback address by default.
   test.runIf(isSelected("zookeeper") && process.platform === "linux")(
-    "a session finds the server that answers behind a name, where others of its addresses are silent or refuse",
+    "a session finds the working address of a host name whose other addresses hang or refuse",
     async () => {
       const zookeeper = await startZooKeeper();
       onTestFinished(() => zookeeper.stop());
@@ -61,7 +61,7 @@ describe("a name with several addresses", () => {
       const servers = [{ host: "zk.example", port: zookeeper.port }];
       const sessions = await Promise.all(Array.from({ length: 8 }, () => open(0, { servers }, 8_000)));
       expect(sessions.every(({ isConnected: connected }) => connected)).toBe(true);
-      // Otherwise this shows nothing.
+      // The test proves nothing without this.
       expect(sockets.length).toBeGreaterThan(0);
     },
   );

@@ -20,18 +20,18 @@ describe.runIf(isSelected("zookeeper"))("a session with slow servers", () => {
   };
   const sessions = async () => (await zookeeper.counters())["global_sessions"];
 
-  test("an attempt that is given up leaves no session, however late the server gives it", async () => {
+  test("an abandoned attempt leaves no session behind, however late the server grants it", async () => {
     const link = await slowLink(400);
     for (let n = 0; n < 3; n++) await expect(open(link.port, { timeoutMs: 30_000 }, 100)).rejects.toBeDefined();
     await until(async () => (await sessions()) === 0, 3_000);
     await until(() => link.connections === 0, 3_000);
   });
 
-  test("a session opens and lives on although each answer takes longer than usual, and leaves no other session behind", async () => {
+  test("a session opens and survives with unusually slow replies, and leaves no other session behind", async () => {
     const link = await slowLink(3_300);
     const session = await open(link.port, { timeoutMs: 30_000 }, 30_000);
     await until(async () => (await sessions()) === 1, 5_000);
-    // The next connection is as slow.
+    // The next connection is just as slow.
     const certain = session.certainUntil();
     link.cut();
     link.heal();
@@ -42,7 +42,7 @@ describe.runIf(isSelected("zookeeper"))("a session with slow servers", () => {
     expect(await sessions()).toBe(1);
   });
 
-  test("a session that was refused many times leaves a silent server as soon as one that was refused once", async () => {
+  test("repeated refusals do not lengthen the timeout for an unresponsive server", async () => {
     const forwarder = await forwardTo(zookeeper.port);
     const session = await open(forwarder.port, { timeoutMs: 4_000 });
     forwarder.refuse = (client) => void client.destroy();
