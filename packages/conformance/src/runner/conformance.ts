@@ -21,7 +21,6 @@ const runnerTimeoutFactor = 20;
  * ```ts
  * import { conformance } from "@dlock/conformance";
  * import { test } from "vitest";
- * import { harness } from "./harness.js";
  *
  * conformance(test, harness);
  * ```

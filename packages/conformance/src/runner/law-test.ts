@@ -41,7 +41,6 @@ const scheduler = new TestScheduler();
  * @example
  * ```ts
  * import { laws } from "@dlock/conformance";
- * import { harness } from "./harness.js";
  *
  * for (const { skip, run } of laws(harness)) {
  *   if (skip === undefined) await run();
