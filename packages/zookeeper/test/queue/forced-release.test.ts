@@ -87,7 +87,7 @@ test("a holder that downgrades while its queue is read is still a holder", async
       return { data: Buffer.from("owner"), stat: { czxid: 9n, ephemeralOwner: 1n } };
     },
   };
-  const offset = { node: { known: () => undefined, read: async () => undefined } };
+  const offset = { node: { cached: () => undefined, read: async () => undefined } };
   const { holders } = await new QueueInspector(offset as never).inspect(session as never, "/k", { holdersOnly: true });
   expect(holders).toMatchObject([{ owner: "owner", mode: "shared", fencingToken: 7n }]);
 });
