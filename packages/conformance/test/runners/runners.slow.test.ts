@@ -38,7 +38,7 @@ describe("the laws run under", () => {
     const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest]);
     expect(output).toContain(`# pass ${all.length - skipped.length}`);
     expect(output).toContain(`# skipped ${skipped.length}`);
-    expect(output).toContain("(harness lends no spawn)");
+    expect(output).toContain("(harness has no spawn)");
     expect(status).toBe(0);
   });
 
@@ -58,7 +58,7 @@ describe("the laws run under", () => {
     const { status, output } = await node([mocha, mochaFile]);
     expect(output).toContain(`${all.length - skipped.length} passing`);
     expect(output).toContain(`${skipped.length} pending`);
-    expect(output).toContain("(harness lends no spawn)");
+    expect(output).toContain("(harness has no spawn)");
     expect(status).toBe(0);
   });
 
