@@ -13,18 +13,19 @@ import type { ZooKeeperProvider, ZooKeeperServer } from "./zookeeper-provider.js
 const numberFields = ["sessionTimeout", "tickTime"];
 
 /**
- * Opens the provider of a `zookeeper:` or `zk:` URL in dlock's configuration. Options may stand in the query of the URL or beside it.
+ * Creates the provider for a `zookeeper:` or `zk:` URL. `createLocks` calls this for each such entry of its
+ * configuration, so applications rarely need it. Options can be set in the URL's query or as fields of the entry.
  * Throws a `LockConfigError` if an option is invalid.
  */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): ZooKeeperProvider {
-  const { url, tls, password, passwordFile, ...beside } = entry;
-  checkFields("entry", beside, [...optionFields, "tls", ...passwordFields]);
+  const { url, tls, password, passwordFile, ...entryOptions } = entry;
+  checkFields("entry", entryOptions, [...optionFields, "tls", ...passwordFields]);
   // `parseUrl` checks the types of the values.
   const { address, query } = parseUrl({ url, tls, password, passwordFile } as ZooKeeperServer);
   checkFields("url", query, optionFields);
-  const inQuery: Record<string, unknown> = { ...query };
-  for (const field of numberFields) if (field in query) inQuery[field] = Number(query[field]);
-  const options = mergeOptions(inQuery, beside);
+  const queryOptions: Record<string, unknown> = { ...query };
+  for (const field of numberFields) if (field in query) queryOptions[field] = Number(query[field]);
+  const options = mergeOptions(queryOptions, entryOptions);
   // `openProvider` checks the types of the values.
   return openProvider(address, { ...(options as ZooKeeperOptions), emit: (notice) => context.emit(notice) });
 }

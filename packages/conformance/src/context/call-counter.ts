@@ -1,17 +1,17 @@
 import type { LockProvider } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 
-/** A provider that counts the calls to its claims. */
+/** A wrapped provider, with the number of method calls on its claims. */
 export interface CallCounter {
   readonly provider: LockProvider;
-  /** Returns how often a method was called on any claim. */
+  /** Returns how often the method was called, summed over all claims. */
   calls(method: "tryAcquire" | "waitTurn" | "renew" | "release"): number;
 }
 
 /** Wraps a provider so that calls to its claims are counted. */
 export function countCalls(inner: LockProvider): CallCounter {
   const counts = new Map<PropertyKey, number>();
-  const watch = (claim: Claim): Claim =>
+  const stopwatch = (claim: Claim): Claim =>
     new Proxy(claim, {
       get(target, name) {
         const method: unknown = Reflect.get(target, name, target);
@@ -22,6 +22,6 @@ export function countCalls(inner: LockProvider): CallCounter {
         };
       },
     });
-  const provider: LockProvider = { guarantees: inner.guarantees, claim: (request) => watch(inner.claim(request)) };
+  const provider: LockProvider = { guarantees: inner.guarantees, claim: (request) => stopwatch(inner.claim(request)) };
   return { provider, calls: (method) => counts.get(method) ?? 0 };
 }

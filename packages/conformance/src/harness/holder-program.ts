@@ -73,7 +73,7 @@ class HolderProcess {
 
   #step(lock: Lock): void {
     try {
-      // Read before the check: the hold was certain at this moment if the check does not throw.
+      // Read the time before the check. If the check passes, the hold was valid at this time.
       const at = process.hrtime.bigint();
       lock.throwIfLost();
       this.#lastStep = at;
@@ -107,27 +107,29 @@ async function main(): Promise<void> {
   const { open } = (await import(specifier)) as { open: (...args: readonly string[]) => Promise<Peer> };
   const peer = await open(...args);
   const holder = new HolderProcess(peer, await createLocks(peer.provider));
-  const respond = (message: HolderResponse): void => void process.send?.(message);
-  // A holder whose parent process has ended is of no use.
-  const orphaned = (): void => process.exit(1);
+  const respond = (message: HolderResponse): void => {
+    process.send?.(message);
+  };
+  // Exit with the parent, so that no holder process is left behind.
+  const onOrphaned = (): void => process.exit(1);
   process.on("message", (request: HolderRequest) => {
     Promise.resolve(request)
       .then((accepted) => execute(holder, accepted))
       .then(
         (value) => {
           respond({ id: request.id, value });
-          // From now on the process stays alive only because of something that was not closed.
-          if (request.command === "leave") process.off("disconnect", orphaned).disconnect();
+          // Without the IPC channel, only a leaked handle can keep the process alive.
+          if (request.command === "leave") process.off("disconnect", onOrphaned).disconnect();
         },
         (error: Error & { code?: string }) =>
           respond({ id: request.id, error: { code: error.code, message: error.message } }),
       );
   });
-  process.on("disconnect", orphaned);
+  process.on("disconnect", onOrphaned);
   process.send?.("ready");
 }
 
-// Reports every uncaught error to the process that started this one, whether the error ends the process or a handler swallows it.
+// Report every uncaught error to the parent, whether it crashes this process or a handler swallows it.
 process.on("uncaughtExceptionMonitor", (error) => {
   process.send?.({ uncaught: inspect(error) } satisfies UncaughtReport);
 });

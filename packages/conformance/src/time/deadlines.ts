@@ -2,40 +2,53 @@ import assert from "node:assert/strict";
 import { sleep } from "./clock.js";
 import { Stopwatch } from "./stopwatch.js";
 
-/** Settles like `promise`. Rejects with an `AssertionError` that names `what` if that takes more than `ms`, measured by a `Stopwatch`. */
+/**
+ * Settles like `promise`, or rejects with an `AssertionError` after `ms`. Machine stalls do not count towards the
+ * timeout.
+ */
 export async function settledWithin<Value>(ms: number, promise: PromiseLike<Value>, what: string): Promise<Value> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let over = false;
-  const late = new Promise<never>((_, reject) => {
-    const look = async (): Promise<void> => {
-      const left = ms - (await watch.elapsed());
-      if (over) return;
-      if (left > 0) wait(left);
+  let isSettled = false;
+  const timedOut = new Promise<never>((_, reject) => {
+    const checkTimeout = async (): Promise<void> => {
+      const remainingMs = ms - (await stopwatch.elapsed());
+      if (isSettled) return;
+      if (remainingMs > 0) wait(remainingMs);
       else reject(new assert.AssertionError({ message: `${what}: not within ${Math.round(ms)} ms` }));
     };
-    const wait = (left: number): void => void (timer = setTimeout(() => void look().catch(reject), left));
+    const wait = (remainingMs: number): void => {
+      timer = setTimeout(() => {
+        checkTimeout().catch(reject);
+      }, remainingMs);
+    };
     wait(ms);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timedOut]);
   } finally {
-    over = true;
+    isSettled = true;
     clearTimeout(timer);
   }
 }
 
-/** Returns a promise that the law awaits later. If the law fails before, its rejection does not count as unhandled. */
+/**
+ * Marks a promise that the test awaits later, so that its rejection is not reported as unhandled if the test fails
+ * first.
+ */
 export function handledLater<Value>(promise: Promise<Value>): Promise<Value> {
   promise.catch(() => {});
   return promise;
 }
 
-/** Calls `condition` every few ms until it returns true. Rejects with an `AssertionError` after `ms`, measured by a `Stopwatch`. */
+/**
+ * Polls `condition` until it is true, or rejects with an `AssertionError` after `ms`. Machine stalls do not count
+ * towards the timeout.
+ */
 export async function until(condition: () => boolean | Promise<boolean>, ms: number, what: string): Promise<void> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   while (!(await condition())) {
-    assert.ok(!(await watch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
+    assert.ok(!(await stopwatch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
     await sleep(5);
   }
 }

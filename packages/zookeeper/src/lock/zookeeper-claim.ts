@@ -15,26 +15,27 @@ import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import { Acquisition } from "./acquisition.js";
 import { claimError } from "./claim-error.js";
-import { ClaimLife } from "./claim-life.js";
+import { ClaimState } from "./claim-life.js";
 import { ClaimNode } from "./claim-node.js";
 import { markersOf } from "./queue/markers.js";
-import { QueuePosition } from "./queue-position.js";
+import { QueueEntry } from "./queue-position.js";
 
 /**
- * One claim on one lock: an ephemeral node in the queue of the lock. Its members do what `SessionClaim` says. It makes its four parts, each of
- * which calls only those before it: life, node, position, acquisition.
+ * A claim on a lock, represented by an ephemeral node in the lock's queue. `SessionClaim` documents its members. It
+ * consists of four parts, each of which depends only on the earlier ones: `ClaimState`, `ClaimNode`, `QueueEntry` and
+ * `Acquisition`.
  */
 export class ZooKeeperClaim implements SessionClaim {
-  /** Only where shared holds are possible, and not for a semaphore. */
+  /** Defined only if the provider supports shared holds and the claim is not for a semaphore. */
   readonly downgrade?: () => Promise<boolean>;
   readonly #namespace: Namespace;
   readonly #request: ClaimRequest;
-  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.lateError(), {
+  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.timeoutError(), {
     withdraw: () => this.#acquisition.withdraw(),
   });
-  readonly #life = new ClaimLife(this.#steps.released);
+  readonly #state = new ClaimState(this.#steps.released);
   readonly #node: ClaimNode;
-  readonly #position: QueuePosition;
+  readonly #queueEntry: QueueEntry;
   readonly #acquisition: Acquisition;
 
   constructor(deployment: Deployment, request: ClaimRequest) {
@@ -48,18 +49,18 @@ export class ZooKeeperClaim implements SessionClaim {
       markers: markersOf[settings.curator],
     };
     const lockPath = namespace.lockPath(request.key);
-    this.#node = new ClaimNode(lockPath, spec, this.#life);
-    this.#position = new QueuePosition(deployment, lockPath, request, this.#node, this.#life.wakeUp);
+    this.#node = new ClaimNode(lockPath, spec, this.#state);
+    this.#queueEntry = new QueueEntry(deployment, lockPath, request, this.#node, this.#state.wakeUp);
     this.#acquisition = new Acquisition(deployment, request, {
       node: this.#node,
-      position: this.#position,
-      life: this.#life,
+      queueEntry: this.#queueEntry,
+      state: this.#state,
     });
     if (settings.order === "fifo" && request.limit === 1) this.downgrade = this.#downgrade.bind(this);
   }
 
   get lost(): Signal {
-    return this.#life.lost;
+    return this.#state.lost;
   }
 
   get revoked(): boolean {
@@ -67,12 +68,12 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   get ttl(): number | undefined {
-    return this.#life.session?.timeout;
+    return this.#state.session?.timeoutMs;
   }
 
   certainUntil(): number {
-    const { session, holds } = this.#life;
-    return session !== undefined && holds ? session.certainUntil() : Number.NEGATIVE_INFINITY;
+    const { session, isHolding } = this.#state;
+    return session !== undefined && isHolding ? session.certainUntil() : Number.NEGATIVE_INFINITY;
   }
 
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
@@ -80,7 +81,7 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   waitTurn(signal: Signal): Promise<void> {
-    return this.#life.wakeUp.wait(signal);
+    return this.#state.wakeUp.wait(signal);
   }
 
   async renew(ttl: number): Promise<boolean> {
@@ -92,73 +93,81 @@ export class ZooKeeperClaim implements SessionClaim {
     return this.#verified(this.#request.ttl, async (session) => {
       await this.#node.verify(session);
       // Every later node has a larger czxid, and so a larger token.
-      await this.#namespace.tokenOffset.raise(session, floor - (await this.#position.oldestCzxid(session)));
+      await this.#namespace.tokenOffset.raise(session, floor - (await this.#queueEntry.oldestCzxid(session)));
     });
   }
 
   release(): Promise<void> {
-    const left = this.#steps.release(() => this.#leave());
+    const released = this.#steps.release(() => this.#leave());
     this.#node.stopChecking();
-    this.#life.wakeUp.now();
-    // Without a session nothing was sent, and nothing will be: an attempt that waits for one holds nobody up.
-    return this.#life.session === undefined ? Promise.resolve() : left;
+    this.#state.wakeUp.now();
+    // A claim without a session has sent nothing and now never will, so do not wait for an attempt that is still
+    // connecting.
+    return this.#state.session === undefined ? Promise.resolve() : released;
   }
 
-  /** Does the work over as many connections as its time allows. The work has to begin with `ClaimNode.verify`. */
+  /**
+   * Runs `work` while the lock is held, retrying across reconnects until `callDeadline`. `work` must start with
+   * `ClaimNode.verify`.
+   */
   #verified(ttl: number, work: (session: Session) => Promise<void>): Promise<boolean> {
     return this.#whileHeld((session) => retryOnConnectionLoss(session, () => work(session), callDeadline(ttl)));
   }
 
-  /** The downgrade itself goes on until its outcome is certain, also after the caller has given up. */
+  /** If the call times out, the downgrade continues in the background until its outcome is known. */
   #downgrade(): Promise<boolean> {
     const { key, ttl } = this.#request;
-    const late = () => claimError(key, "did not answer in time");
+    const timeoutError = () => claimError(key, "did not answer in time");
     return this.#whileHeld((session) =>
-      withDeadline(() => this.#node.downgrade(session), callDeadline(ttl), late, { background: false }),
+      withDeadline(() => this.#node.downgrade(session), callDeadline(ttl), timeoutError, { background: false }),
     );
   }
 
-  /** Resolves with true if the claim still holds after the work. */
+  /** Runs `work` if the claim holds the lock. Resolves with true if it still holds the lock afterwards. */
   async #whileHeld(work: (session: Session) => Promise<void>): Promise<boolean> {
-    const life = this.#life;
-    const { session } = life;
-    if (session === undefined || !life.holds) return false;
+    const state = this.#state;
+    const { session } = state;
+    if (session === undefined || !state.isHolding) return false;
     try {
       await work(session);
     } catch (error) {
-      if (failedWith(error, "NO_NODE", "SESSION_LOST")) life.lose(error);
-      else if (life.holds) throw toLockError(error, this.#request.key);
+      if (failedWith(error, "NO_NODE", "SESSION_LOST")) state.lose(error);
+      else if (state.isHolding) throw toLockError(error, this.#request.key);
     }
-    return life.holds;
+    return state.isHolding;
   }
 
-  /** Leaves a node that the server does not let us remove. */
-  async #leaveBehind(session: Session): Promise<void> {
-    // Others have made the lock node. Our other holds must not end because of it. A name that others may use next cannot be removed later.
-    if (this.#namespace.ownership === undefined && !this.#node.isSole) this.#node.abandon(session);
-    // Since its password changed, this session is somebody else at the server. Only its end removes the node.
-    else await session.close();
+  /** Handles a node that the server does not allow this session to delete. */
+  async #handleUndeletableNode(session: Session): Promise<void> {
+    if (this.#namespace.aclChecker === undefined && !this.#node.isSole) {
+      // Another user created the lock node. Retry in the background, because closing the session would end its other holds
+      // too. That is not safe for a sole node, whose name another claim may reuse.
+      this.#node.abandon(session);
+    } else {
+      // After a password rotation, the server sees this session as a different user. Only closing it removes the node.
+      await session.close();
+    }
   }
 
   async #leave(): Promise<void> {
-    const life = this.#life;
+    const state = this.#state;
     await this.#node.settled();
-    const { session } = life;
+    const { session } = state;
     try {
-      // Otherwise the servers have removed the node, or will.
-      if (session?.lost.aborted === false && !life.isLost) await this.#position.leave(session);
-      else this.#position.vacate();
+      // If the session or the claim is lost, the servers have deleted the node or soon will.
+      if (session?.lost.aborted === false && !state.isLost) await this.#queueEntry.leave(session);
+      else this.#queueEntry.vacate();
     } catch (error) {
       if (session === undefined || session.lost.aborted) return;
-      if (failedWith(error, "NO_AUTH")) await this.#leaveBehind(session);
+      if (failedWith(error, "NO_AUTH")) await this.#handleUndeletableNode(session);
       throw toLockError(error, this.#request.key);
     } finally {
-      life.end(this.#node);
+      state.end(this.#node);
     }
   }
 }
 
-/** Returns the monotonic ms at which a call about a hold gives up: a third of its ttl leaves time for another one. */
+/** Returns the deadline for an operation on a hold. A third of the ttl leaves time for a retry. */
 function callDeadline(ttl: number): number {
   return monotonicNow() + Math.max(ttl / 3, 5);
 }

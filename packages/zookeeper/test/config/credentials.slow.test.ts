@@ -2,7 +2,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
 import { name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { doorTo } from "../door.js";
+import { forwardTo } from "../door.js";
 
 const digestOnly = { "enforce.auth.enabled": "true", "enforce.auth.schemes": "digest" };
 const saslOnly = {
@@ -14,7 +14,7 @@ describe.runIf(isSelected("zookeeper")).each([
   ["a user and password", digestOnly, ""],
   ["SASL", saslOnly, ""],
   ["SASL, and is given a user and password", saslOnly, "me:hunter2@"],
-] as const)("a server that demands %s", (_, config, credentials) => {
+] as const)("a server that requires %s", (_, config, credentials) => {
   let zookeeper: StartedZooKeeper;
   beforeAll(async () => {
     zookeeper = await startZooKeeper(config);
@@ -25,10 +25,10 @@ describe.runIf(isSelected("zookeeper")).each([
   const error = {
     code: "LOCK_BACKEND",
     retryable: false,
-    message: expect.stringMatching(/AUTH_FAILED: the server demands credentials(?!.*hunter2)/),
+    message: expect.stringMatching(/AUTH_FAILED: the server requires credentials(?!.*hunter2)/),
   };
 
-  test("says so at once, to every call", async () => {
+  test("makes every call fail immediately with a clear error", async () => {
     const warnings: string[] = [];
     const locks = await createLocks(url(), { on: { warning: ({ code }) => void warnings.push(code) } });
     onTestFinished(() => locks.close());
@@ -48,7 +48,7 @@ describe.runIf(isSelected("zookeeper")).each([
     expect(warnings).toEqual([]);
   });
 
-  test("is not asked again and again", async () => {
+  test("is not retried in a loop", async () => {
     const locks = await createLocks(url());
     onTestFinished(() => locks.close());
     const counted = await zookeeper.count(async () => {
@@ -59,8 +59,8 @@ describe.runIf(isSelected("zookeeper")).each([
   });
 });
 
-describe.runIf(isSelected("zookeeper"))("a server that demands a user and password, and gets it,", () => {
-  test("gives locks", async () => {
+describe.runIf(isSelected("zookeeper"))("a server that gets the user and password it requires", () => {
+  test("grants locks", async () => {
     const zookeeper = await startZooKeeper(digestOnly);
     onTestFinished(() => zookeeper.stop());
     const locks = await createLocks(`${zookeeper.url.replace("//", "//me:pw@")}/app`, { connect: true });
@@ -69,16 +69,16 @@ describe.runIf(isSelected("zookeeper"))("a server that demands a user and passwo
   });
 });
 
-describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user and password", () => {
-  test("is ridden out by whoever was let in before", async () => {
+describe.runIf(isSelected("zookeeper"))("a server that starts to require a user and password", () => {
+  test("is treated as an outage by clients that were connected before", async () => {
     const [open, strict] = await Promise.all([startZooKeeper(), startZooKeeper(digestOnly)]);
     onTestFinished(() => Promise.all([open.stop(), strict.stop()]).then(() => {}));
-    // A server lets nobody in who has seen more than it has.
+    // A server rejects clients that have seen a later transaction than it has.
     await using others = await createLocks(strict.url.replace("//", "//me:pw@"));
     for (let n = 0; n < 20; n++) await others.withLock(name(), () => undefined);
     await others.close();
-    const door = await doorTo(open.port);
-    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${door.port}`, sessionTimeout: 4_000 });
+    const forwarder = await forwardTo(open.port);
+    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${forwarder.port}`, sessionTimeout: 4_000 });
     onTestFinished(() => locks.close());
     const told: string[] = [];
     locks.on("backendFailed", ({ error }) => void told.push(String(error)));
@@ -90,15 +90,15 @@ describe.runIf(isSelected("zookeeper"))("a server that begins to demand a user a
     waiting.catch(() => {});
     await until(async () => (await locks.inspect(key)).waiters.length === 1);
 
-    door.to = strict.port;
-    door.cut();
-    await until(() => told.join().includes("demands credentials"));
-    const message = expect.stringContaining("demands credentials") as string;
+    forwarder.targetPort = strict.port;
+    forwarder.cut();
+    await until(() => told.join().includes("requires credentials"));
+    const message = expect.stringContaining("requires credentials") as string;
     const refused = { code: "LOCK_BACKEND", retryable: true, message };
     await expect(locks.tryAcquire(name())).rejects.toMatchObject(refused);
 
-    door.to = open.port;
-    door.cut();
+    forwarder.targetPort = open.port;
+    forwarder.cut();
     await holder.release();
     await (await waiting).release();
   });

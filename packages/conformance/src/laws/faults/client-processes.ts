@@ -1,19 +1,21 @@
 import assert from "node:assert/strict";
-import type { Law } from "../../context/law.js";
-import { assertGrew } from "../../context/tokens.js";
+import type { ConformanceTest } from "../../context/law.js";
+import { assertTokenIncreased } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about the client's process: its unhandled errors and its wall clock. */
-export const clientProcesses: readonly Law[] = [
+/** Tests of the client process: unhandled errors and a skewed wall clock. */
+export const clientProcesses: readonly ConformanceTest[] = [
   {
     id: "faults/nothing-unhandled",
-    title: "nothing is thrown into the process when links freeze and break under holders, waiters and close",
+    title: "no unhandled errors occur when links freeze or break during holds, waits and close",
     needs: ["openLinked"],
     runsAlone: true,
     async run(context) {
       const unhandled: unknown[] = [];
-      const note = (reason: unknown): void => void unhandled.push(reason);
+      const note = (reason: unknown): void => {
+        unhandled.push(reason);
+      };
       process.on("unhandledRejection", note);
       process.on("uncaughtException", note);
       context.finally(() => {
@@ -23,11 +25,15 @@ export const clientProcesses: readonly Law[] = [
       for (const fault of ["freeze", "cut", "dropReplies"] as const) {
         const [peer, other] = [await context.linkedPeer(), await context.peer()];
         const locks = await context.locks(peer, { backendTimeout: context.ttl });
-        const [held, wanted] = [context.key(), context.key()];
+        const [held, contendedKey] = [context.key(), context.key()];
         await locks.acquire(held, { ttl: context.ttl });
-        const blocker = context.claim(other, { key: wanted });
+        const blocker = context.claim(other, { key: contendedKey });
         await context.acquireWithin(blocker);
-        const waits = [locks.acquire(wanted), locks.tryAcquire(wanted), locks.acquire(wanted, { waitTimeout: 20 })];
+        const waits = [
+          locks.acquire(contendedKey),
+          locks.tryAcquire(contendedKey),
+          locks.acquire(contendedKey, { waitTimeout: 20 }),
+        ];
         const settled = Promise.allSettled(waits);
         await sleep(5);
         peer.link[fault]();
@@ -36,15 +42,15 @@ export const clientProcesses: readonly Law[] = [
         const closed = locks.close();
         await sleep(5);
         peer.link.heal();
-        await settledWithin(context.ttl + 2_000 + context.slack, closed, "close");
-        await settledWithin(context.ttl + 2_000 + context.slack, settled, "all calls");
+        await settledWithin(context.ttl + 2_000 + context.slackMs, closed, "close");
+        await settledWithin(context.ttl + 2_000 + context.slackMs, settled, "all calls");
       }
       assert.deepEqual(unhandled, []);
     },
   },
   {
     id: "faults/client-clock",
-    title: "a client whose wall clock is an hour off, either way, ends no hold of others and gets no smaller token",
+    title: "a client whose wall clock is an hour fast or slow neither steals a lock nor gets a smaller token",
     runsAlone: true,
     async run(context) {
       const key = context.key();
@@ -52,23 +58,25 @@ export const clientProcesses: readonly Law[] = [
       const { token } = await context.acquireWithin(holder);
       context.finally(shiftWallClock(3_600_000));
       const other = context.claim(await context.peer(), { key });
-      assert.equal(await context.tryAcquire(other), undefined, "a lock that is held was given to somebody else");
+      assert.equal(await context.tryAcquire(other), undefined, "a held lock was granted to another claim");
       context.finally(shiftWallClock(-3_600_000));
-      assert.equal(await context.tryAcquire(other), undefined, "a lock that is held was given to somebody else");
+      assert.equal(await context.tryAcquire(other), undefined, "a held lock was granted to another claim");
       await holder.release();
-      assertGrew((await context.acquireWithin(other)).token, token);
+      assertTokenIncreased((await context.acquireWithin(other)).token, token);
     },
   },
 ];
 
 const RealDate = globalThis.Date;
 
-/** Moves the wall clock of this process by `offset` ms. Returns a function that sets it right again. */
-function shiftWallClock(offset: number): () => void {
+/** Shifts this process's wall clock by `offsetMs`. Returns a function that restores it. */
+function shiftWallClock(offsetMs: number): () => void {
   globalThis.Date = new Proxy(RealDate, {
     construct: (_, args) =>
-      args.length === 0 ? new RealDate(RealDate.now() + offset) : Reflect.construct(RealDate, args),
-    get: (_, name) => (name === "now" ? () => RealDate.now() + offset : Reflect.get(RealDate, name)),
+      args.length === 0 ? new RealDate(RealDate.now() + offsetMs) : Reflect.construct(RealDate, args),
+    get: (_, name) => (name === "now" ? () => RealDate.now() + offsetMs : Reflect.get(RealDate, name)),
   });
-  return () => void (globalThis.Date = RealDate);
+  return () => {
+    globalThis.Date = RealDate;
+  };
 }

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
-import type { Law } from "../../context/law.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { assertExclusive } from "../../time/overlap.js";
 
-/** Laws about mutual exclusion. */
-export const exclusion: readonly Law[] = [
+/** Tests of mutual exclusion. */
+export const exclusion: readonly ConformanceTest[] = [
   {
     id: "exclusion/one-holder",
-    title: "while one claim holds a key, every other claim is told that it is not free",
+    title: "while one claim holds a key, every other claim is refused",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      await context.acquireWithin(context.claim(here, { key }));
-      for (const peer of [here, there]) {
+      await context.acquireWithin(context.claim(local, { key }));
+      for (const peer of [local, remote]) {
         for (const join of [false, true]) {
           const other = context.claim(peer, { key, join });
           assert.equal(await context.tryAcquire(other), undefined);
@@ -24,7 +24,7 @@ export const exclusion: readonly Law[] = [
   },
   {
     id: "exclusion/first-use",
-    title: "of many first claims to a key that nobody used before, one holds and none fails",
+    title: "when many claims race for a new key, exactly one gets it and none throws",
     async run(context) {
       const peers = [await context.peer(), await context.peer(), await context.peer(), await context.peer()];
       for (let round = 0; round < 5; round++) {
@@ -48,12 +48,13 @@ export const exclusion: readonly Law[] = [
       const contend = async (peer: (typeof peers)[number]): Promise<void> => {
         for (let round = 0; round < rounds; round++) {
           const claim = context.claim(peer, { key });
-          await context.acquireWithin(claim, 10_000 + 100 * context.slack);
-          assertExclusive(++inside === 1, "two claims held the key at once");
+          await context.acquireWithin(claim, 10_000 + 100 * context.slackMs);
+          inside += 1;
+          assertExclusive(inside === 1, "two claims held the key at the same time");
           const read = stock;
           await sleep(1);
           stock = read - 1;
-          inside--;
+          inside -= 1;
           await claim.release();
         }
       };
@@ -63,7 +64,7 @@ export const exclusion: readonly Law[] = [
   },
   {
     id: "exclusion/sections",
-    title: "withLock sections of several processes never overlap",
+    title: "the withLock critical sections of several processes never overlap",
     async run(context) {
       const key = context.key();
       const sellers = await Promise.all([0, 1, 2, 3].map(async () => context.locks(await context.peer())));
@@ -78,29 +79,29 @@ export const exclusion: readonly Law[] = [
         }
       };
       const sold = Promise.all(sellers.flatMap((seller) => [sell(seller), sell(seller)]));
-      await settledWithin(10_000 + 50 * context.slack, sold, "all sections");
+      await settledWithin(10_000 + 50 * context.slackMs, sold, "all sections");
       assert.equal(stock, 0);
     },
   },
   {
     id: "exclusion/remembered-hold",
-    title: "a claim whose hold ended does not say that it holds once somebody else does",
+    title: "a claim whose hold expired does not report holding the lock once another claim holds it",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
       const [peer, other] = [await context.expiringPeer(), await context.peer()];
       const stale = context.claim(peer, { key, ttl: context.ttl });
       await context.acquireWithin(stale);
-      context.goSilent(peer);
+      context.simulateCrash(peer);
       const next = context.claim(other, { key });
-      await context.acquireWithin(next, context.lifetime(stale) + context.slack);
-      context.comeBack(peer);
-      assert.equal(await context.reportsHold(stale), false, "two claims say that they hold");
+      await context.acquireWithin(next, context.lifetimeMs(stale) + context.slackMs);
+      context.recover(peer);
+      assert.equal(await context.reportsHold(stale), false, "two claims report that they hold the lock");
     },
   },
   {
     id: "exclusion/late-waker",
-    title: "a waiter that was woken and slept on does not say that it holds once somebody else does",
+    title: "a waiter that missed its turn does not report holding the lock once another claim holds it",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
@@ -109,30 +110,30 @@ export const exclusion: readonly Law[] = [
       await context.acquireWithin(first);
       const sleeper = context.claim(peer, { key, ttl: context.ttl });
       assert.equal(await context.tryAcquire(sleeper), undefined);
-      const woken = sleeper.waitTurn?.(AbortSignal.timeout(context.slack));
+      const woken = sleeper.waitTurn?.(AbortSignal.timeout(context.slackMs));
       await first.release();
       await woken;
-      context.goSilent(peer);
+      context.simulateCrash(peer);
       const next = context.claim(other, { key });
-      await context.acquireWithin(next, Math.max(context.deadWaiter, context.lifetime(sleeper)) + context.slack);
-      context.comeBack(peer);
-      assert.equal(await context.reportsHold(sleeper), false, "two claims say that they hold");
+      await context.acquireWithin(next, Math.max(context.deadWaiterMs, context.lifetimeMs(sleeper)) + context.slackMs);
+      context.recover(peer);
+      assert.equal(await context.reportsHold(sleeper), false, "two claims report that they hold the lock");
     },
   },
   {
     id: "exclusion/independent-keys",
-    title: "holds of different keys do not touch each other",
+    title: "holds on different keys are independent",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const [one, two, three] = [context.key(), context.key(), context.key()];
-      const first = context.claim(here, { key: one });
+      const first = context.claim(local, { key: one });
       await context.acquireWithin(first);
-      await context.acquireWithin(context.claim(here, { key: two }));
-      await context.acquireWithin(context.claim(there, { key: three }));
+      await context.acquireWithin(context.claim(local, { key: two }));
+      await context.acquireWithin(context.claim(remote, { key: three }));
       await first.release();
-      await context.assertTaken(there, two);
-      await context.assertTaken(here, three);
-      await context.assertFree(there, one);
+      await context.assertTaken(remote, two);
+      await context.assertTaken(local, three);
+      await context.assertFree(remote, one);
     },
   },
 ];

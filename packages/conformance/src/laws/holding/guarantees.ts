@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { offers, type Law } from "../../context/law.js";
+import { offers, type ConformanceTest } from "../../context/law.js";
 import type { Offer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
 
-/** Laws that compare a provider with the guarantees that it declares. */
-export const guarantees: readonly Law[] = [
+/** Tests that compare a provider with its declared guarantees. */
+export const guarantees: readonly ConformanceTest[] = [
   {
     id: "guarantees/declared",
-    title: "the provider guarantees and offers what its harness says, no less and no more",
+    title: "the provider guarantees and offers exactly what its harness declares",
     async run(context) {
       const { provider } = await context.peer();
       assert.deepEqual(provider.guarantees, context.harness.guarantees);
@@ -15,7 +15,7 @@ export const guarantees: readonly Law[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness of an earlier release does not name these four, and may test a provider that passes them on.
+        // A harness written for an earlier release does not list these four, but its provider may still forward them.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),
@@ -35,41 +35,41 @@ export const guarantees: readonly Law[] = [
       assert.equal(
         session,
         provider.guarantees.alive !== "lease",
-        "certainUntil is there for sessions and connections, left out for leases",
+        "a claim must have certainUntil for a session or connection, but not for a lease",
       );
     },
   },
   {
     id: "guarantees/alive-session",
-    title: "a hold on a session or connection outlasts its ttl without renewal while its process lives",
+    title: "a hold that is tied to a session or connection outlasts its ttl without renewal while its process lives",
     exempt: ({ alive }) => (alive === "lease" ? "alive: lease" : undefined),
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const claim = context.claim(here, { key, ttl: context.ttl });
+      const claim = context.claim(local, { key, ttl: context.ttl });
       await context.acquireWithin(claim);
-      for (const end = now() + 2 * context.lifetime(claim); now() < end; await sleep(context.ttl / 4)) {
-        await context.assertTaken(there, key);
+      for (const end = now() + 2 * context.lifetimeMs(claim); now() < end; await sleep(context.ttl / 4)) {
+        await context.assertTaken(remote, key);
       }
       assert.ok("certainUntil" in claim && claim.certainUntil() > now());
     },
   },
   {
     id: "guarantees/failover",
-    title: "a failover keeps the holds that were acknowledged, and the next token is larger",
+    title: "a failover keeps acknowledged holds, and the next token is larger",
     exempt: ({ failover }) => (failover === "keeps" ? undefined : `failover: ${failover}`),
     needs: ["server.failover"],
     runsAlone: true,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const holder = context.claim(here, { key });
+      const holder = context.claim(local, { key });
       const { token } = await context.acquireWithin(holder);
       await context.harness.server?.failover?.();
-      await context.assertTaken(there, key);
+      await context.assertTaken(remote, key);
       assert.equal(await context.tryAcquire(holder), token);
       await holder.release();
-      assert.ok((await context.assertFree(there, key)) > token);
+      assert.ok((await context.assertFree(remote, key)) > token);
     },
   },
 ];

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import type { FencingToken } from "@dlock/core";
-import type { Law } from "../../context/law.js";
-import { assertGrew } from "../../context/tokens.js";
+import type { ConformanceTest } from "../../context/law.js";
+import { assertTokenIncreased } from "../../context/tokens.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 
-/** Laws about fencing tokens. */
-export const tokens: readonly Law[] = [
+/** Tests of fencing tokens. */
+export const tokens: readonly ConformanceTest[] = [
   {
     id: "tokens/release",
-    title: "tokens are positive bigints and grow strictly from each holder to the next, whichever process it is in",
+    title: "tokens are positive bigints that strictly increase from one holder to the next, across processes",
     async run(context) {
       const peers = [await context.peer(), await context.peer()];
       const key = context.key();
@@ -18,7 +18,7 @@ export const tokens: readonly Law[] = [
         for (const peer of peers) {
           const claim = context.claim(peer, { key });
           const { token } = await context.acquireWithin(claim);
-          assertGrew(token, last);
+          assertTokenIncreased(token, last);
           last = token;
           await claim.release();
         }
@@ -27,97 +27,100 @@ export const tokens: readonly Law[] = [
   },
   {
     id: "tokens/expiry",
-    title: "the token of a hold that nobody gave up is not given again",
+    title: "the token of an expired hold is not reused",
     needsExpiry: true,
     async run(context) {
       const key = context.key();
       const [expiring, other] = [await context.expiringPeer(), await context.peer()];
       const dead = context.claim(expiring, { key, ttl: context.ttl });
       const { token } = await context.acquireWithin(dead);
-      context.goSilent(expiring);
+      context.simulateCrash(expiring);
       const next = context.claim(other, { key });
-      assertGrew((await context.acquireWithin(next, context.lifetime(dead) + context.slack)).token, token);
+      assertTokenIncreased(
+        (await context.acquireWithin(next, context.lifetimeMs(dead) + context.slackMs)).token,
+        token,
+      );
     },
   },
   {
     id: "tokens/same-hold",
-    title: "asking again for what is held gives the same token",
+    title: "calling tryAcquire on a claim that holds the lock returns the same token",
     async run(context) {
       const claim = context.claim(await context.peer(), { key: context.key() });
       const { token } = await context.acquireWithin(claim);
       await sleep(5);
       assert.equal(await context.tryAcquire(claim), token);
-      if (claim.renew) assert.equal(await claim.renew(context.longTtl), true);
+      if (claim.renew) assert.equal(await claim.renew(context.longTtlMs), true);
       assert.equal(await context.tryAcquire(claim), token);
     },
   },
   {
     id: "tokens/force-release",
-    title: "a forced release frees the lock, says whether there was a hold, and the next token is larger",
+    title: "a forced release frees the lock and reports whether it was held, and the next token is larger",
     offer: "forceRelease",
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      assert.equal(await there.provider.forceRelease?.(key), false);
-      const claim = context.claim(here, { key });
+      assert.equal(await remote.provider.forceRelease?.(key), false);
+      const claim = context.claim(local, { key });
       const { token } = await context.acquireWithin(claim);
-      assert.equal(await there.provider.forceRelease?.(key), true);
+      assert.equal(await remote.provider.forceRelease?.(key), true);
       if (claim.renew) {
-        assert.equal(await claim.renew(context.longTtl), false, "a hold that was ended by force was renewed");
+        assert.equal(await claim.renew(context.longTtlMs), false, "a hold that was ended by force was renewed");
       }
-      assertGrew(await context.assertFree(there, key), token);
+      assertTokenIncreased(await context.assertFree(remote, key), token);
     },
   },
   {
     id: "tokens/lost-reply",
-    title: "a claim whose first answer was lost learns from the next one that it holds",
+    title: "a claim whose first reply was lost learns from its next attempt that it holds the lock",
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
       const key = context.key();
-      // This opens the connection: the answer that is lost must not be the greeting of the server.
+      // Open the connection first, so that the lost reply is not part of the handshake.
       const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
-      const unheard = claim.tryAcquire(performance.now() + context.slack);
+      const unanswered = claim.tryAcquire(performance.now() + context.slackMs);
       await assert.rejects(
-        settledWithin(3 * context.slack, unheard, "a tryAcquire whose answer is lost"),
+        settledWithin(3 * context.slackMs, unanswered, "a tryAcquire whose reply is lost"),
         isNoAssertion,
       );
       peer.link.heal();
-      // A hold that lives by the broken connection ends with it, and the server may need a moment to notice that.
+      // A hold that is tied to the broken connection ends with it, and the server may need a moment to notice.
       const isOver = context.harness.guarantees.alive === "connection";
       const token = isOver ? (await context.acquireWithin(claim)).token : await context.tryAcquire(claim);
-      assert.notEqual(token, undefined, "the claim holds and was told that it does not");
-      assertGrew(token ?? 0n, earlier);
+      assert.notEqual(token, undefined, "tryAcquire refused a claim that holds the lock");
+      assertTokenIncreased(token ?? 0n, earlier);
       await context.assertTaken(other, key);
       await claim.release();
-      assertGrew(await context.assertFree(other, key), token ?? 0n);
+      assertTokenIncreased(await context.assertFree(other, key), token ?? 0n);
     },
   },
   {
     id: "tokens/raise",
-    title: "every token after a raise exceeds its floor, also beyond 2^53, and a hold that ended raises nothing",
+    title: "after raise, every token exceeds the floor, even beyond 2^53, and a released hold cannot raise it",
     offer: "raise",
-    // A backend with one counter for many keys may raise the tokens of all of them.
+    // A backend with one counter for many keys may raise the tokens of all those keys.
     runsAlone: true,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
       const floor = 2n ** 53n + 1n;
-      const claim = context.claim(here, { key });
+      const claim = context.claim(local, { key });
       const { token } = await context.acquireWithin(claim);
       assert.equal(await claim.raise?.(floor), true);
       assert.equal(await context.tryAcquire(claim), token, "the raise changed the token of the hold");
       await claim.release();
       let last = floor;
-      for (const peer of [there, here, there, here]) {
+      for (const peer of [remote, local, remote, local]) {
         const next = await context.assertFree(peer, key);
-        assertGrew(next, last);
+        assertTokenIncreased(next, last);
         last = next;
       }
       assert.equal(await claim.raise?.(floor * 2n), false);
-      const later = await context.assertFree(there, key);
+      const later = await context.assertFree(remote, key);
       assert.ok(later < floor * 2n, "a hold that ended raised the floor");
     },
   },

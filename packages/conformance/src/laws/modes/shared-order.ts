@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { Guarantees, LockMode } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { withoutOrder, withoutShared } from "../../context/exemptions.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
 import { now } from "../../time/clock.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
@@ -12,29 +12,29 @@ import { ReaderStream } from "./reader-stream.js";
 const shared = { mode: "shared" } as const;
 const exempt = (guarantees: Guarantees) => withoutShared(guarantees) ?? withoutOrder(guarantees);
 
-/** Laws about the order in which readers and writers are served. */
-export const sharedOrder: readonly Law[] = [
+/** Tests of the order in which readers and writers get the lock. */
+export const sharedOrder: readonly ConformanceTest[] = [
   {
     id: "shared/writer-first",
-    title: "a waiting writer is not overtaken by readers that come later",
+    title: "later readers do not overtake a waiting writer",
     exempt,
     async run(context) {
-      const [here, there] = [await context.peer(), await context.peer()];
+      const [local, remote] = [await context.peer(), await context.peer()];
       const key = context.key();
-      const reader = context.claim(here, { key, ...shared });
+      const reader = context.claim(local, { key, ...shared });
       await context.acquireWithin(reader);
-      const writer = context.claim(there, { key });
+      const writer = context.claim(remote, { key });
       assert.equal(await context.tryAcquire(writer), undefined);
-      const [waiting, passing] = [
-        context.claim(here, { key, ...shared }),
-        context.claim(here, { key, ...shared, join: false }),
+      const [waiting, nonJoining] = [
+        context.claim(local, { key, ...shared }),
+        context.claim(local, { key, ...shared, join: false }),
       ];
-      for (const late of [waiting, passing]) {
-        assert.equal(await context.tryAcquire(late), undefined, "a reader went before a writer that waits");
+      for (const late of [waiting, nonJoining]) {
+        assert.equal(await context.tryAcquire(late), undefined, "a reader overtook a waiting writer");
       }
-      assert.ok(await context.tryAcquire(reader), "a reader that holds lost its hold to a writer that waits");
+      assert.ok(await context.tryAcquire(reader), "a reader lost its hold to a waiting writer");
       await reader.release();
-      assert.equal(await context.tryAcquire(waiting), undefined, "a reader went before a writer whose turn it is");
+      assert.equal(await context.tryAcquire(waiting), undefined, "a reader overtook a writer whose turn it is");
       await context.acquireWithin(writer);
       await writer.release();
       await context.acquireWithin(waiting);
@@ -42,7 +42,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/enter-together",
-    title: "consecutive readers at the head of the queue enter together, and no one behind the next writer does",
+    title: "consecutive readers at the head of the queue enter together, but readers behind the next writer wait",
     exempt,
     async run(context) {
       const peers = [await context.peer(), await context.peer()] as const;
@@ -52,20 +52,24 @@ export const sharedOrder: readonly Law[] = [
       const join = (modes: readonly LockMode[]): Promise<Claim[]> => joinQueue(context, peers, key, modes);
       const readers = await join(["shared", "shared", "shared"]);
       const [writer, last] = (await join(["exclusive", "shared"])) as [Claim, Claim];
-      const told = listenForTurn(context, ...readers);
+      const notified = listenForTurn(context, ...readers);
       await holder.release();
-      await told();
+      await notified();
       for (const reader of readers.toReversed()) await context.acquireWithin(reader);
       for (const reader of readers.slice(1)) {
         await reader.release();
         for (const behind of [last, writer]) {
-          assert.equal(await context.tryAcquire(behind), undefined, "let in beside a reader");
+          assert.equal(
+            await context.tryAcquire(behind),
+            undefined,
+            "a claim behind the readers got the lock while a reader held it",
+          );
         }
       }
-      const called = listenForTurn(context, writer);
+      const writerNotified = listenForTurn(context, writer);
       await readers[0]?.release();
       assert.equal(await context.tryAcquire(last), undefined, "a reader overtook the writer before it");
-      await called();
+      await writerNotified();
       await context.acquireWithin(writer);
       await writer.release();
       await context.acquireWithin(last);
@@ -73,7 +77,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/leaver",
-    title: "a waiting writer that gives up, or dies, lets the readers behind it in",
+    title: "when a waiting writer leaves or dies, the readers behind it get the lock",
     exempt,
     needs: ["openLinked"],
     async run(context) {
@@ -86,17 +90,18 @@ export const sharedOrder: readonly Law[] = [
         assert.equal(await context.tryAcquire(writer), undefined);
         const late = context.claim(peer, { key, ...shared });
         assert.equal(await context.tryAcquire(late), undefined);
-        const told = listenForTurn(context, late);
-        if (gone === "released") await writer.release();
-        else {
+        const notified = listenForTurn(context, late);
+        if (gone === "released") {
+          await writer.release();
+        } else {
           linked.link.freeze();
           await reader.release();
         }
         const timeout =
           gone === "released"
-            ? context.slack
-            : Math.max(context.deadWaiter, context.lifetime(writer)) + 2 * context.slack;
-        await told(timeout);
+            ? context.slackMs
+            : Math.max(context.deadWaiterMs, context.lifetimeMs(writer)) + 2 * context.slackMs;
+        await notified(timeout);
         await context.acquireWithin(late, timeout, `the lock behind a ${gone} writer`);
         await late.release();
       }
@@ -104,8 +109,7 @@ export const sharedOrder: readonly Law[] = [
   },
   {
     id: "shared/dead-waiter",
-    title:
-      "a reader that died while it waited holds up neither the readers beside it nor the writer behind them for long",
+    title: "a reader that dies while waiting blocks other readers and the next writer only for a bounded time",
     exempt,
     needs: ["openLinked"],
     async run(context) {
@@ -118,60 +122,55 @@ export const sharedOrder: readonly Law[] = [
       const [reader, writer] = [context.claim(peer, { key, ...shared }), context.claim(peer, { key })];
       for (const claim of [reader, writer]) assert.equal(await context.tryAcquire(claim), undefined);
       linked.link.freeze();
-      const [readerTold, writerTold] = [listenForTurn(context, reader), listenForTurn(context, writer)];
+      const [readerNotified, writerNotified] = [listenForTurn(context, reader), listenForTurn(context, writer)];
       await holder.release();
-      await readerTold();
+      await readerNotified();
       await context.acquireWithin(reader);
       await reader.release();
-      const timeout = Math.max(context.deadWaiter, context.lifetime(dead)) + 2 * context.slack;
-      await writerTold(timeout);
+      const timeout = Math.max(context.deadWaiterMs, context.lifetimeMs(dead)) + 2 * context.slackMs;
+      await writerNotified(timeout);
       await context.acquireWithin(writer, timeout, "the lock behind a dead reader");
     },
   },
   {
     id: "shared/stream",
-    title:
-      "a writer behind a stream of readers that never ends gets in within two hold times of a reader, and readers go on after it",
+    title: "an endless stream of readers delays a writer by at most two read holds, and continues after the writer",
     exempt,
     async run(context) {
-      const holdTime = Math.max(150, context.slack);
+      const holdMs = Math.max(150, context.slackMs);
       const key = context.key();
-      const stream = new ReaderStream(key, holdTime);
+      const stream = new ReaderStream(key, holdMs);
       context.finally(() => stream.stop());
       const writer = await context.locks(await context.peer());
-      for (const delay of [0, holdTime / 3, (2 * holdTime) / 3]) {
+      for (const delay of [0, holdMs / 3, (2 * holdMs) / 3]) {
         stream.read(await context.locks(await context.peer()), delay);
       }
       for (let round = 0; round < 2; round++) {
         const before = stream.entered;
-        await until(
-          () => stream.entered >= before + 3 && stream.inside > 0,
-          6 * holdTime + 2_000,
-          "a stream of readers",
-        );
+        await until(() => stream.entered >= before + 3 && stream.inside > 0, 6 * holdMs + 2_000, "a stream of readers");
         const since = now();
         const lock = await settledWithin(
-          2 * holdTime,
+          2 * holdMs,
           handledLater(writer.acquire(key)),
           `a writer behind a stream of readers`,
         );
-        assert.equal(stream.inside, 0, `a writer was let in beside a reader, after ${now() - since} ms`);
+        assert.equal(stream.inside, 0, `a writer got the lock while a reader held it, after ${now() - since} ms`);
         assert.equal(await lock.release(), true);
       }
     },
   },
 ];
 
-/** Makes claims of two processes wait in this order. */
+/** Queues one claim for each mode, in order, alternating between the two peers. */
 async function joinQueue(
-  context: LawContext,
-  peers: readonly [Parameters<LawContext["claim"]>[0], Parameters<LawContext["claim"]>[0]],
+  context: TestContext,
+  peers: readonly [Parameters<TestContext["claim"]>[0], Parameters<TestContext["claim"]>[0]],
   key: string,
   modes: readonly LockMode[],
 ): Promise<Claim[]> {
   const queue: Claim[] = [];
-  for (const [place, mode] of modes.entries()) {
-    const claim = context.claim(peers[place % 2 === 0 ? 0 : 1], { key, mode });
+  for (const [index, mode] of modes.entries()) {
+    const claim = context.claim(peers[index % 2 === 0 ? 0 : 1], { key, mode });
     assert.equal(await context.tryAcquire(claim), undefined);
     queue.push(claim);
   }

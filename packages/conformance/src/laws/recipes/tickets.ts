@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import type { Locks } from "@dlock/core";
 import { createTicket, extendTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
 import { hasCode } from "../../context/error-codes.js";
-import type { LawContext } from "../../context/law-context.js";
-import type { Law } from "../../context/law.js";
+import type { TestContext } from "../../context/law-context.js";
+import type { ConformanceTest } from "../../context/law.js";
 import { now, sleep } from "../../time/clock.js";
 
 /** Opens the locks of another process. */
-async function openLocks(context: LawContext): Promise<Locks> {
-  return context.locks(await context.peer(), { ttl: context.longTtl });
+async function openLocks(context: TestContext): Promise<Locks> {
+  return context.locks(await context.peer(), { ttl: context.longTtlMs });
 }
 
 function newTicketId(): string {
@@ -16,7 +16,7 @@ function newTicketId(): string {
 }
 
 /** Conformance tests for tickets, which hand a lock to another process. */
-export const tickets: readonly Law[] = [
+export const tickets: readonly ConformanceTest[] = [
   {
     id: "tickets/round-trip",
     title: "a ticket keeps the lock held, and another process resumes it with a larger fencing token",
@@ -25,7 +25,7 @@ export const tickets: readonly Law[] = [
       const [sender, worker, other] = [await openLocks(context), await openLocks(context), await context.peer()];
       const key = context.key();
       const lock = await sender.acquire(key);
-      const ticket = await createTicket(lock, { ttl: context.longTtl });
+      const ticket = await createTicket(lock, { ttl: context.longTtlMs });
       await lock.release();
       await sender.close();
       await context.assertTaken(other, key);
@@ -47,12 +47,12 @@ export const tickets: readonly Law[] = [
       const key = context.key();
       let lock = await workers[0].acquire(key);
       for (let round = 0; round < 5; round++) {
-        const ticket = await createTicket(lock, { ttl: context.longTtl });
+        const ticket = await createTicket(lock, { ttl: context.longTtlMs });
         const results = await Promise.all(workers.map((worker) => resumeTicket(worker, ticket)));
         const [winner, ...others] = results.filter((result) => result !== undefined);
         assert.ok(winner, "no process resumed the ticket");
         assert.equal(others.length, 0, "several processes resumed one ticket");
-        assert.equal(await extendTicket(workers[1], ticket, { ttl: context.longTtl }), false);
+        assert.equal(await extendTicket(workers[1], ticket, { ttl: context.longTtlMs }), false);
         assert.equal(await releaseTicket(workers[1], ticket), false);
         lock = winner;
       }
@@ -67,15 +67,15 @@ export const tickets: readonly Law[] = [
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
       const [first, second] = [context.claim(here, { key }), context.claim(there, { key, join: false })];
-      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtl }];
+      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtlMs }];
       const issue = async () => first.transfer?.({ toTicket: ticketId, ...lease }, now() + 5_000);
       await context.acquireWithin(first);
       assert.notEqual(await issue(), undefined);
-      assert.equal(await first.renew?.(context.longTtl), false, "the first holder renewed the ticket's lease");
+      assert.equal(await first.renew?.(context.longTtlMs), false, "the first holder renewed the ticket's lease");
       assert.notEqual(await second.transfer?.({ fromTicket: ticketId, ...lease }, now() + 5_000), undefined);
       assert.equal(await issue(), undefined, "a repeated transfer revived a used ticket");
       await first.release();
-      assert.equal(await second.renew?.(context.longTtl), true, "the next holder lost the lock");
+      assert.equal(await second.renew?.(context.longTtlMs), true, "the next holder lost the lock");
     },
   },
   {
@@ -86,7 +86,7 @@ export const tickets: readonly Law[] = [
       const [here, there] = [await context.peer(), await context.peer()];
       const key = context.key();
       const [first, second] = [context.claim(here, { key }), context.claim(there, { key, join: false })];
-      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtl }];
+      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtlMs }];
       await context.acquireWithin(first);
       const steps = [
         async () => first.transfer?.({ toTicket: ticketId, ...lease }, now() + 5_000),
@@ -108,13 +108,13 @@ export const tickets: readonly Law[] = [
       const [sender, slow] = [await openLocks(context), await context.linkedPeer()];
       const key = context.key();
       await context.assertFree(slow, key);
-      const ticket = await createTicket(await sender.acquire(key), { ttl: context.longTtl });
-      const slowLocks = await context.locks(slow, { backendTimeout: context.slack / 2 });
+      const ticket = await createTicket(await sender.acquire(key), { ttl: context.longTtlMs });
+      const slowLocks = await context.locks(slow, { backendTimeout: context.slackMs / 2 });
       slow.link.freeze();
       await assert.rejects(resumeTicket(slowLocks, ticket), hasCode("LOCK_BACKEND"));
       await sleep(20);
       slow.link.heal();
-      await sleep(context.slack);
+      await sleep(context.slackMs);
       assert.ok(await resumeTicket(sender, ticket), "the late request consumed the ticket");
     },
   },
@@ -126,13 +126,13 @@ export const tickets: readonly Law[] = [
       const [locks, other] = [await openLocks(context), await context.peer()];
       const key = context.key();
       const ticket = await createTicket(await locks.acquire(key), { ttl: context.ttl });
-      await context.assertFree(other, key, context.ttl + context.slack);
+      await context.assertFree(other, key, context.ttl + context.slackMs);
       assert.equal(await resumeTicket(locks, ticket), undefined, "an expired ticket took a free lock");
       const next = context.claim(other, { key });
       await context.acquireWithin(next);
-      assert.equal(await extendTicket(locks, ticket, { ttl: context.longTtl }), false);
+      assert.equal(await extendTicket(locks, ticket, { ttl: context.longTtlMs }), false);
       assert.equal(await releaseTicket(locks, ticket), false);
-      assert.equal(await next.renew?.(context.longTtl), true, "an expired ticket affected the next holder");
+      assert.equal(await next.renew?.(context.longTtlMs), true, "an expired ticket affected the next holder");
     },
   },
   {
@@ -143,9 +143,9 @@ export const tickets: readonly Law[] = [
       const [sender, worker, other] = [await openLocks(context), await openLocks(context), await context.peer()];
       const key = context.key();
       await worker.withLock(key, () => {});
-      const ttl = context.ttl + context.slack;
+      const ttl = context.ttl + context.slackMs;
       const ticket = await createTicket(await sender.acquire(key), { ttl });
-      assert.equal(await extendTicket(worker, ticket, { ttl: context.longTtl }), true);
+      assert.equal(await extendTicket(worker, ticket, { ttl: context.longTtlMs }), true);
       assert.equal(await extendTicket(worker, ticket, { ttl: 10 }), true);
       await sleep(ttl + 50);
       await context.assertTaken(other, key);
@@ -160,8 +160,8 @@ export const tickets: readonly Law[] = [
       const peer = await context.peer();
       const key = context.key();
       if (context.claim(peer, { key }).transfer !== undefined) return;
-      const lock = await (await context.locks(peer)).acquire(key, { ttl: context.longTtl });
-      await assert.rejects(createTicket(lock, { ttl: context.longTtl }), hasCode("LOCK_CONFIG"));
+      const lock = await (await context.locks(peer)).acquire(key, { ttl: context.longTtlMs });
+      await assert.rejects(createTicket(lock, { ttl: context.longTtlMs }), hasCode("LOCK_CONFIG"));
       lock.throwIfLost();
     },
   },

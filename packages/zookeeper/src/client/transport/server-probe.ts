@@ -2,7 +2,7 @@ import type { ConnectionOptions } from "node:tls";
 import { isError } from "@dlock/core/adapter";
 import { askInClear, currentTls, probe, speaksTls, tlsOptionsFor } from "@dlock/core/tls";
 import {
-  ClosedBeforeGreeting,
+  ClosedBeforeConnectResponse,
   ClosedInHandshake,
   handshakeError,
   serverWithoutTls,
@@ -12,14 +12,13 @@ import {
 import type { Server } from "./server.js";
 import { openTlsSocket } from "./tls-socket.js";
 
-/** ms */
-const probeTimeout = 1_000;
-/** The smallest byte of printable text. A TLS record begins with a smaller one. */
+const probeTimeoutMs = 1_000;
+/** The lowest printable ASCII code. The first byte of a TLS record is always lower. */
 const firstPrintable = 0x20;
 
 /**
- * Finds out why servers close connections without a word. Resolves with an error only if it is certain that a retry cannot help.
- * Opens connections of its own, and sends no secret on them.
+ * Diagnoses why servers close connections without an error message. Resolves with an error only if a retry certainly
+ * cannot help. The probes use separate connections and send no secrets.
  */
 export async function findMismatch(
   fault: unknown,
@@ -27,40 +26,43 @@ export async function findMismatch(
   tls: ConnectionOptions | undefined,
 ): Promise<SetupMismatch | undefined> {
   const options = { cause: fault };
-  if (fault instanceof ClosedBeforeGreeting) {
+  if (fault instanceof ClosedBeforeConnectResponse) {
     const { server } = fault;
-    // The server's alert is lost if the server had not read everything that we sent. So the handshake is tried alone.
+    // A TLS alert is lost if the server closes the socket with unread data, so repeat the handshake without sending
+    // any.
     if (tls !== undefined) return findTlsMismatch(server, tls);
     const { host, port, address = host } = server;
-    const isTls = await speaksTls({ host: address, port }, probeTimeout, tlsOptionsFor(host, {}));
+    const isTls = await speaksTls({ host: address, port }, probeTimeoutMs, tlsOptionsFor(host, {}));
     return isTls ? serverWithTlsOnly(server, options) : undefined;
   }
   if (!(fault instanceof ClosedInHandshake)) return undefined;
-  const inClear = await Promise.all(servers.map(answersInClear));
-  return inClear.every(Boolean) ? serverWithoutTls(fault.server, options) : undefined;
+  const arePlaintext = await Promise.all(servers.map(repliesInPlaintext));
+  return arePlaintext.every(Boolean) ? serverWithoutTls(fault.server, options) : undefined;
 }
 
-/** Says why a server without TLS closed our connection: it serves nobody, or it does not serve us. */
+/** Describes why a plaintext server closed the connection: it serves no clients at all, or it rejected this client. */
 export async function describeServerState(server: Server): Promise<string> {
-  const answer = String(await askForStatus(server));
-  if (/not currently serving requests/.test(answer)) return "it has no quorum at present";
-  if (/^Mode: read-only/m.test(answer)) return "it is cut off from the others and serves reads only";
-  if (/^Mode: /m.test(answer)) return "it serves others";
-  return "it takes no more connections from this address (maxClientCnxns), or is about to start";
+  const reply = String(await requestStatus(server));
+  if (/not currently serving requests/.test(reply)) return "the server has no quorum at present";
+  if (/^Mode: read-only/m.test(reply)) return "the server is partitioned from the ensemble and is in read-only mode";
+  if (/^Mode: /m.test(reply)) return "the server is running but rejected this client";
+  return "the server accepts no more connections from this address (maxClientCnxns), or is still starting";
 }
 
-async function answersInClear(server: Server): Promise<boolean> {
-  const answer = await askForStatus(server);
-  return (answer?.[0] ?? 0) >= firstPrintable;
+async function repliesInPlaintext(server: Server): Promise<boolean> {
+  const reply = await requestStatus(server);
+  return (reply?.[0] ?? 0) >= firstPrintable;
 }
 
-/** Sends the four-letter command `srvr`. A server without TLS always answers, if only that the command is not allowed. */
-export function askForStatus({ host, port, address = host }: Server): Promise<Buffer | undefined> {
-  return askInClear({ host: address, port }, "srvr", { timeout: probeTimeout });
+/**
+ * Sends the four-letter command `srvr`. A plaintext server always replies, if only to say that the command is disabled.
+ */
+export function requestStatus({ host, port, address = host }: Server): Promise<Buffer | undefined> {
+  return askInClear({ host: address, port }, "srvr", { timeout: probeTimeoutMs });
 }
 
 async function findTlsMismatch(server: Server, tls: ConnectionOptions): Promise<SetupMismatch | undefined> {
-  const outcome = await probe(openTlsSocket(server, await currentTls(tls)), "data", probeTimeout);
+  const outcome = await probe(openTlsSocket(server, await currentTls(tls)), "data", probeTimeoutMs);
   const fault = isError(outcome) ? handshakeError(outcome, server) : undefined;
   return fault instanceof SetupMismatch ? fault : undefined;
 }

@@ -6,83 +6,89 @@ import { findOtherProtocol } from "./connection-error.js";
 import type { Server } from "./server.js";
 import { openTlsSocket } from "./tls-socket.js";
 
-/** Bytes. More requests than that do not wait for the end of the turn, so that the server begins while we go on. */
-const batchSize = 2_048;
-/** ms for which a closing socket waits for the server. */
-const longestFarewell = 30_000;
+/** A batch larger than this is flushed early, so that the server can start on it while the client encodes more. */
+const maxBatchBytes = 2_048;
+/** How long a half-closed socket waits for the server to close its side. */
+const closeTimeoutMs = 30_000;
 
-// Bound at load: fake timers replace it, and CommonJS looks for it at each call.
-const afterStep = nextTick;
+// Capture `nextTick` at load time. Fake timers replace it, and the CommonJS build would look it up on every call.
+const onNextTick = nextTick;
 
-/** Hears what happens to a wire. */
-interface WireListener {
-  /** A frame arrived, with its length in front. If this throws, the wire closes. */
-  received(frame: Buffer): void;
-  /** Not called after `close`. `error`: `undefined` if the server hung up. */
-  closed(error: Error | undefined): void;
+interface FrameListener {
+  /** Receives each frame, including its length prefix. If this throws, the socket closes. */
+  onFrame(frame: Buffer): void;
+  /** `error` is `undefined` if the server closed the connection cleanly. This is not called after `close`. */
+  onClose(error: Error | undefined): void;
 }
 
-/** The socket of one connection. It does not keep the process alive: the calls that wait for an answer do that. */
-export class Wire {
-  /** Resolves when requests can be sent; over TLS, not before the server has shown its certificate. */
+/**
+ * A socket that batches writes and splits incoming data into frames. The socket is unref'd, so only calls that wait for
+ * a reply keep the process alive.
+ */
+export class FramedSocket {
+  /** Resolves when requests can be sent. With TLS, that is after the server has presented its certificate. */
   readonly opened: Promise<void>;
   readonly #socket: Socket;
   readonly #frames = new FrameSplitter();
   #isClosed = false;
 
-  constructor(server: Server, tls: ConnectionOptions | undefined, listener: WireListener) {
+  constructor(server: Server, tls: ConnectionOptions | undefined, listener: FrameListener) {
     const { host, port, address = host } = server;
     const socket = tls ? openTlsSocket(server, tls) : connect({ host: address, port });
     this.#socket = socket;
-    // Again once it is connected: where the first address of a host failed, Node has given the socket another handle.
+    // Unref again after connecting, because Node replaces the socket's handle if the host's first address fails.
     socket.setNoDelay().unref();
     socket.once("connect", () => socket.unref());
     this.opened = new Promise((resolve) => socket.once(tls ? "secureConnect" : "connect", resolve));
     socket.once("data", (chunk: Buffer) => {
-      const other = findOtherProtocol(chunk, server);
-      if (other) socket.destroy(other);
+      const mismatch = findOtherProtocol(chunk, server);
+      if (mismatch) socket.destroy(mismatch);
     });
     socket.on("data", (chunk: Buffer) => this.#read(chunk, listener));
     let reason: Error | undefined;
-    // The listener stays: an error without a listener would end the process.
-    socket.on("error", (error: Error) => (reason ??= error));
-    socket.once("close", () => this.#isClosed || listener.closed(reason));
+    // Keep this listener for the socket's lifetime, because an unhandled `error` event would crash the process.
+    socket.on("error", (error: Error) => {
+      reason ??= error;
+    });
+    socket.once("close", () => {
+      if (!this.#isClosed) listener.onClose(reason);
+    });
   }
 
-  /** True if a request would be sent. */
+  /** True if a request can be sent. */
   get isOpen(): boolean {
     return this.#socket.writable && !this.#isClosed;
   }
 
-  /** Sends a request, together with the others of this turn: a write costs more than a request. */
+  /** Sends the request in one write with the other requests of this tick, because the system call is the main cost. */
   send(request: Buffer): void {
     const socket = this.#socket;
     if (socket.writableCorked === 0) {
       socket.cork();
-      afterStep(() => socket.uncork());
+      onNextTick(() => socket.uncork());
     }
     socket.write(request);
-    if (socket.writableLength > batchSize) socket.uncork();
+    if (socket.writableLength > maxBatchBytes) socket.uncork();
   }
 
   close(): void {
-    // After `finish`, the socket closes by itself.
+    // After `finish`, the socket must stay open until the server has read the last request.
     if (!this.#isClosed) this.#socket.destroy();
     this.#isClosed = true;
   }
 
-  /** Sends a last request, whose answer does not matter, and closes when the server has read it. */
+  /** Sends a final request, ignores its reply, and closes the socket once the server has read it. */
   finish(request: Buffer): void {
     this.#isClosed = true;
-    this.#socket.setTimeout(longestFarewell, () => this.#socket.destroy());
+    this.#socket.setTimeout(closeTimeoutMs, () => this.#socket.destroy());
     this.#socket.end(request);
   }
 
-  #read(chunk: Buffer, listener: WireListener): void {
+  #read(chunk: Buffer, listener: FrameListener): void {
     try {
       for (const frame of this.#frames.push(chunk)) {
         if (this.#isClosed || this.#socket.destroyed) return;
-        listener.received(frame);
+        listener.onFrame(frame);
       }
     } catch (error) {
       this.#socket.destroy(error as Error);
