@@ -8,14 +8,18 @@ import { quorumFields } from "./lock/quorum/quorum-options.js";
 import { quorumServerFields, type RedisServer, serverFields } from "./config/redis-server.js";
 import { isQuorumUrl, parseQuorumUrl, parseUrl } from "./config/server-url.js";
 
-/** Parameters of ioredis with which an application may share the URL. They are ignored: both families of addresses are tried. */
+/**
+ * ioredis parameters that are tolerated, so that the application can share its URL. We always try both address
+ * families.
+ */
 const ignored = ["family"];
-/** Options that are numbers: a query has them as text. */
+/** Options that must be converted from the strings in a URL's query. */
 const numericFields = ["replicas", "replicaTimeout", "memberTimeout"];
 
 /**
- * Returns the provider for a `redis:`, `rediss:`, `redis+sentinel:`, `redis+cluster:` or `redis+quorum:` URL of a configuration. Options may be
- * in its query or beside it in the entry. Throws `LockConfigError` for a URL or an option that is not accepted.
+ * Creates the provider for a configuration entry with a `redis:`, `rediss:`, `redis+sentinel:`, `redis+cluster:` or
+ * `redis+quorum:` URL. `createLocks` calls it for you. Options may be in the URL's query or in the entry. Throws
+ * `LockConfigError` for an invalid URL or option.
  */
 export function createProvider(given: ProviderEntry, context: ProviderContext): LockProvider {
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
@@ -36,7 +40,10 @@ function serverOf({ url, ...beside }: ProviderEntry, own: readonly string[], oth
   return { ...server, url } as RedisServer;
 }
 
-/** Returns the options of the query and of the entry. Only their names are checked here: their values are checked where they are used. */
+/**
+ * Merges the options from the query and the entry. Only their names are validated here, and their values are validated
+ * where they are used.
+ */
 function optionsOf(
   entry: ProviderEntry,
   query: object,
@@ -44,7 +51,7 @@ function optionsOf(
   emit: ProviderContext["emit"],
 ): object {
   const own = Object.entries(withPresentNames(query, emit)).filter(([field]) => !ignored.includes(field));
-  // The two others were read with the address.
+  // `tls` and `driver` were consumed when the URL was parsed, and are listed only for the error message.
   checkFields("url", Object.fromEntries(own), [...fields, "tls", "driver"]);
   const said = own.map(([field, value]) => [field, numericFields.includes(field) ? Number(value) : value]);
   const beside = Object.entries(entry).filter(([field]) => fields.includes(field));

@@ -11,7 +11,10 @@ export type { RedisServer } from "./config/redis-server.js";
 
 driverModules.lookFrom(ownFile());
 
-/** A CommonJS bundle has the first only, and an ES module the second, where webpack says that the first is there. */
+/**
+ * A CommonJS bundle only has `__filename`, and an ES module only has `import.meta.url`. A `typeof` check does not work,
+ * because webpack claims that `__filename` exists in both.
+ */
 function ownFile(): string {
   try {
     return __filename;

@@ -6,32 +6,31 @@ import { announcedAddressError } from "./errors/lock-error.js";
 import { learnTime } from "./connection-setup.js";
 import type { ServerClocks } from "./server-clocks.js";
 
-/** ms without a failure after which a node counts as one that never failed. */
+/** A node's backoff starts over after this long without a failure. */
 const outageMemory = 5_000;
 
-/** A node that could not be connected to, or lost its connection. */
+/** The backoff state of a node that could not be reached or that lost its connection. */
 interface Outage {
   readonly failures: number;
-  /** Monotonic ms until which nobody tries again. */
   readonly until: number;
   readonly reason: unknown;
 }
 
 /**
- * Connects to the nodes of a cluster as the driver meets them, and learns their clocks. The driver connects to a node whenever a command is for it:
- * while one is down, that would be an attempt for each claim that waits.
+ * Connects to cluster nodes as the client discovers them, and measures their clocks. It also acts as a circuit breaker
+ * for each node. Without one, every waiting claim would make its own connection attempt to a node that is down.
  */
 export class ClusterNodes {
   readonly #clocks: ServerClocks;
   readonly #onFailure: (error: unknown) => void;
   readonly #isConnected: (server: ServerName) => boolean;
-  /** Nodes that are being connected to: a command for one of them would be rejected. */
+  /** Connection attempts in progress. A command sent to one of these nodes would be rejected. */
   readonly #connecting = new Map<ServerName, Promise<unknown>>();
   readonly #outages = new Map<ServerName, Outage>();
 
   /**
-   * `onFailure` is called with each error of a node. It must not throw. `isConnected` returns true if a command for the server can be sent: then it
-   * does not matter what became of other connections to it.
+   * `onFailure` receives every node error and must not throw. `isConnected` tells whether the server's command
+   * connection works, in which case failures of other connections to that server are ignored.
    */
   constructor(clocks: ServerClocks, onFailure: (error: unknown) => void, isConnected: (server: ServerName) => boolean) {
     this.#clocks = clocks;
@@ -39,17 +38,17 @@ export class ClusterNodes {
     this.#isConnected = isConnected;
   }
 
-  /** True if a command for the node can be sent without a wait. */
+  /** True if a command can be sent to the node immediately. */
   isReady(server: ServerName): boolean {
     return !this.#connecting.has(server) && this.#outageOf(server) === undefined;
   }
 
-  /** Resolves when no attempt to connect to the node is under way. */
+  /** Resolves when the connection attempt in progress, if any, has finished. */
   async settled(server: ServerName): Promise<void> {
     await this.#connecting.get(server);
   }
 
-  /** Throws the reason if the node could not be reached a moment ago. */
+  /** Throws the node's last error while its backoff lasts. */
   check(server: ServerName): void {
     const outage = this.#outageOf(server);
     if (outage === undefined) return;
@@ -57,25 +56,25 @@ export class ClusterNodes {
     throw new LockBackendError(message, { cause: outage.reason, retryable: true, noEffect: true });
   }
 
-  /** To be called when a node failed. Pauses between attempts grow. */
+  /** Starts or lengthens the node's exponential backoff. */
   failed(reason: unknown, server: ServerName): void {
     const now = monotonicNow();
     const { failures, until } = this.#outages.get(server) ?? { failures: 0, until: Number.NEGATIVE_INFINITY };
-    // What fails at the same time is one failure.
+    // Errors during the backoff belong to the failure that started it.
     if (now < until) return;
     const inRow = now < until + outageMemory ? failures + 1 : 1;
     this.#outages.set(server, { failures: inRow, until: now + backoff(inRow), reason });
   }
 
-  /** Connects to all primaries. Rejects if none of them told its time. */
+  /** Connects to all primaries. Rejects only if none of them reported its time. */
   async connectAll(nodes: readonly ServerConnection[]): Promise<void> {
     const failures = await Promise.all(nodes.map((node) => this.connect(node)));
-    // Not the clocks of the nodes in the URL: a cluster announces its nodes under names of its own.
+    // Check the clocks by announced address, which can differ from the addresses in the URL.
     if (nodes.some((node) => this.#clocks.of(node.address).known)) return;
     throw announcedAddressError(nodes[0]?.address ?? "", "the cluster announces", failures[0]);
   }
 
-  /** Connects to a node and learns its clock. Resolves with the error if that fails. */
+  /** Connects to a node and measures its clock. On failure, resolves with the error instead of rejecting. */
   connect(node: ServerConnection): Promise<unknown> {
     const connecting = this.#connect(node).finally(() => this.#connecting.delete(node.address));
     this.#connecting.set(node.address, connecting);
@@ -88,7 +87,8 @@ export class ClusterNodes {
   }
 
   async #connect(node: ServerConnection): Promise<unknown> {
-    // The driver may have made this client for a command, which it rejects if the client has changed its state by then.
+    // The driver may have just created this client for a command, and would reject that command if we changed the
+    // client's state first.
     await Promise.resolve();
     try {
       await node.connect();

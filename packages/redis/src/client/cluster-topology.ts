@@ -10,8 +10,9 @@ const gossipTimeoutMs = 5_000;
 const pollDelayMs = 100;
 
 /**
- * Keeps the slot map of the client current for calls that visit every primary. A command about one key is redirected when the map is stale, but
- * SCAN and INFO are not, and a new primary would never be visited. Without a cluster, the map is always current.
+ * Keeps the client's slot map current for operations that visit every primary. A single-key command is redirected when
+ * the map is stale, but SCAN and INFO are not, so a new primary would never be visited. Outside a cluster there is
+ * nothing to update.
  */
 export class ClusterTopology {
   readonly #client: DriverClient;
@@ -22,7 +23,7 @@ export class ClusterTopology {
 
   /** Reads the slot map from any node. Never rejects. */
   async reload(): Promise<void> {
-    // `connect` would open a client again that was closed.
+    // `connect` would reopen a closed client.
     if (this.#client.isCluster && this.#client.connected) await this.#client.connect().catch(() => {});
   }
 
@@ -37,7 +38,10 @@ export class ClusterTopology {
     return true;
   }
 
-  /** Yields each primary. Throws a retryable `LockBackendError` if a key may have been on none of them while it was visited. */
+  /**
+   * Yields each primary. Throws a retryable `LockBackendError` if slots moved meanwhile, because the caller may then
+   * have missed a key.
+   */
   async *everyPrimary(): AsyncGenerator<ServerConnection, void> {
     const client = this.#client;
     if (!client.isCluster) return yield* client.primaries();
@@ -47,14 +51,18 @@ export class ClusterTopology {
     // A client that was closed during the update has no nodes, which must not look like a cluster without locks.
     if (primaries.length === 0) throw notConnectedError();
     yield* primaries;
-    // The keys of a slot that is being moved are on two nodes, and a new node is in no slot map until it has its first slot.
+    // The keys of a migrating slot are spread over two nodes, and a new node appears in no slot map until it owns its
+    // first slot.
     const migrating = await Promise.all(client.primaries().map(isMigrating));
     if (migrating.includes(true) || !(await this.#isConfirmed()) || client.slotOwners !== slotOwners) {
       throw movingSlotsError();
     }
   }
 
-  /** One node is not enough: it may not know of a change yet. A primary that cannot be reached fails when it is visited. */
+  /**
+   * Compares our slot map with that of every primary, because a single node may not know of a change yet. Unreachable
+   * primaries are skipped here and fail when they are visited.
+   */
   async #isConfirmed(): Promise<boolean> {
     const client = this.#client;
     if (!client.isCluster) return true;
@@ -86,7 +94,7 @@ async function isMigrating(node: ServerConnection): Promise<boolean> {
   try {
     return /\[\d+->-/.test(String(await node.send("CLUSTER", "NODES")));
   } catch (error) {
-    // Earlier releases needed no permission for this command.
+    // Earlier releases did not need permission for this command, so existing users may lack it.
     if (isErrorReply(error)) return false;
     throw error;
   }

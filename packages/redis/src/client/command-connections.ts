@@ -22,32 +22,32 @@ import { setUpConnection } from "./connection-setup.js";
 import { KnownScripts } from "./known-scripts.js";
 import { ServerClocks } from "./server-clocks.js";
 
-/** ms between two requests for the slots of a cluster, if commands fail for want of a connection. */
+/** Throttles the reloads of a cluster's slot map that connection failures trigger. */
 const refreshPause = 250;
 
 interface ReadyOptions {
-  /** Returns true for a failed attempt after which the call goes on waiting. Default: none is tolerated. */
+  /** Decides whether to keep waiting after a failed connection attempt. By default the first failure rejects. */
   readonly toleratesFailure?: (error: unknown) => boolean;
-  /** True if the call does not keep the process alive. Default: false. */
+  /** If true, the wait does not keep the process alive. Default: false. */
   readonly background?: boolean;
 }
 
-/** Hears what happens to the connections. Its methods must not throw. */
+/** Receives connection events. Its methods must not throw. */
 interface ConnectionsListener {
-  /** Called after every connect. `isFirst`: there was none before. */
+  /** Called after every successful connect, including reconnects. */
   connected(isFirst: boolean): void;
-  /** The servers may be others than before. */
+  /** The set of primaries may have changed. */
   serversChanged(): void;
-  /** A server refuses the connection because the configuration is wrong. */
+  /** A server refused the connection because of a configuration error. */
   refused(message: string, server: ServerName): void;
 }
 
-/** Connections for commands to one deployment. They are made when a call needs them. */
+/** The command connections to one deployment. They are opened lazily, when a call needs them. */
 export class CommandConnections implements Connectable {
-  /** Monotonic ms of the last attempt to connect; 0: there was none. */
+  /** Monotonic time of the last connection attempt, or 0 before the first. */
   triedAt = 0;
   readonly topology: ClusterTopology;
-  /** true: the present attempt to connect has named a server that refused. */
+  /** True if the current connection attempt has already reported a refusal by a specific node. */
   #hasNamed = false;
   readonly #client: DriverClient;
   readonly #database: number;
@@ -63,7 +63,6 @@ export class CommandConnections implements Connectable {
   readonly #history: ConnectionHistory;
   readonly #listener: ConnectionsListener | undefined;
   #connecting: Promise<void> | undefined;
-  /** Monotonic ms. */
   #refreshedAt = Number.NEGATIVE_INFINITY;
   #closed = false;
 
@@ -77,7 +76,9 @@ export class CommandConnections implements Connectable {
       failed: (error) => this.#diagnosis.failed(error),
       hungUp: (peer, tls) => this.#diagnosis.hungUp(peer, tls),
       nodeFailed: (error, server) => this.#nodeFailed(error, server),
-      nodeFound: (node) => void this.#nodes.connect(node),
+      nodeFound: (node) => {
+        void this.#nodes.connect(node);
+      },
       serversChanged: () => listener?.serversChanged(),
     });
     this.topology = new ClusterTopology(this.#client);
@@ -88,8 +89,8 @@ export class CommandConnections implements Connectable {
   }
 
   /**
-   * Resolves when connected. Rejects with the error of the first failed attempt that is not tolerated, or, at `deadline` (monotonic ms), with
-   * that of the last attempt.
+   * Resolves once connected. Rejects with the first connection error that the caller does not tolerate, or at
+   * `deadline` with the most recent one.
    */
   async ready(
     deadline: number,
@@ -98,7 +99,9 @@ export class CommandConnections implements Connectable {
     let reason: unknown;
     while (!this.#usable) {
       if (this.#closed) throw new LockBackendError("the provider is closed", { noEffect: true });
-      this.#connecting ??= this.#backoff.connect(this).finally(() => (this.#connecting = undefined));
+      this.#connecting ??= this.#backoff.connect(this).finally(() => {
+        this.#connecting = undefined;
+      });
       const connecting = this.#connecting;
       try {
         await withDeadline(() => connecting, deadline, noAnswerError, { background });
@@ -110,17 +113,20 @@ export class CommandConnections implements Connectable {
     }
   }
 
-  /** True if keys of different hash slots are on different servers. */
+  /** True in a cluster, where different hash slots can be on different servers. */
   get isSharded(): boolean {
     return this.#client.isCluster;
   }
 
-  /** True if a script can be sent without a wait. */
+  /** True if a script for this slot can be sent immediately. */
   isReady(slot: number): boolean {
     return this.#usable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
   }
 
-  /** Resolves with the decoded reply of the script. Connects before, until `deadline` (monotonic ms). Rejects with the driver's error. */
+  /**
+   * Runs a script and resolves with its decoded reply. `deadline` limits only the wait for a connection. Rejects with
+   * the driver's error.
+   */
   run<Args, Reply>(script: Script<Args, Reply>, keys: LockKeys, args: Args, deadline: number): Promise<Reply> {
     return this.isReady(keys.slot) ? this.#send(script, keys, args) : this.#connectAndRun(script, keys, args, deadline);
   }
@@ -133,7 +139,7 @@ export class CommandConnections implements Connectable {
   ): Promise<Reply> {
     await this.ready(deadline);
     await this.#nodes.settled(this.serverOf(keys.slot));
-    // By now the slot may belong to another node.
+    // Look the node up again, because the slot may have moved while we waited.
     this.#nodes.check(this.serverOf(keys.slot));
     return this.#send(script, keys, args);
   }
@@ -153,15 +159,19 @@ export class CommandConnections implements Connectable {
     );
   }
 
-  /** Returns the error to reject with, where the driver rejected with `error`. */
+  /** Maps a driver error to the error that the caller should see, and reloads the slot map if it may be stale. */
   explain(error: unknown): unknown {
-    // So answers a primary that was cut off from the others, which may have chosen another one.
+    // CLUSTERDOWN can come from a partitioned primary that the other nodes have already replaced.
     if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshSometimes();
-    // On a connection that worked, anything but an error reply is damage on the way.
+    // This connection has worked before, so a malformed reply means corruption in transit rather than the wrong kind of
+    // server.
     return this.#client.isCluster || !isErrorReply(error) ? error : (wrongServerError(error) ?? error);
   }
 
-  /** Call it before a command about locks. Throws `LockBackendError` while the connection may be in another database. */
+  /**
+   * Call this before every lock command. It throws until the connection is set up, because the command could otherwise
+   * run in the wrong database.
+   */
   checkUsable(): void {
     if (!this.#usable) throw notConnectedError();
   }
@@ -174,12 +184,12 @@ export class CommandConnections implements Connectable {
     return this.#client.serverOf(slot);
   }
 
-  /** Returns the clock of the server that has the slot at present. */
+  /** Returns the clock of the server that currently owns the slot. */
   clockOf(slot: number): ServerClock {
     return this.#clocks.of(this.serverOf(slot));
   }
 
-  /** Returns the server's time at the monotonic time `at` (ms), in µs, or a little earlier. */
+  /** Converts a local monotonic time to the server's time in µs. The result may be slightly early, but never late. */
   serverTime(slot: number, at: number): string {
     return this.#clocks.timeAt(this.serverOf(slot), at);
   }
@@ -189,12 +199,12 @@ export class CommandConnections implements Connectable {
     return this.#client.primaries();
   }
 
-  /** Returns the connection to one primary; `undefined` if the cluster has no such node. */
+  /** Returns the connection to a primary, or `undefined` if the cluster has no such node. */
   primaryAt(server: ServerName): ServerConnection | undefined {
     return this.primaries().find(({ address }) => !this.isSharded || address === server);
   }
 
-  /** Makes the driver ask a cluster which node has which slots. */
+  /** Reloads a cluster's slot map in the background. */
   refresh(): void {
     this.#client.refresh();
   }
@@ -205,7 +215,7 @@ export class CommandConnections implements Connectable {
     this.#client.close();
   }
 
-  /** The driver makes a connection for each refresh, and each claim that waits for a node may ask for one. */
+  /** A throttled `refresh`. A reload can open a connection, and every claim that waits for a node may trigger one. */
   refreshSometimes(): void {
     const now = monotonicNow();
     if (now < this.#refreshedAt + refreshPause) return;
@@ -216,14 +226,15 @@ export class CommandConnections implements Connectable {
   #nodeFailed(error: unknown, server: ServerName): void {
     this.#diagnosis.failed(error);
     this.#nodes.failed(error, server);
-    // The other nodes go on, and a call for this one may hear no more than that its connection is closed.
+    // Report configuration errors here. The other nodes keep working, and a call to this node may only see "connection
+    // closed".
     const problem = toLockError(error);
     if (!(problem instanceof LockConfigError || isOutOfDate(error))) return;
     this.#hasNamed = true;
     this.#listener?.refused(`${server}: ${problem.message}`, server);
   }
 
-  /** Makes one attempt, at once. Rejects with an error of dlock. */
+  /** Makes one connection attempt, without backoff. Rejects with a `LockError`. */
   async connect(): Promise<void> {
     this.triedAt = monotonicNow();
     this.#hasNamed = false;
@@ -232,7 +243,7 @@ export class CommandConnections implements Connectable {
     this.#scripts.forget();
     try {
       await this.#client.connect();
-      // The driver may have ended an earlier connection before it made this one.
+      // `close` may have run before the driver opened this connection, and then did not close it.
       if (this.#closed) throw notConnectedError();
       const primaries = this.#client.primaries();
       if (this.#client.isCluster) await this.#nodes.connectAll(primaries);

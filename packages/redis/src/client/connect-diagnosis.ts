@@ -8,28 +8,26 @@ import { wrongServerError } from "./errors/wrong-server.js";
 import type { SocketWatch } from "./sockets/guarded-socket.js";
 import { hangUpReason } from "./sockets/probe.js";
 
-/** ms before the next probe after one that found nothing: each takes connections of its own. */
+/** Probes open extra connections, so an inconclusive probe is not repeated for this long. */
 const probePause = 10_000;
 
 /** Shared by all connections to the same servers. */
 export interface ConnectionHistory {
-  /** True once there was a connection: then the configuration is good, and the certificate was. */
+  /** True after the first successful connect, which proves that the configuration and the certificate were valid. */
   connected: boolean;
 }
 
 /**
- * Collects the errors of one attempt to connect, and finds the one that explains its failure. The driver itself only says that a connection is
- * closed.
+ * Collects the errors of one connection attempt and picks the error that best explains its failure. The driver itself
+ * only reports "connection closed".
  */
 export class ConnectDiagnosis implements SocketWatch {
-  /** The error that says most, so far. */
   #strongest: unknown;
-  /** Set if a server ended a connection without a word: finds out why. */
+  /** Set when a server closes the connection without a reply. It investigates the cause. */
   #probe: (() => Promise<unknown>) | undefined;
-  /** Monotonic ms. */
   #nextProbeAt = 0;
 
-  /** Begins a new attempt. */
+  /** Starts a new connection attempt. */
   forget(): void {
     this.#strongest = undefined;
     this.#probe = undefined;
@@ -43,14 +41,15 @@ export class ConnectDiagnosis implements SocketWatch {
     this.#probe = () => hangUpReason(peer, tls);
   }
 
-  /** Resolves with the error to reject with, for an attempt that failed with `error`. */
+  /** Resolves with the error to show for a connection attempt that failed with `error`. */
   async explain(error: unknown, { connected }: Readonly<ConnectionHistory>): Promise<LockError> {
-    // The driver has reported what is wrong with a connection. Other errors are about the server behind it.
+    // Transport errors reach us through `failed`. Any other `LockError` is about the server itself and needs no
+    // diagnosis.
     if (error instanceof LockError && error !== this.#strongest) return error;
     if (connected) return transientFailure(isErrorReply(error) ? error : (this.#strongest ?? error));
     if (isErrorReply(error)) return unconnected(error);
     if (weightOf(this.#strongest) > 0) return unconnected(this.#strongest);
-    // Only before the first connection: one that was lost is wanted back soon, and has no time for this.
+    // Only probe before the first successful connect. A reconnect must be fast, and probing would delay it.
     return unconnected((await this.#probeOnce()) ?? this.#strongest ?? error);
   }
 
@@ -63,23 +62,24 @@ export class ConnectDiagnosis implements SocketWatch {
 }
 
 /**
- * Returns how much an error says. 0: only that nobody could be reached. 2: that people have to mend something. A wrong server refuses many
- * commands, and few of its error replies show that it is the wrong one.
+ * Ranks an error by how informative it is: 2 for a configuration error, 1 for an error reply or a TLS error, and 0 if
+ * the server was merely unreachable. The wrong kind of server rejects many commands, but only a few of those replies
+ * reveal the mistake.
  */
 function weightOf(error: unknown): number {
   if (mistakeIn(error) !== undefined) return 2;
   return isErrorReply(error) || tlsLockError(error) !== undefined ? 1 : 0;
 }
 
-/** Returns the error if people have to change the configuration before a connection is possible. */
+/** Returns a `LockConfigError` if no connection is possible until the configuration is changed. */
 function mistakeIn(error: unknown): LockConfigError | undefined {
   const found = error instanceof LockError ? error : (wrongServerError(error) ?? toLockError(error));
   return found instanceof LockConfigError ? found : undefined;
 }
 
 /**
- * Returns the error for servers that could be connected to before: it is retryable. The configuration has proved good, so what is wrong now,
- * with one node or with all, will be mended.
+ * Returns the error for a failed reconnect. The configuration has worked before, so even an apparent configuration
+ * error is treated as temporary and retryable.
  */
 function transientFailure(cause: unknown): LockError {
   const mistake = mistakeIn(cause);

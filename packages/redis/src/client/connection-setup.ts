@@ -7,16 +7,18 @@ import { checkServerMode } from "./errors/wrong-server.js";
 import type { ServerClock } from "@dlock/core/adapter";
 
 /**
- * Makes a new connection to one server fit for locks: selects their database, learns the server's clock, and checks that the server is a
- * primary. Rejects with the first thing that is wrong. Takes one round trip.
+ * Prepares a new connection for locking in one round trip: selects the database, measures the server's clock and checks
+ * that the server is a primary. Rejects with the first problem in that list of checks.
  */
 export async function setUpConnection(server: ServerConnection, database: number, clock: ServerClock): Promise<void> {
-  // A connection starts in database 0: users of that one need no right to select.
+  // Connections start in database 0, so its users do not need permission for SELECT.
   const selected = database === 0 ? undefined : selectDatabase((...command) => server.send(...command), database);
-  // A user without the right to INFO gets no such error here. A replica then refuses its writes, and a node of a cluster its keys.
+  // These checks are skipped for a user who may not run INFO. A replica then rejects the writes, and a cluster node
+  // redirects the keys.
   const infoAbout = (section: string) => server.send("info", section).then(String, () => "");
   const steps = await Promise.allSettled([
-    // First, because a wrong server also refuses the other commands.
+    // This check comes first, because the wrong kind of server also rejects the other commands, with less helpful
+    // errors.
     infoAbout("server").then(checkServerMode),
     selected,
     learnTime(server, clock),
@@ -25,14 +27,14 @@ export async function setUpConnection(server: ServerConnection, database: number
   for (const step of steps) if (step.status === "rejected") throw step.reason;
 }
 
-/** Asks the server for its time, and gives the answer to `clock`. */
+/** Sends TIME and updates `clock` with the reply. */
 export async function learnTime(server: ServerConnection, clock: ServerClock): Promise<void> {
   const askedAt = monotonicNow();
   const [seconds, micros] = (await server.send("time").catch(nameTimeCommand)) as readonly unknown[];
   clock.learn(Number(seconds) * 1_000_000 + Number(micros), askedAt);
 }
 
-/** A proxy may refuse TIME with no more than "unsupported command". */
+/** Adds the command's name to the error, because a proxy may reject TIME with just "unsupported command". */
 function nameTimeCommand(error: unknown): never {
   const isGenericRefusal = /^(?:ERR)?$/.test(errorCodeOf(error)) && !isTransient(error) && !isNotLetIn(error);
   if (!isGenericRefusal || !isErrorReply(error) || /\btime\b/i.test(error.message)) throw error;
@@ -45,6 +47,6 @@ function checkRole(replication: string): void {
   const [, host] = /^master_host:(\S+)/m.exec(replication) ?? [];
   const [, port] = /^master_port:(\d+)/m.exec(replication) ?? [];
   const message = `redis is a replica, whose locks would exclude nobody: name its primary, ${host}:${port}, or use redis+sentinel:`;
-  // Retryable: it may be about to become the primary.
+  // The error is retryable because the replica may be about to be promoted.
   throw new LockBackendError(message, { retryable: true, noEffect: true });
 }

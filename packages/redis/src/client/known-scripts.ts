@@ -2,14 +2,17 @@ import type { ScriptSource } from "./driver/script.js";
 import type { ServerName } from "./driver/server-name.js";
 
 /**
- * The scripts that were sent in full to each server since the last connect: their digest is enough. To hear that a script is unknown costs a
- * round trip, for which a lease may have no time.
+ * Tracks which scripts each server has received since the last connect, so that EVALSHA is only used when it should
+ * succeed. A NOSCRIPT error costs a round trip, which a short lease may not have time for.
  */
 export class KnownScripts {
-  /** Marks the last time that a script was sent in full to a server. */
+  /** Each symbol identifies one upload of a script's source. */
   readonly #marks = new Map<ServerName, Map<ScriptSource, symbol>>();
 
-  /** The script is about to be sent. Returns the mark of when it was sent in full; `undefined`: it has to be sent in full now. */
+  /**
+   * Call this before sending a script. Returns the ID of its last upload, or `undefined` if the caller must send the
+   * source now.
+   */
   sending(server: ServerName, script: ScriptSource): symbol | undefined {
     const marks = this.#marks.get(server) ?? new Map<ScriptSource, symbol>();
     const mark = marks.get(script);
@@ -17,13 +20,16 @@ export class KnownScripts {
     return mark;
   }
 
-  /** The server does not know the script. Several calls may hear that at once: the first sends it in full, and the others go behind it. */
+  /**
+   * Handles a NOSCRIPT error. Several calls may get one at the same time. Comparing upload IDs makes only the first
+   * resend the source, and the others are pipelined behind it.
+   */
   lost(server: ServerName, script: ScriptSource, mark: symbol): void {
     const marks = this.#marks.get(server);
     if (marks?.get(script) === mark) marks.delete(script);
   }
 
-  /** Forgets what was sent: a server may have lost its scripts, or be another one. */
+  /** Call this on reconnect, because the server may have restarted or been replaced. */
   forget(): void {
     this.#marks.clear();
   }

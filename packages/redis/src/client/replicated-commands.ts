@@ -6,23 +6,23 @@ import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script, ScriptCall, ScriptSource } from "./driver/script.js";
 import type { CommandConnections } from "./command-connections.js";
 
-/** ms for which a node of a cluster is looked for whose connection broke. */
+/** How long a call waits for the connection to a cluster node to come back. */
 const searchTimeout = 1_000;
 const searchPause = 10;
 
-/** The replicas that have to acknowledge a write. */
+/** How many replicas must acknowledge a write, and how quickly. */
 export interface Replication {
   readonly replicas: number;
-  /** ms that they have for that. */
+  /** In milliseconds. */
   readonly replicaTimeout: number;
 }
 
-/** The reply of a script that wrote to a primary. */
+/** A script's reply, together with the result of the WAIT that followed it. */
 export interface ReplicatedReply<Reply> {
   readonly reply: Reply;
-  /** False if too few replicas have the write. */
+  /** False if too few replicas acknowledged the write in time. */
   readonly acknowledged: boolean;
-  /** What the server said if it does not let this user ask the replicas. */
+  /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
   readonly refusal?: unknown;
 }
 
@@ -33,22 +33,24 @@ interface Request {
 }
 
 /**
- * Runs scripts and waits until replicas have acknowledged their writes. WAIT counts the writes of its own connection only, and blocks it:
- * calls that come meanwhile are sent together afterwards, with one WAIT for all.
+ * Runs scripts and waits for replicas to acknowledge their writes. WAIT only covers writes on its own connection, and
+ * it blocks that connection. Calls that arrive in the meantime are therefore batched and share the next WAIT.
  */
 export class ReplicatedCommands {
   readonly #connections: CommandConnections;
   readonly #replication: Replication;
-  /** The requests that wait, for each server that is being served. */
+  /** The queued requests of each server. A server has an entry only while `#drain` is running for it. */
   readonly #pending = new Map<ServerName, Request[]>();
 
-  /** `connections` may be used for nothing else. */
+  /** `connections` must be dedicated to this object. */
   constructor(connections: CommandConnections, replication: Replication) {
     this.#connections = connections;
     this.#replication = replication;
   }
 
-  /** Resolves with the decoded reply. Connects before, until `deadline` (monotonic ms). Rejects with the driver's error. */
+  /**
+   * Runs a script followed by WAIT. `deadline` limits only the wait for a connection. Rejects with the driver's error.
+   */
   async run<Args, Reply>(
     script: Script<Args, Reply>,
     keys: LockKeys,
@@ -71,7 +73,10 @@ export class ReplicatedCommands {
     this.#connections.close();
   }
 
-  /** Resolves when the primary of the slot is connected, and after a while in any case: a driver has to find the node again whose connection broke. */
+  /**
+   * Waits briefly for the slot's primary to be connected, because a cluster client needs time to rediscover a node. On
+   * timeout it resolves anyway.
+   */
   async #foundPrimary(slot: number, deadline: number): Promise<void> {
     const connections = this.#connections;
     const end = Math.min(deadline, monotonicNow() + searchTimeout);
@@ -84,7 +89,7 @@ export class ReplicatedCommands {
 
   async #serve(server: ServerName, pending: Request[]): Promise<void> {
     this.#pending.set(server, pending);
-    // Requests of the same step go together.
+    // Yield once, so that requests made in the same tick join the first batch.
     await Promise.resolve();
     while (pending.length > 0) await this.#send(pending.splice(0), server);
     this.#pending.delete(server);
@@ -102,14 +107,14 @@ export class ReplicatedCommands {
       const replies = batch.map(({ call }) => {
         const isFirst = !sent.has(call.script);
         sent.add(call.script);
-        // The first call teaches the server the script, and the others go behind it.
+        // The first call uploads the source, and the other calls are pipelined behind it.
         return primary.run(call, inFull && isFirst);
       });
       const waited = primary.send("wait", replicas, replicaTimeout).catch((error: unknown) => error);
       results = await Promise.allSettled(replies);
       count = await waited;
     } catch (error) {
-      // The cluster may have another node in its place by now.
+      // `explain` also reloads the slot map, in case the cluster has replaced this node.
       for (const request of batch) request.reject(this.#connections.explain(error));
       return;
     }
@@ -125,7 +130,7 @@ export class ReplicatedCommands {
     if (results.some((result) => result.status === "rejected" && errorCodeOf(result.reason) === "MOVED")) {
       this.#connections.refresh();
     }
-    // Sent again, a script runs after this WAIT, which says nothing about it: so it gets another WAIT.
+    // A resent script runs after this batch's WAIT, so it needs a WAIT of its own.
     if (unknown.length > 0) await this.#send(unknown, server, true);
   }
 }

@@ -1,11 +1,11 @@
 import { ServerClock } from "@dlock/core/adapter";
 import type { ServerName } from "./driver/server-name.js";
 
-/** The clocks of all servers of a deployment. */
+/** The clock estimates for all servers of a deployment. */
 export class ServerClocks {
   readonly #clocks = new Map<ServerName, ServerClock>();
 
-  /** Returns the clock of one server. It is a new one after `forget`. */
+  /** Returns a server's clock. Do not keep the result, because `clear` discards it. */
   of(server: ServerName): ServerClock {
     const clock = this.#clocks.get(server) ?? new ServerClock();
     this.#clocks.set(server, clock);
@@ -13,8 +13,8 @@ export class ServerClocks {
   }
 
   /**
-   * Returns the server's time at the monotonic time `at` (ms), in µs, or a little earlier. A server whose clock is not known yet is taken for
-   * the one that is behind all others.
+   * Converts a local monotonic time to the server's time in µs, erring on the early side. If the server's clock has not
+   * been measured yet, we assume that it matches the known clock that is furthest behind.
    */
   timeAt(server: ServerName, at: number): string {
     const clock = this.of(server);

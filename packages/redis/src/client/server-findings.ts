@@ -4,7 +4,7 @@ import type { ServerConnection } from "./driver/driver.js";
 import { isErrorReply } from "./errors/error-reply.js";
 import { announcedAddressError, toLockError } from "./errors/lock-error.js";
 
-/** Resolves with what each primary says about itself in `INFO`. `namespace`: that of the locks. Rejects with an error of dlock. */
+/** Checks each primary's `INFO` for `dlock doctor`. Rejects with a `LockError`. */
 export async function diagnoseServers(
   servers: readonly ServerConnection[],
   namespace: string,
@@ -17,7 +17,10 @@ export async function diagnoseServers(
   }
 }
 
-/** Calls `warn` for each server that may evict locks when its memory is full. A user without the right to INFO gets no warning. */
+/**
+ * Calls `warn` for each server that may evict locks when it runs out of memory. A user who may not run INFO gets no
+ * warning.
+ */
 export function warnOfEviction(servers: readonly ServerConnection[], warn: (message: string) => void): void {
   const check = async (server: ServerConnection) => {
     const message = evictionRisk(String(await server.send("info", "memory")));
@@ -26,12 +29,12 @@ export function warnOfEviction(servers: readonly ServerConnection[], warn: (mess
   for (const server of servers) check(server).catch(() => {});
 }
 
-/** Returns the findings of one of several servers. */
+/** Prefixes each finding with the name of its server. */
 export function namedFindings(name: string, findings: readonly Finding[]): readonly Finding[] {
   return findings.map((finding) => ({ ...finding, message: `${name}: ${finding.message}` }));
 }
 
-/** A cluster counts as connected although some of its nodes cannot be reached. */
+/** Reports an unreachable node as a finding, because a cluster counts as connected even if some nodes are down. */
 async function askNode(node: ServerConnection, namespace: string): Promise<readonly Finding[]> {
   try {
     await node.connect();
@@ -66,7 +69,7 @@ async function versionFinding(server: ServerConnection, info: string, namespace:
   } catch (error) {
     if (!isErrorReply(error)) throw error;
     if (product === "Redis") return { check, level: "fail", message: `${version} is too old: use 6.2 or later` };
-    // A redirect or a missing permission says nothing about the command.
+    // Only a syntax error shows that the command is unsupported. A redirect or a missing permission does not.
     if (/syntax/i.test(error.message)) {
       return { check, level: "fail", message: `${version} has no SET with the option GET: use a later version` };
     }
@@ -103,7 +106,7 @@ function replicaFinding(role: string | undefined, replicas: number): Finding {
   return { check, level: "warn", message };
 }
 
-/** Returns what is wrong if the answer to `INFO` is that of a server that may evict locks. */
+/** Returns a warning if the `INFO` reply shows that the server may evict locks. */
 function evictionRisk(info: string): string | undefined {
   const limit = Number(/^maxmemory:(\d+)/m.exec(info)?.[1] ?? 0);
   const policy = /^maxmemory_policy:(\S+)/m.exec(info)?.[1] ?? "noeviction";

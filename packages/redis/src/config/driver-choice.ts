@@ -8,8 +8,8 @@ import { nodeRedisLibrary } from "../client/node-redis/node-redis-library.js";
 const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary];
 
 /**
- * Returns the client library of this name. Without a name: the one that an entry point has brought along, else ioredis, or node-redis where
- * ioredis is not installed. Throws `LockConfigError` for an unknown name.
+ * Returns the client library with this name. Without a name, it prefers a library that an entry point has imported,
+ * then ioredis, then node-redis. Throws `LockConfigError` for an unknown name.
  */
 export function libraryFor(name: unknown): ClientLibrary {
   const wanted = name === undefined ? undefined : checkOneOf("driver", name, driverNames);

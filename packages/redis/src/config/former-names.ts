@@ -1,27 +1,27 @@
 import { LockConfigError } from "@dlock/core";
 import type { ProviderContext } from "@dlock/core/adapter";
 
-/** Options by the names that they had in earlier releases. */
+/** Option names from earlier releases, which still work. */
 export interface FormerNames {
-  /** @deprecated Write `namespace`. */
+  /** @deprecated Use `namespace`. */
   readonly prefix?: string | undefined;
 }
 
 /**
- * Returns the options by their present names, and emits a notice for a former one. Throws `LockConfigError` if an option is there by both names,
- * with different values.
+ * Renames deprecated options and emits a warning for them. Throws `LockConfigError` if the old and the new name have
+ * different values.
  */
 export function withPresentNames<Options extends object>(
   options: Options,
   emit: ProviderContext["emit"] | undefined,
 ): Options {
-  // What is no object is refused where the options are checked.
+  // Option validation rejects non-objects later.
   if (typeof options !== "object" || options === null || !("prefix" in options)) return options;
   const { prefix, namespace = prefix, ...others } = options as { prefix?: unknown; namespace?: unknown };
   if (prefix === undefined) return { ...others, namespace } as unknown as Options;
   if (namespace !== prefix) throw new LockConfigError("prefix", prefix, "only namespace, which means the same");
   const message = `the option prefix of Redis is called namespace now, and means the same: write namespace: ${JSON.stringify(prefix)}`;
-  // Anything else is refused where the options are checked.
+  // Option validation rejects an `emit` that is not a function later.
   if (typeof emit === "function") emit({ code: "FORMER_NAME", message });
   return { ...others, namespace } as unknown as Options;
 }

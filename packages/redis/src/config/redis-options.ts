@@ -2,26 +2,32 @@ import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, checkText, type ProviderContext } from "@dlock/core/adapter";
 import type { FormerNames } from "./former-names.js";
 
-/** Options of the locks in Redis. */
+/** Options for `redisProvider`. */
 export interface RedisOptions extends FormerNames {
   /**
-   * The form in which locks are stored. `dlock` (default). `redisson`: as `RLock` of Redisson, so that Java services share them. `redisson-fenced`: as
-   * its `RFencedLock`, with one counter of fencing tokens for both. Those two have only exclusive locks, no order, and by default no namespace.
+   * The storage format. Default: `dlock`.
+   *
+   * Use `redisson` to share locks with Java services that use Redisson's `RLock`, or `redisson-fenced` to share locks
+   * and fencing tokens with its `RFencedLock`. Both support only exclusive locks, have no FIFO order, and default to an
+   * empty namespace.
    */
   readonly layout?: "dlock" | "redisson" | "redisson-fenced" | undefined;
-  /** Prefix of every lock name. Namespace + name is the key in Redis. Default `dlock:`. With `""`, locks share their keys with other libraries. */
+  /** The prefix of every lock's Redis key. Default: `dlock:`. Use `""` to share keys with other lock libraries. */
   readonly namespace?: string | undefined;
-  /** `fifo` (default): waiters are notified, in the order in which they came. `none`: the first to ask gets a free lock. */
+  /**
+   * With `fifo` (the default), waiters queue and are notified in arrival order. With `none`, they poll and the first
+   * request to find the lock free wins.
+   */
   readonly order?: "fifo" | "none" | undefined;
-  /** Number of replicas that have to acknowledge a hold before it counts. Default 0. */
+  /** How many replicas must acknowledge an acquisition (through WAIT) before it succeeds. Default: 0. */
   readonly replicas?: number | undefined;
-  /** ms that the replicas have for that, from 1 to 2 000. Default 500. */
+  /** How long to wait for those replicas, from 1 to 2,000 ms. Default: 500. */
   readonly replicaTimeout?: number | undefined;
-  /** Called with the notices of the provider. Must not throw. Default: they are dropped. */
+  /** Receives the provider's warnings, and must not throw. By default they are discarded. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
-/** `RedisOptions`, checked and with their defaults. */
+/** `RedisOptions` after validation, with defaults applied. */
 export interface Settings {
   readonly layout: "dlock" | "redisson" | "redisson-fenced";
   readonly namespace: string;
@@ -31,10 +37,10 @@ export interface Settings {
   readonly emit: ProviderContext["emit"];
 }
 
-/** Fields of `RedisOptions` that an entry of a configuration may have. */
+/** The `RedisOptions` that a configuration entry may set. */
 export const optionFields: readonly string[] = ["namespace", "order", "replicas", "replicaTimeout", "layout"];
 
-/** Returns the options with their defaults. Throws `LockConfigError` for one that is not accepted. */
+/** Validates the options and applies defaults. Throws `LockConfigError` for an invalid option. */
 export function settingsOf(options: RedisOptions): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
   const { layout = "dlock", replicas = 0, replicaTimeout = 500, emit = () => {} } = options;
@@ -46,15 +52,15 @@ export function settingsOf(options: RedisOptions): Settings {
     throw new LockConfigError("order", order, `"none": the locks of Redisson have no queue`);
   }
   checkInteger("replicas", replicas, 0, 100);
-  // Below the time after which the driver destroys a silent connection.
+  // WAIT must return before the reply timeout closes the connection.
   checkInteger("replicaTimeout", replicaTimeout, 1, 2_000);
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   return { layout, namespace: checkNamespace(namespace), order, replicas, replicaTimeout, emit };
 }
 
 /**
- * Returns the namespace. Throws `LockConfigError` if it is neither empty nor text by core's rule: that allows no NUL, by which our own
- * names are told from those of users.
+ * Throws `LockConfigError` unless the namespace is empty or passes `checkText`. That check forbids NUL, which keeps
+ * users' keys from colliding with our auxiliary keys.
  */
 export function checkNamespace(namespace: unknown, field = "namespace"): string {
   return namespace === "" ? namespace : checkText(field, namespace);

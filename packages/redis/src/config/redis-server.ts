@@ -1,24 +1,24 @@
 import { type Password, passwordFields, type Secret } from "@dlock/core/adapter";
 import type { DriverName } from "../client/driver/driver-name.js";
 
-/** The servers to connect to, where no client is handed in. */
+/** Connection settings, for use instead of an existing client. */
 export interface RedisServer extends Password {
-  /** `redis:`, `rediss:`, `redis+sentinel:` or `redis+cluster:`; `redis+quorum:` for `redisQuorum`. */
+  /** A `redis:`, `rediss:`, `redis+sentinel:` or `redis+cluster:` URL. `redisQuorum` takes a `redis+quorum:` URL. */
   readonly url: string;
-  /** Options of `node:tls` for connections with TLS: `ca`, `cert`, `key` … Default: those of Node. */
+  /** Options for `node:tls`, such as `ca`, `cert` and `key`. */
   readonly tls?: object | undefined;
   /**
-   * The client library that makes the connections; also `?driver=` in the URL. Default: `ioredis`, or `node-redis` (the package `redis`) where
-   * ioredis is not installed.
+   * The client library to connect with. You can also set it with `?driver=` in the URL. Default: `ioredis` if it is
+   * installed, and otherwise `node-redis` (the package `redis`).
    */
   readonly driver?: DriverName | undefined;
-  /** User at the sentinels. Default: none. */
+  /** The username for the sentinels, which do not use the credentials in the URL. */
   readonly sentinelUsername?: string | undefined;
-  /** Password at the sentinels. Default: none. */
+  /** The password for the sentinels, which do not use the credentials in the URL. */
   readonly sentinelPassword?: Secret | undefined;
 }
 
-/** Fields of `RedisServer` beside `url` that a quorum takes. */
+/** The `RedisServer` fields that a quorum accepts, other than `url`. */
 export const quorumServerFields: readonly string[] = ["tls", "driver", ...passwordFields];
-/** All fields of `RedisServer` beside `url`. */
+/** All `RedisServer` fields other than `url`. */
 export const serverFields: readonly string[] = [...quorumServerFields, "sentinelUsername", "sentinelPassword"];

@@ -30,13 +30,16 @@ interface UrlParts {
   readonly query: Readonly<Record<string, string>>;
 }
 
-/** Returns the source for the deployment that a URL names, and the other options in its query. Throws as `deploymentAt` does. */
+/**
+ * Returns the connection source for a URL, and the remaining query parameters. Throws `LockConfigError` for an invalid
+ * URL.
+ */
 export function parseUrl(server: RedisServer): { readonly source: ConnectionSource; readonly query: object } {
   const { address, driver, query } = deploymentAt(server);
   return { source: sourceOf(libraryNamed(driver, server), address), query };
 }
 
-/** Returns the deployment that a URL names, and what else its query says. Throws `LockConfigError` for a URL that is not accepted. */
+/** Parses a URL without loading a client library. Throws `LockConfigError` for an invalid URL. */
 export function deploymentAt(server: RedisServer): {
   readonly address: DeploymentAddress;
   readonly driver: string | undefined;
@@ -86,7 +89,6 @@ function sentinelUserOf({ sentinelUsername: username, sentinelPassword: password
   return { username, password: isText ? password : secretOf("sentinelPassword", password) };
 }
 
-/** `said`: the driver in the query of the URL. */
 function libraryNamed(said: string | undefined, { driver }: RedisServer): ReturnType<typeof libraryFor> {
   return libraryFor(mergeOptions(said === undefined ? {} : { driver: said }, { driver })["driver"]);
 }
@@ -99,8 +101,8 @@ export interface NamedSource {
 }
 
 /**
- * Returns a source for each server that a `redis+quorum:` URL names, and the other options in its query. Throws `LockConfigError` for a URL
- * that is not accepted.
+ * Returns a connection source for each server in a `redis+quorum:` URL, and the remaining query parameters. Throws
+ * `LockConfigError` for an invalid URL.
  */
 export function parseQuorumUrl(server: RedisServer): {
   readonly servers: readonly NamedSource[];
@@ -125,7 +127,6 @@ export function parseQuorumUrl(server: RedisServer): {
   return { servers, query: options };
 }
 
-/** True if the scheme is `redis+quorum:`. */
 export function isQuorumUrl(url: unknown): boolean {
   return typeof url === "string" && url.toLowerCase().startsWith(`${quorumScheme}:`);
 }

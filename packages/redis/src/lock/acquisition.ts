@@ -10,51 +10,51 @@ import { claimError } from "./script-error.js";
 import type { TryReply } from "./scripts/try-reply.js";
 import type { TryArgs } from "./scripts/try.js";
 
-/** Tokens that resources can keep and compare. */
+/** A positive integer of at most 19 digits, which protected resources can store and compare. */
 const validToken = /^[1-9]\d{0,18}$/;
 
 /**
- * Requests that one attempt may repeat at once: because they arrived after their deadline, where each answer corrects what is known of the server's
- * clock, or because the claim had to ask in another layout.
+ * How often one attempt may resend its request immediately. It does so when the request must go to another layout, or
+ * when the server saw it as late, in which case the reply has corrected our estimate of the server's clock.
  */
 const mostRepeats = 3;
-/** ms before its deadline at which an attempt says what it knows: at the deadline itself, nobody would hear it. */
+/**
+ * An attempt reports its result this long before its deadline, because at the deadline the caller has stopped waiting.
+ */
 const reportMargin = 20;
-/** ms that the withdrawal of a hold may wait for a connection. */
+/** How long the rollback of a hold may wait for a connection. */
 const withdrawTimeout = 4_000;
 
-/** One request for the lock. */
+/** One run of the `try` script. */
 interface Request {
   readonly mode: TryArgs["mode"];
-  /** Monotonic ms. */
   readonly deadline: number;
-  /** Number of requests of the same attempt that it repeats. */
+  /** How many requests of the same attempt preceded this one. */
   readonly repeats: number;
-  /** True if the claim waits and was not told to ask. */
+  /** True if the claim was queued and sent this request without having been notified. */
   readonly wasUncalled: boolean;
-  /** Monotonic ms. */
   readonly askedAt: number;
 }
 
-/** The requests of one claim for its lock: runs the script `try` until there is a token or a refusal. */
+/** The acquire side of one claim. It runs the `try` script until the server grants the lock or refuses it. */
 export class Acquisition {
-  /** The claim in the layout in which it asks. */
+  /** The claim's name and keys in the layout that it currently uses. */
   standing: Standing;
-  /** Every standing that the claim has had. */
+  /** The claim's identity in every layout that it has used. A release must clean up all of them. */
   readonly standings: Standing[] = [];
-  /** The number of requests that may have taken the lock for this claim. After the first one, the server may know of it. */
+  /** How many requests may have acquired the lock for this claim. While it is 0, the server does not know the claim. */
   requests = 0;
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
   readonly #released: Signal;
-  /** Without the mark of a layout. */
+  /** The claim's name without the layout mark. */
   readonly #name: string;
   #place: QueuePlace | undefined;
-  /** Fence of a hold that was taken back, perhaps without an answer: it does not count any more. */
+  /** The token of a hold that we rolled back. It must not count as a grant, even if the rollback never arrived. */
   #withdrawn: string | undefined;
-  /** Fence of the hold that the claim was told to have. */
+  /** The token that we last returned to the caller. */
   #won: string | undefined;
-  /** Reason why Redis could not be reached at the last attempt. */
+  /** The connection error of the previous attempt. */
   #unreachable: string | undefined;
 
   /** No request is sent after `released` has aborted. */
@@ -66,14 +66,17 @@ export class Acquisition {
     this.standing = this.#standingIn(deployment.layout);
   }
 
-  /** Made when it is needed: a claim for a free lock has none. */
+  /** Created lazily, because an uncontended claim never needs it. */
   get place(): QueuePlace {
-    return (this.#place ??= new QueuePlace(this.#deployment, this.#request.key));
+    this.#place ??= new QueuePlace(this.#deployment, this.#request.key);
+    return this.#place;
   }
 
   /**
-   * Resolves with the token if the claim holds the lock, with `undefined` if it has to wait. `deadline`: monotonic ms.
-   * `proposed` is left out after a wait for a connection: it was not made from the clock of the server that answers then.
+   * Resolves with the fencing token if the claim holds the lock, or with `undefined` if it must wait.
+   *
+   * If we have to connect first, `proposed` is dropped, because it was not derived from the clock of the server that we
+   * then reach.
    */
   ask(deadline: number, repeats = 0, proposed?: FencingToken): Promise<FencingToken | undefined> {
     if (!this.#deployment.connections.isReady(this.standing.keys.slot)) {
@@ -83,18 +86,18 @@ export class Acquisition {
     return this.#send(deadline, repeats, proposed);
   }
 
-  /** Returns true if the claim asks in this layout. A claim that never asked may begin anywhere. */
+  /** Returns true if the claim uses this layout. A claim that has sent no request yet is switched to it. */
   joins(layout: Layout): boolean {
     if (this.requests === 0) this.standing = this.#standingIn(layout);
     return this.standing.layout === layout;
   }
 
-  /** The claim gives up. The script `release` removes its place at the server. */
+  /** Stops waiting locally. The `release` script removes the queue entry on the server. */
   leave(): void {
     this.#place?.leave(this.standings);
   }
 
-  /** Returns the fence of a hold as a token. Throws when it is none. */
+  /** Parses the token in a reply. Throws if it is not a valid fencing token. */
   tokenOf(fence: string): FencingToken {
     if (validToken.test(fence)) return BigInt(fence);
     throw claimError(this.#request.key, "gave what is no fencing token", { retryable: false });
@@ -103,7 +106,7 @@ export class Acquisition {
   #standingIn(layout: Layout): Standing {
     const known = this.standings.find((one) => one.layout === layout);
     if (known !== undefined) return known;
-    // The user has no right to the keys of any other.
+    // The user may only access this layout, so a release must not touch the others.
     if (layout.neighbour === undefined) this.standings.length = 0;
     const keys = lockKeysOf(this.#deployment.settings.namespace + this.#request.key, layout);
     const standing = { layout, keys, claimName: layout.mark + this.#name };
@@ -111,7 +114,10 @@ export class Acquisition {
     return standing;
   }
 
-  /** A claim joins the queue only when the channel was opened: before, nobody could notify it. */
+  /**
+   * A claim only joins the queue after we have tried to subscribe to the channel. Before that, a release could not
+   * notify it.
+   */
   get #mode(): TryArgs["mode"] {
     if (!this.#request.join) return "once";
     if (this.#deployment.settings.order === "none") return "barge";
@@ -127,7 +133,7 @@ export class Acquisition {
     const place = mode === "join" ? this.place : this.#place;
     const wasUncalled = repeats === 0 && place?.waitsUncalled === true;
     place?.asking(standing, mode);
-    this.requests++;
+    this.requests += 1;
     const request = { mode, deadline, repeats, wasUncalled, askedAt: monotonicNow() };
     const [ticket, polls] = [place?.ticket, place?.polls ?? mode === "barge"];
     const serverDeadline = deployment.connections.serverTime(keys.slot, deadline);
@@ -143,8 +149,8 @@ export class Acquisition {
         return this.tokenOf(reply.fence);
       },
       async (error: unknown) => {
-        // It was not sent, as to a node of a cluster that is away: there is nothing to release.
-        if (error instanceof LockBackendError && error.noEffect) this.requests--;
+        // The request was never sent, for example because its cluster node is down, so there is nothing to release.
+        if (error instanceof LockBackendError && error.noEffect) this.requests -= 1;
         if (!(await deployment.lacksNewRights(error, layout, keys.lock))) throw error;
         this.standing = this.#standingIn(deployment.layout);
         return this.ask(deadline, repeats);
@@ -159,7 +165,8 @@ export class Acquisition {
     const { keys, layout } = this.standing;
     if ("fence" in reply) {
       const token = this.tokenOf(reply.fence);
-      // Enough replicas have this hold since an earlier request. Only its new end may be unknown to them, as after a renewal.
+      // Enough replicas acknowledged this hold after an earlier request. They may only lack its new expiry, as after
+      // any renewal.
       if (reply.fence === this.#won) return token;
       return this.#withdraw(reply.fence, "refusal" in reply ? reply.refusal : undefined);
     }
@@ -176,7 +183,8 @@ export class Acquisition {
       }
       if (repeats < mostRepeats) return this.ask(deadline, repeats + 1);
     } else if (this.#request.join && mode === "once") {
-      // Whoever waits no longer than it takes to subscribe learns in time that the lock is held.
+      // Stop waiting for the subscription just before the deadline, so that a caller with a short timeout still learns
+      // that the lock is held.
       const reportAt = deadline - reportMargin;
       await this.#unlessReleased(this.#deployment.channelIn(layout).open(reportAt));
       if (monotonicNow() < reportAt) return this.ask(deadline, repeats);
@@ -187,8 +195,8 @@ export class Acquisition {
   }
 
   /**
-   * Resolves when Redis can be reached, or the claim has given up. A claim that waits hears once why it cannot be reached. From then on it waits until Redis can be
-   * reached, or until there is another reason.
+   * Resolves when Redis is reachable or the claim is released. A waiting claim reports each connection error once.
+   * After that it keeps waiting until the connection succeeds or fails with a different error.
    */
   async #connected(deadline: number): Promise<void> {
     const known = this.#unreachable;
@@ -202,7 +210,7 @@ export class Acquisition {
     }
   }
 
-  /** A release waits for the attempt, so the attempt stops waiting then. */
+  /** Resolves early when the claim is released, because `release` waits for the attempt to finish. */
   #unlessReleased(wait: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       const stopListening = onAbort(this.#released, resolve);
@@ -210,7 +218,9 @@ export class Acquisition {
     });
   }
 
-  /** Takes back a hold that too few replicas have: it does not count. `refusal`: what the server said, if it does not let us ask them. */
+  /**
+   * Rolls back a hold that too few replicas acknowledged, and rejects. `waitError` is set if the server refuses WAIT.
+   */
   async #withdraw(fence: string, refusal: unknown): Promise<never> {
     const { connections, scripts, settings } = this.#deployment;
     const { keys, claimName } = this.standing;

@@ -16,48 +16,55 @@ import type { TryArgs } from "./scripts/try.js";
 import { Renewals } from "./renewals.js";
 import { checkNamespace, type Settings } from "../config/redis-options.js";
 
-/** ms until a server that still refuses us is named again. */
+/** The REFUSED warning is repeated at most this often for each server. */
 const refusalPause = 3_600_000;
 
-/** ms for which a process of the first release is expected to come again. */
+/** After we meet a process that uses the legacy layout, we expect more of them for this long. */
 const memoryOfFirst = 60_000;
 
-/** ms for which claims that wait keep in mind that nobody notifies them, at least. */
+/** The minimum TTL of the key that tells waiters to poll because this process cannot publish. */
 const shortestSilence = 60_000;
 
 const formerRights =
   "the redis user has only the rights that the first release of dlock needs, so this process keeps its locks as that release does; " +
   "grant those of this release: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
 
-/** The claim holds the lock at the primary, but too few replicas have acknowledged it. */
+/** The primary granted the lock, but too few replicas acknowledged the write. */
 export interface Unacknowledged {
   readonly outcome: "unacknowledged";
   readonly fence: string;
-  /** What the server said if it does not let this user ask the replicas. */
+  /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
   readonly refusal: unknown;
 }
 
-/** One Redis server, a Sentinel group or a cluster, as one process talks to it. */
+/**
+ * The state that all claims of a provider share for one server, Sentinel group or cluster: connections, scripts,
+ * channels and warnings.
+ */
 export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly scripts: Scripts;
   readonly connections: CommandConnections;
   readonly renewals: Renewals;
   readonly settings: Settings;
-  /** Behind the mark of a layout, it starts every claim name of this process, and is the name of its channel. */
+  /**
+   * A random ID. Prefixed with a layout mark, it is this process's channel name and the start of each of its claim
+   * names.
+   */
   readonly process: string = newProcessName();
   #layout: Layout;
-  /** Monotonic ms. */
   #besideFirstUntil = 0;
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
-  /** The marks of the layouts in which scripts of this process may publish: each has channels of its own. */
+  /**
+   * The marks of the layouts in which our scripts are known to be allowed to publish. Each layout has its own channels,
+   * and so its own ACL rule.
+   */
   readonly #mayPublish = new Set<string>();
-  /** Codes of the notices that were emitted. */
   readonly #noticed = new Set<string>();
-  /** Monotonic ms at which a refusal was told last, by the node of a cluster; others have no name. */
+  /** When REFUSED was last emitted for each cluster node. The key is `""` for the deployment as a whole. */
   readonly #refusals = new Map<string, number>();
 
-  /** `layout`: that in which claims begin. */
+  /** `layout` is the default layout for new claims. */
   constructor(source: ConnectionSource, settings: Settings, layout: Layout, scriptsFor: (sharded: boolean) => Scripts) {
     this.#layout = layout;
     this.settings = { ...settings, namespace: checkNamespace(source.keyPrefix + settings.namespace, "keyPrefix") };
@@ -65,7 +72,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     this.connections = new CommandConnections(source, history, {
       connected: (isFirst) => {
         this.#refusals.delete("");
-        // The user of a new connection may have other rights.
+        // The user's permissions may have changed since the last connection.
         this.#mayPublish.clear();
         if (isFirst) {
           warnOfEviction(this.connections.primaries(), (message) => settings.emit({ code: "EVICTION", message }));
@@ -82,24 +89,24 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /**
-   * The layout in which claims begin. For a while after a process of the first release was met, that is its layout: its readers can join those of
-   * their own layout only.
+   * The layout for new claims. For a while after we meet a 0.1.0 process, this is the legacy layout, because that
+   * version's readers can only share a lock that is held in their own layout.
    */
   get layout(): Layout {
     return monotonicNow() < this.#besideFirstUntil ? firstLayout : this.#layout;
   }
 
-  /** A claim had to go to this layout. */
+  /** Records that the server redirected a claim to this layout. */
   wentTo(layout: Layout): void {
     this.#besideFirstUntil = layout === firstLayout ? monotonicNow() + memoryOfFirst : 0;
   }
 
-  /** True once the channel of this layout was opened, or could not be. */
+  /** True once the first attempt to subscribe in this layout has finished, even if it failed. */
   hasOpenedChannel(layout: Layout): boolean {
     return this.#channels.get(layout)?.attempted === true;
   }
 
-  /** Returns the channel on which claims hear from processes that use this layout. */
+  /** Returns the channel on which our claims receive notifications in this layout. */
   channelIn(layout: Layout): Channel {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
@@ -110,8 +117,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /**
-   * Resolves with true if a claim was refused for want of rights that the first release did not need. From then on, claims begin in the layout of
-   * that release.
+   * Resolves with true if `error` means that the user only has the permissions that version 0.1.0 needed. In that case
+   * all new claims use the legacy layout, and the caller should retry.
    */
   async lacksNewRights(error: unknown, layout: Layout, lock: string): Promise<boolean> {
     if (layout !== presentLayout || !isNotPermitted(error) || wasStoppedMidway(error)) return false;
@@ -127,8 +134,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /**
-   * Runs the script `try`. Where replicas are asked for, it runs on a connection of its own, because WAIT blocks all later commands of a
-   * connection. Rejects with the driver's error.
+   * Runs the `try` script. With the `replicas` option it uses a dedicated connection, because WAIT blocks all later
+   * commands on its connection. Rejects with the driver's error.
    */
   tryAcquire(keys: LockKeys, args: TryArgs, deadline: number): Promise<TryReply | Unacknowledged> {
     this.testPublishing(keys, args.claimName, args.ttl);
@@ -141,28 +148,35 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /**
-   * A claim is about to hold a lock for `ttl` ms. While it is not certain that its scripts may publish, a test goes ahead of the request: it tells
-   * those who wait that they have to ask by themselves. So they also learn when the right was granted.
+   * Call this before a request that acquires or renews a lock. Until we know that our scripts may publish, it pipelines
+   * a test ahead of the request. A failed test leaves a key that tells waiters to poll. That key expires, so waiters
+   * stop polling once the permission has been granted.
    */
   testPublishing(keys: LockKeys, claimName: string, ttl: number): void {
     const [mark, script] = [markOf(claimName), this.scripts.testPublishing];
     if (script === undefined || this.#mayPublish.has(mark)) return;
     const args = { claimName, period: Math.max(ttl, shortestSilence) };
     this.connections.run(script, keys, args, monotonicNow() + 1_000).then(
-      (reason) => (reason === "" ? this.#mayPublish.add(mark) : this.silent(reason)),
-      // The request behind it fails too, and says why.
+      (reason) => {
+        if (reason === "") this.#mayPublish.add(mark);
+        else this.silent(reason);
+      },
+      // The request that follows fails too, and reports the error.
       () => {},
     );
   }
 
-  /** Emits a notice, once for each code. */
+  /** Emits a warning, at most once for each code. */
   notice(code: string, message: string, key?: string): void {
     if (this.#noticed.has(code)) return;
     this.#noticed.add(code);
     this.settings.emit({ code, message, key });
   }
 
-  /** Nobody notifies claims that wait. `reason`: as the script `test-publishing` replied, perhaps to another process. */
+  /**
+   * Warns that waiters must poll. `reason` is the reply of the `test-publishing` script, which another process may have
+   * run.
+   */
   silent(reason: string): void {
     const [channels = ""] = reason.split(" ", 1);
     const said = reason.slice(channels.length + 1);
@@ -170,7 +184,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     this.notice("NO_CHANNEL", message);
   }
 
-  /** A server may refuse us again long after it was mended. */
+  /** Throttled instead of emitted once, because a server may refuse us again long after it was fixed. */
   #refused(message: string, server: ServerName): void {
     const now = monotonicNow();
     if (now - (this.#refusals.get(server) ?? Number.NEGATIVE_INFINITY) < refusalPause) return;

@@ -32,18 +32,21 @@ import { holdNamesOf, lockStatusOf } from "./lock-status.js";
 import type { ClaimScripts } from "./scripts/claim-scripts.js";
 import { RedisClaim } from "./redis-claim.js";
 
-/** The holds of one lock, and the layout in which they are kept. */
+/** The holds of one lock, and the layout in which they are stored. */
 export interface Holds {
   readonly layout: Layout;
   readonly holds: readonly HoldName[];
 }
 
-/** Locks of one deployment, each of which is a lease. The layout of another library replaces the protected methods that read what is stored. */
+/**
+ * The provider for one deployment. Every lock is a lease. To support another library's layout, a subclass overrides the
+ * protected members that read stored data.
+ */
 export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implements LockProvider {
   readonly guarantees: Guarantees;
   readonly driver: DriverName;
   protected readonly deployment: Deployment<Scripts>;
-  /** Resolves with true if a Redis key that `list` has found may be a lock. */
+  /** Filters the keys that SCAN finds for `list`. */
   protected readonly isLock: (server: ServerConnection, name: string) => Promise<boolean> = isLockString;
 
   constructor(deployment: Deployment<Scripts>, guarantees: Guarantees, driver: DriverName) {
@@ -114,7 +117,9 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     return lockKeysOf(this.deployment.settings.namespace + key, layout);
   }
 
-  /** Resolves with the holds of a key; with a token, only with that one. Rejects if another library holds the lock. */
+  /**
+   * Resolves with the lock's holds, or only with the hold that has `token`. Rejects if another library holds the lock.
+   */
   protected async holdsOf(key: string, token?: FencingToken): Promise<Holds> {
     const { layout, inspection } = await this.#inspect(key);
     const holds = holdNamesOf(layout, inspection);
@@ -122,11 +127,11 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     return { layout, holds: holds.filter(({ fence }) => token === undefined || BigInt(fence) === token) };
   }
 
-  /** Resolves with the lock and its queue, as the layout shows them in which the lock is held. */
+  /** Reads the lock and its queue in the layout in which the lock is held. */
   async #inspect(key: string): Promise<{ readonly layout: Layout; readonly inspection: Inspection }> {
     const asked = this.deployment.layout;
     const inspection = await this.run(inspectScript, key, undefined, asked);
-    // For want of rights it was another one.
+    // `run` may have fallen back to the legacy layout because of missing permissions.
     const present = this.deployment.layout;
     const layout = present.neighbour === undefined ? present : asked;
     const { neighbour } = layout;
@@ -134,7 +139,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     return { layout: neighbour, inspection: await this.run(inspectScript, key, undefined, neighbour) };
   }
 
-  /** Runs a script about a lock, without a claim. Rejects with an error of dlock. */
+  /** Runs an administrative script, which belongs to no claim. Rejects with a `LockError`. */
   protected async run<Args, Reply>(
     script: Script<Args, Reply>,
     key: string,
@@ -151,8 +156,9 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
         return this.run(script, key, args, this.deployment.layout);
       }
       const failure = scriptError(error, keys, { key });
-      // A primary that is gone sends no redirect to its successor.
-      if (server !== "" && failure instanceof LockBackendError && failure.retryable && failure.noEffect) {
+      // A dead primary cannot redirect us to its replacement, so reload the slot map and retry if the slot has moved.
+      const isSafeToRetry = failure instanceof LockBackendError && failure.retryable && failure.noEffect;
+      if (server !== "" && isSafeToRetry) {
         await keepProcessAlive(connections.topology.reload());
         if (connections.serverOf(keys.slot) !== server) return this.run(script, key, args, layout);
       }
@@ -160,7 +166,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     }
   }
 
-  /** The value is left out: another library proves its hold by it. */
+  /** The message omits the key's value, because the other library uses it as proof of ownership. */
   #foreignError(key: string): LockBackendError {
     const name = JSON.stringify(this.deployment.settings.namespace + key);
     const message = `"${key}" is held by something else than this layout of dlock: the redis key ${name} has a value that forceRelease() does not delete`;

@@ -4,25 +4,31 @@ import type { Standing } from "./names/claim-name.js";
 import { claimError } from "./script-error.js";
 import type { RenewReply } from "./scripts/renew.js";
 
-/** ms by which the server's clock may be ahead of what is known of it: about a round trip. */
+/** How far the server's clock may be ahead of our estimate, which is about one round trip. */
 const clockDoubt = 250;
-/** ms that a renewal may take, at most: one that arrives later would move the end of a long lease by as much. */
+/** Caps a renewal's deadline. A renewal that arrives late pushes the expiry of a long lease back by the same delay. */
 const renewalTimeout = 10_000;
 
-/** A request for a shorter lease. */
+/** A renewal that shortens the lease. */
 interface Shortening {
   readonly ttl: number;
-  /** Monotonic ms after which it cannot take effect any more. */
+  /** After this monotonic time, the server ignores the request. */
   readonly until: number;
 }
 
-/** Renews the lease of one claim. It remembers what was asked for, because a renewal that makes the lease shorter must not come late. */
+/**
+ * Renews one claim's lease. It tracks renewals that shorten the lease, because a delayed one could undo a later, longer
+ * renewal.
+ */
 export class Lease {
   readonly #deployment: Deployment;
   readonly #key: string;
-  /** ms that the lease may last from the last request on, answered or not. */
+  /** The longest that the lease may last after the latest request, whether or not that request got a reply. */
   #longest: number;
-  /** The answer to one request says nothing about another one: that may still be on its way, on a connection that has broken. */
+  /**
+   * Tracked individually, because a reply to one request does not rule out that another is still in flight on a broken
+   * connection.
+   */
   #unanswered: readonly Shortening[] = [];
 
   constructor(deployment: Deployment, { key, ttl }: ClaimRequest) {
@@ -31,14 +37,18 @@ export class Lease {
     this.#longest = ttl;
   }
 
-  /** Restarts the lease at `ttl` ms. `alone`: no other claim can hold beside this one. Rejects with the driver's error. */
+  /**
+   * Resets the lease to `ttl` ms. `isSoleHolder` means that no other claim can hold the lock at the same time. Rejects
+   * with the driver's error.
+   */
   async renew({ keys, claimName }: Standing, ttl: number, alone: boolean): Promise<RenewReply> {
     const { connections, renewals } = this.#deployment;
     const now = monotonicNow();
     const deadline = now + Math.min(Math.max(ttl / 3, 5), renewalTimeout);
     await connections.ready(deadline);
     this.#deployment.testPublishing(keys, claimName, ttl);
-    // Not too soon for a slow link. But a longer renewal may have to wait until then, and must still find the lease.
+    // Half the ttl is a compromise. A slow network needs time, but a longer renewal may have to wait this long and must
+    // still find the lease alive.
     const shortenBy = now + Math.min(ttl / 2, renewalTimeout);
     const shortening = ttl < this.#longest ? { ttl, until: shortenBy + clockDoubt } : undefined;
     if (shortening) this.#unanswered = [...this.#unanswered.filter(({ until }) => until > now), shortening];
@@ -50,7 +60,7 @@ export class Lease {
     const askedAt = monotonicNow();
     let reply = await ask();
     if (reply.outcome === "late") {
-      // Perhaps its clock was set since we learned it.
+      // The server's clock may have been adjusted since we measured it, so measure it again and retry once.
       connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
       reply = await ask();
     }
@@ -63,8 +73,8 @@ export class Lease {
   }
 
   /**
-   * The server says that the lease goes on for `left` ms. Returns true if no request explains that: its clock was set back. The next renewal then
-   * makes the lease shorter.
+   * Takes the remaining lease time that the server reported. Returns true if it is longer than any of our requests
+   * explains, which means that the server's clock was set back. The next renewal then shortens the lease.
    */
   outlasts(left: number): boolean {
     if (left <= this.#longest + clockDoubt) return false;
@@ -73,8 +83,8 @@ export class Lease {
   }
 
   /**
-   * Returns the ms for which a request for less than `ttl` may still take effect; 0 or less if none may. A longer renewal that is sent before
-   * would prove nothing.
+   * Returns how long an unconfirmed renewal for less than `ttl` can still take effect. The result is 0 or negative if
+   * there is none. A renewal sent during that time guarantees nothing, because the shorter one could overwrite it.
    */
   doubtAbout(ttl: number): number {
     const ends = this.#unanswered.filter((shorter) => shorter.ttl < ttl).map(({ until }) => until);

@@ -3,20 +3,20 @@ import type { CommandConnections } from "../client/command-connections.js";
 import type { ServerConnection } from "../client/driver/driver.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
 
-/** Names that the server looks at for one answer. It answers nobody else meanwhile. */
+/** The COUNT for SCAN. The server blocks other clients while it examines this many keys. */
 const scanned = 1_000;
-/** How the value of a lock of dlock begins, in every layout. */
+/** The start of a dlock value in any layout. */
 const mark = /^dlock\d\./;
 const markLength = 7;
 
-/** Finds the Redis keys that begin with a namespace and have a lock, on every primary, a part at a time. */
+/** Scans every primary for locks that match the pattern, and yields their names in batches, without the namespace. */
 export async function* lockNames(
   connections: CommandConnections,
   namespace: string,
   pattern: string,
   isLock: (server: ServerConnection, name: string) => Promise<boolean>,
 ): AsyncGenerator<readonly string[], void> {
-  // The pattern of Redis has more special characters than ours.
+  // Our patterns only know `*`, so escape the other glob characters of Redis.
   const match = escaped(namespace) + pattern.split("*").map(escaped).join("*");
   for await (const server of connections.topology.everyPrimary()) {
     let cursor = "0";
@@ -30,7 +30,7 @@ export async function* lockNames(
   }
 }
 
-/** Other keys may fit the pattern too: the application's own, and those in which dlock keeps its queues. */
+/** Checks the value, because the pattern can also match the application's keys and our own auxiliary keys. */
 export async function isLockString(server: ServerConnection, name: string): Promise<boolean> {
   try {
     return mark.test(String(await server.send("GETRANGE", name, 0, markLength - 1)));
@@ -40,7 +40,7 @@ export async function isLockString(server: ServerConnection, name: string): Prom
   }
 }
 
-/** A redirect says nothing about the key, and its new node may have been scanned already. */
+/** Fails the listing on a redirect. The key has moved to a node that we may already have scanned. */
 function explainRedirect(error: unknown): never {
   throw ["MOVED", "ASK"].includes(errorCodeOf(error)) ? movingSlotsError(error) : error;
 }

@@ -5,7 +5,7 @@ import { labelOf, modeOf } from "./names/claim-name.js";
 import type { HoldName } from "./scripts/force-release.js";
 import type { Inspection } from "./scripts/inspect.js";
 
-/** Returns the holders and waiters that an inspection in this layout shows. */
+/** Converts the reply of the `inspect` script to a `LockStatus`. */
 export function lockStatusOf(
   key: string,
   { mark }: Layout,
@@ -18,11 +18,11 @@ export function lockStatusOf(
   return { key, holders: holdersOf(mode, fences, ends), waiters };
 }
 
-/** Returns the holds that can be ended by force, or `foreign` if the lock is not held in this layout. */
+/** Returns the holds that can be force-released, or `"foreign"` if another layout or library holds the lock. */
 export function holdNamesOf({ mark }: Layout, { value, fences, ends }: Inspection): readonly HoldName[] | "foreign" {
   if (value === "") return [];
   if (!value.startsWith(mark)) return "foreign";
-  // `""` where there is no number: the script ends such a hold too.
+  // A damaged token becomes `""`, which the script also matches, so such a hold can still be released.
   const fenceIn = (text = "") => /^\d*/.exec(text)?.[0] ?? "";
   if (hasSeveral(value, mark)) {
     return [...ends.keys()].map((claimName) => ({ claimName, fence: fenceIn(fences.get(claimName)) }));
@@ -31,7 +31,7 @@ export function holdNamesOf({ mark }: Layout, { value, fences, ends }: Inspectio
   return [{ claimName, fence: fenceIn(fence) }];
 }
 
-/** True if the lock string says that several may hold. */
+/** True if the lock is held as a shared lock or a semaphore. */
 function hasSeveral(value: string, mark: string): boolean {
   return value.startsWith(`${mark}|`);
 }
@@ -52,7 +52,7 @@ function holdersOf(
     .filter(({ expiresIn }) => expiresIn > 0);
 }
 
-/** Returns 0 if the text is no token. */
+/** Returns 0 if the string is not a valid token. */
 function tokenIn(fence = ""): bigint {
   return BigInt(/^\d+(?=\||$)/.exec(fence)?.[0] ?? 0);
 }
@@ -61,7 +61,7 @@ function holderOf(value: string, pttl: number): HolderStatus {
   const [claimName = "", fence = ""] = value.split("|");
   const ours = claimName.startsWith("dlock") && /^\d+$/.test(fence);
   return {
-    // The value of another library is the secret that proves its hold.
+    // Do not expose another library's value, which is its secret proof of ownership.
     owner: ours ? labelOf(claimName) : "(another library)",
     mode: "exclusive",
     fencingToken: ours ? BigInt(fence) : 0n,

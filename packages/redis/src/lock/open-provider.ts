@@ -7,7 +7,7 @@ import { LeaseProvider } from "./lease-provider.js";
 import { RedissonProvider } from "./redisson/redisson-provider.js";
 import { ownScripts } from "./scripts/claim-scripts.js";
 
-/** Returns a provider for the locks at the servers of `source`. Throws `LockConfigError` for options that are not accepted. */
+/** Creates the provider for the configured layout. Throws `LockConfigError` for invalid options. */
 export function openProvider(source: ConnectionSource, options: RedisOptions): LeaseProvider {
   const settings = settingsOf(options);
   const guarantees: Guarantees = {

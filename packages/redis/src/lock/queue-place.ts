@@ -5,15 +5,18 @@ import { retryDelay } from "./retry-delay.js";
 import type { TryRefusal } from "./scripts/try-reply.js";
 import type { TryArgs } from "./scripts/try.js";
 
-/** The place of one claim in the queue. It knows when the claim has to ask again: by a message, or by the time that a refusal names. */
+/**
+ * The local state of one claim's queue entry. It schedules the claim's next attempt, which follows either a
+ * notification or a delay computed from the last refusal.
+ */
 export class QueuePlace {
   readonly wakeUp: WakeUp = new WakeUp();
   /**
-   * µs of the server's clock at which the claim first joined the queue; `undefined`: it never did. With it the claim gets its old place again,
-   * also after the queue was lost.
+   * The server time in µs at which the claim first joined the queue, or `undefined` if it has not. Sending it with each
+   * request restores the claim's position, even if the queue was lost.
    */
   ticket: string | undefined;
-  /** True if this process cannot be notified. */
+  /** True if this process cannot receive notifications. */
   polls = false;
   readonly #deployment: Deployment;
   readonly #key: string;
@@ -23,12 +26,12 @@ export class QueuePlace {
     this.#key = key;
   }
 
-  /** True if the claim has a place, and was not told to ask again. */
+  /** True if the claim is queued and has not been notified since its last request. */
   get waitsUncalled(): boolean {
     return this.ticket !== undefined && !this.wakeUp.called;
   }
 
-  /** The claim is about to ask. */
+  /** Call this before each request. */
   asking({ layout, claimName, keys }: Standing, mode: TryArgs["mode"]): void {
     const channel = this.#deployment.channelIn(layout);
     if (mode === "join") channel.join(claimName, keys, this.wakeUp);
@@ -36,12 +39,15 @@ export class QueuePlace {
     this.wakeUp.asking();
   }
 
-  /** The first request got the lock: the claim was never in the queue. */
+  /** Call this if the first request acquired the lock, so the claim never entered the queue. */
   notNeeded({ layout, claimName }: Standing): void {
     this.#deployment.channelIn(layout).forget(claimName);
   }
 
-  /** The lock was not free at `askedAt` (monotonic ms). `wasUncalled`: `waitsUncalled` before that request. */
+  /**
+   * Handles the refusal of a request sent at `sentAt`. `wasUnnotified` is the value that `isUnnotified` had before that
+   * request.
+   */
   refused({ layout, keys }: Standing, refusal: TryRefusal, askedAt: number, wasUncalled: boolean): void {
     const deployment = this.#deployment;
     if (wasUncalled && refusal.rejoined) deployment.channelIn(layout).verify();
@@ -61,7 +67,7 @@ export class QueuePlace {
     this.wakeUp.in(retryDelay(refusal));
   }
 
-  /** The claim gives up, in every layout in which it has asked. */
+  /** Stops waiting in every layout that the claim has used. */
   leave(standings: readonly Standing[]): void {
     for (const { layout, claimName, keys } of standings) this.#deployment.channelIn(layout).leave(claimName, keys);
     this.wakeUp.now();

@@ -17,28 +17,36 @@ import type { Standing } from "./names/claim-name.js";
 import { claimError, isOtherType, scriptError } from "./script-error.js";
 import { downgradeScript } from "./scripts/downgrade.js";
 
-/** ms that calls without a deadline may wait for a connection. */
+/** How long a call without its own deadline waits for a connection. */
 const connectTimeout = 4_000;
 
-/** The scripts refuse a request that arrives after its deadline. And a quorum must not wait for its slowest server to release. */
+/**
+ * A release need not wait for an attempt in flight, because the scripts reject a request that arrives after its
+ * deadline. This keeps a quorum's release from waiting for its slowest server.
+ */
 const pipelined = { pipelined: true };
 
-/** One claim for one lock: waiting, holding, or gone. `ClaimSteps` keeps the deadline of an attempt, and lets no release miss it. */
+/**
+ * One claim on one Redis lock. `ClaimSteps` enforces each attempt's deadline, and makes sure that a release also undoes
+ * an attempt that is still in flight.
+ */
 export class RedisClaim implements LeaseClaim {
   readonly waitTurn?: (signal: Signal) => Promise<void>;
   readonly handOver?: (next: Claim, deadline: number) => Promise<FencingToken | undefined>;
   revoked = false;
-  /** Runs the script `try`. */
   readonly acquisition: Acquisition;
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
   readonly #late = (): Error => claimError(this.#request.key, "did not answer in time");
   readonly #steps = new ClaimSteps(this.#late, pipelined);
-  /** Made by the first renewal: most holds are over before it. */
+  /** Created on the first renewal, because most locks are released before then. */
   #lease: Lease | undefined;
-  /** True if no other claim can hold beside this one. False from the first call of `downgrade` on, for that may take effect without an answer. */
+  /**
+   * True if no other claim can hold the lock at the same time. It becomes false as soon as `downgrade` is called,
+   * because that request may take effect even without a reply.
+   */
   #alone: boolean;
-  /** True if nothing of this claim is left at the server, nor on its way there. */
+  /** True once the server has no trace of this claim and no request of it is in flight. */
   #gone = false;
 
   constructor(deployment: Deployment, request: ClaimRequest) {
@@ -47,9 +55,10 @@ export class RedisClaim implements LeaseClaim {
     this.acquisition = new Acquisition(deployment, request, this.#steps.released);
     this.#alone = request.mode === "exclusive" && request.limit === 1;
     const { order, replicas } = deployment.settings;
+    // Without a queue there is no direct hand-over either, because other processes would never find the lock free.
     if (order !== "fifo") return;
     this.waitTurn = this.#waitTurn.bind(this);
-    // Without a queue, other processes would never find the lock free. And replicas have to acknowledge a new hold, behind which no release may wait.
+    // With replicas, a new hold must wait for their acknowledgement, and a release must not be delayed by that.
     if (this.#alone && replicas === 0) this.handOver = this.#handOver.bind(this);
   }
 
@@ -62,13 +71,15 @@ export class RedisClaim implements LeaseClaim {
   }
 
   async renew(ttl: number): Promise<boolean> {
-    const lease = (this.#lease ??= new Lease(this.#deployment, this.#request));
+    this.#lease ??= new Lease(this.#deployment, this.#request);
+    const lease = this.#lease;
     const doubt = lease.doubtAbout(ttl);
     if (doubt > 0) await delay(doubt, { background: true });
     return this.#whileHeld(async () => {
       const { outcome, left } = await lease.renew(this.acquisition.standing, ttl, this.#alone);
       this.revoked ||= outcome === "revoked";
-      // Otherwise others would wait so long for a holder that died.
+      // If the server's clock was set back, renew again to shorten the lease. Otherwise a crash of this holder would
+      // block others for too long.
       return lease.outlasts(left) ? this.renew(ttl) : outcome === "held";
     });
   }
@@ -90,16 +101,17 @@ export class RedisClaim implements LeaseClaim {
     return this.#steps.release(() => this.#free());
   }
 
-  /** Gives up the hold or the place in the queue, in every layout in which the claim has asked. */
+  /** Releases the hold or the queue entry in every layout that the claim has used. */
   async #free(): Promise<void> {
     const { acquisition } = this;
     const { standings } = acquisition;
-    // A server that is out of reach holds nobody up who never got through to it.
+    // If no request was ever sent, there is nothing to release, and an unreachable server must not delay the caller.
     if (this.#gone || acquisition.requests === 0) return;
     const release = (standing?: Standing) => this.#run(this.#deployment.scripts.release, {}, standing);
     try {
       const ended = await (standings.length === 1 ? release() : Promise.all(standings.map(release)));
-      // The only request has made the hold that has ended here, even if its answer has not been read yet.
+      // The claim's only request created the hold that we just released, so nothing else is in flight, even if its
+      // reply is still unread.
       this.#gone ||= ended === true && acquisition.requests === 1;
     } catch (error) {
       this.#fail(error);
@@ -112,28 +124,31 @@ export class RedisClaim implements LeaseClaim {
 
   #handOver(next: Claim, deadline: number): Promise<FencingToken | undefined> {
     const canTake = #alone in next && next.#alone && !next.#steps.released.aborted;
-    // An attempt that is under way needs another release after it.
+    // An attempt in flight needs a second release after it, which a hand-over cannot provide.
     if (!canTake || this.#steps.isBusy || !next.acquisition.joins(this.acquisition.standing.layout)) {
       return withDeadline(() => this.release().then(() => undefined), deadline, this.#late, { background: false });
     }
     this.acquisition.leave();
-    // One request is the release of this claim, and an attempt of the next one.
+    // One request serves as both this claim's release and the next claim's attempt.
     const take = () => this.#releaseTo(next, deadline).catch(next.#fail);
     return this.#steps.release(() => next.#steps.tryAcquire(deadline, take));
   }
 
-  /** Releases the lock, and takes it for the other claim if nobody is before that one. */
+  /** Releases the lock, and acquires it for `next` in the same request unless another waiter is ahead in the queue. */
   async #releaseTo(next: RedisClaim, deadline: number): Promise<FencingToken | undefined> {
     const { connections, scripts } = this.#deployment;
     const { keys, claimName } = next.acquisition.standing;
     await connections.ready(deadline);
-    next.acquisition.requests++;
+    next.acquisition.requests += 1;
     const successor = { claimName, ttl: next.#request.ttl, deadline: connections.serverTime(keys.slot, deadline) };
     const fence = await this.#run(scripts.release, { successor });
     return typeof fence === "string" ? next.acquisition.tokenOf(fence) : undefined;
   }
 
-  /** Resolves as `call` does, or with false if the claim was released or something else has the lock's name: then the hold is gone. */
+  /**
+   * Runs `call`, but resolves with false if the hold is gone because the claim was released or the key now has another
+   * type.
+   */
   async #whileHeld(call: () => Promise<boolean>): Promise<boolean> {
     try {
       return !this.#steps.released.aborted && (await call());
@@ -142,7 +157,7 @@ export class RedisClaim implements LeaseClaim {
     }
   }
 
-  /** Runs a script about this claim. Rejects with the driver's error. */
+  /** Runs a script with this claim's name and keys. Rejects with the driver's error. */
   #run<Args, Reply>(
     script: Script<NoInfer<Args> & { readonly claimName: string }, Reply>,
     args: Args,

@@ -10,9 +10,12 @@ import { openProvider } from "./open-provider.js";
 import { withPresentNames } from "../config/former-names.js";
 import type { RedisOptions } from "../config/redis-options.js";
 
-/** A `LockProvider` with all optional methods. Each lock is a lease. */
+/**
+ * The `LockProvider` for Redis and Valkey. Every lock is a lease, and inspection and forced release are always
+ * available.
+ */
 export interface RedisProvider extends LockProvider {
-  /** The client library that makes the connections. */
+  /** The client library that the provider connects with. */
   readonly driver: DriverName;
   claim(request: ClaimRequest): LeaseClaim;
   inspect(key: string): Promise<LockStatus>;
@@ -24,18 +27,27 @@ export interface RedisProvider extends LockProvider {
 const accepted = '{ url: "redis://…" }, or a client of ioredis or node-redis';
 
 /**
- * Returns a provider for locks in Redis. `where` is the URL of the servers, or a client. A client itself is not used: the provider makes
- * connections like those of the client.
+ * Creates a lock provider for Redis or Valkey from a URL or from your application's client. The provider never sends
+ * commands through your client. It copies the client's settings, and opens its own connections on first use.
  *
- * Throws `LockConfigError` for a URL, a client or an option that is not accepted. The provider connects with its first call.
+ * Throws `LockConfigError` for an invalid URL, client or option.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { redisProvider } from "@dlock/redis";
+ * import { Redis } from "ioredis";
+ *
+ * const fromUrl = await createLocks(redisProvider({ url: "redis://localhost:6379" }));
+ * const fromClient = await createLocks(redisProvider(new Redis(), { namespace: "shop:" }));
+ * ```
  */
 export function redisProvider(where: RedisClient | RedisServer, given: RedisOptions = {}): RedisProvider {
   const options = withPresentNames(given, given?.emit);
   if (isNodeRedis(where)) return openProvider(nodeRedisSource(where), options);
   if (isIoredis(where)) return openProvider(lentSource(where), options);
-  if (typeof where !== "object" || where === null || !("url" in where))
-  // A text may be a URL with a password.
-  {
+  if (typeof where !== "object" || where === null || !("url" in where)) {
+    // Do not show a string, which may be a URL with a password.
     throw new LockConfigError("where", typeof where === "string" ? "a text" : where, accepted);
   }
   checkFields("where", where, ["url", ...serverFields]);

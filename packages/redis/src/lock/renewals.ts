@@ -10,30 +10,32 @@ import type { RenewArgs, RenewReply } from "./scripts/renew.js";
 interface Renewal {
   readonly keys: LockKeys;
   readonly args: RenewArgs;
-  /** Monotonic ms until which the call may wait for a connection. */
+  /** Limits only the wait for a connection. */
   readonly deadline: number;
   readonly resolve: (reply: RenewReply | Promise<RenewReply>) => void;
   readonly reject: (error: unknown) => void;
 }
 
 const renewed: RenewReply = { outcome: "held", serverMicros: 0, left: 0 };
-/** So many leases are renewed by one script: everybody else waits for it. */
+/** A script blocks all other clients while it runs, so batches are kept small. */
 const mostTogether = 100;
 
-/** Renews the leases of one process. Those that are due at the same time share a script. */
+/** Sends a provider's lease renewals, and batches those that are due at the same time into one script call. */
 export class Renewals {
   readonly #connections: CommandConnections;
   readonly #scripts: ClaimScripts;
-  readonly #batch = new Batch<Renewal>((renewals) => void this.#renewAll(renewals), mostTogether);
+  readonly #batch = new Batch<Renewal>((renewals) => {
+    void this.#renewAll(renewals);
+  }, mostTogether);
 
   constructor(connections: CommandConnections, scripts: ClaimScripts) {
     this.#connections = connections;
     this.#scripts = scripts;
   }
 
-  /** Resolves as the script `renew` does. Rejects with the driver's error. */
+  /** Resolves with the same reply as the `renew` script. Rejects with the driver's error. */
   renew(keys: LockKeys, args: RenewArgs, deadline: number): Promise<RenewReply> {
-    // A cluster takes no script with keys of several slots.
+    // A cluster rejects a script with keys in several slots, and the batch script can only extend exclusive locks.
     if (this.#connections.isSharded || !args.alone || args.shortenUntil !== "") {
       return this.#renewOne(keys, args, deadline);
     }
@@ -52,7 +54,10 @@ export class Renewals {
     });
   }
 
-  /** Resolves with true for each lease that was renewed, or with an error if nobody knows. */
+  /**
+   * Resolves with true for each lease that was renewed, or with an error if the outcome is unknown. The caller renews
+   * the remaining leases individually.
+   */
   async #askTogether(renewals: readonly Renewal[]): Promise<readonly boolean[] | Error> {
     const [first] = renewals;
     if (first === undefined || renewals.length === 1) return [];
@@ -60,7 +65,8 @@ export class Renewals {
     try {
       return await this.#connections.run(this.#scripts.renewAll, first.keys, leases, first.deadline);
     } catch (error) {
-      // What the server refuses for one of them must not cost the others. After other trouble, core asks again for all of them together.
+      // A permanent error may concern just one lease, so fall back to individual renewals. After any other error, core
+      // retries the whole batch.
       return isErrorReply(error) && !isRetryable(toLockError(error)) ? [] : (error as Error);
     }
   }

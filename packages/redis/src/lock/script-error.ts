@@ -13,7 +13,10 @@ const ownErrors = new RegExp(
   `^(${otherLimitError}|${otherTypeError}|${brokenCounterError}|${endlessHoldError}) (\\S+)`,
 );
 
-/** Returns what a script or the driver rejected with as an error of dlock. A script refuses if a key of the lock is in use for something else. */
+/**
+ * Converts a script or driver error to a `LockError`. Our scripts return their own error codes when one of a lock's
+ * keys holds unexpected data.
+ */
 export function scriptError(
   error: unknown,
   keys: LockKeys,
@@ -21,7 +24,7 @@ export function scriptError(
 ): LockError {
   const said = isNativeError(error) ? error.message : "";
   if (said.startsWith(`${noTimeError} `)) return timeError(key, said.slice(noTimeError.length + 1), error);
-  // Servers that replicate the text of a script, and not its effects, refuse the first write after TIME.
+  // Servers that replicate scripts verbatim, rather than their effects, reject the first write after TIME.
   if (said.includes("not allowed after non deterministic commands")) return timeError(key, said, error);
   const [, code, found = ""] = ownErrors.exec(said) ?? [];
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
@@ -33,7 +36,7 @@ export function scriptError(
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
 }
 
-/** Returns the error that `redis <what> about "<key>"`. */
+/** Returns an error about one request of a claim. It is retryable by default. */
 export function claimError(
   key: string,
   what: string,
@@ -49,11 +52,11 @@ function timeError(key: string, said: string, cause: unknown): LockBackendError 
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** No token can follow the counter. Only people can repair it: they have to know how large the tokens were. */
+/** The counter is damaged. Only an operator can repair it, because that requires knowing the largest token issued. */
 function counterError(key: string, counter: string, found: string, cause: unknown): LockBackendError {
   const name = quoted(counter);
   const what = found === "string" ? "text that no token can follow" : `a ${found}`;
-  // The counter of Redisson belongs to one lock, and does not follow the clock.
+  // Redisson's counter belongs to a single lock and does not follow the clock.
   const isOurs = counter.startsWith("{");
   const message =
     `no token for "${key}": the counter${isOurs ? " of its slot" : ""}, ${name} in redis, is ${what} instead of a whole number from 0 to 2^63 - 2; ` +
@@ -62,7 +65,7 @@ function counterError(key: string, counter: string, found: string, cause: unknow
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** Only people can repair it: they have to know if somebody holds the lock. */
+/** Only an operator can repair this, because that requires knowing whether the holder is still running. */
 function endlessHold(key: string, lock: string, cause: unknown): LockBackendError {
   const message =
     `no token for "${key}": ${quoted(lock)} in redis is held for more than a year or for ever, as by nobody of ours; nothing was granted, and it stays as it is. ` +
@@ -70,19 +73,22 @@ function endlessHold(key: string, lock: string, cause: unknown): LockBackendErro
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** A key that we keep beside the lock has another type than we gave it. The script may have done a part of its work before. */
+/**
+ * One of the lock's auxiliary keys has the wrong type. The error lacks `noEffect`, because the script may already have
+ * written other keys.
+ */
 function companionTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
   const names = [queue, holders, fences].map(quoted).join(", ");
   const message = `what is kept for "${key}" in redis is not what dlock put there (WRONGTYPE): one of ${names} has another type, and stays as it is. To repair it, DEL that key while nobody holds the lock`;
   return new LockBackendError(message, { key, cause, retryable: false });
 }
 
-/** As redis-cli takes it. */
+/** Quotes a key so that it can be pasted into redis-cli. */
 function quoted(name: string): string {
   return JSON.stringify(name).replaceAll(String.raw`\u0000`, String.raw`\x00`);
 }
 
-/** True if the lock's name has a value that is nobody's lock. */
+/** True if the lock's key holds data that is not a lock. */
 export function isOtherType(error: unknown): boolean {
   return isNativeError(error) && error.message.startsWith(`${otherTypeError} `);
 }

@@ -1,13 +1,13 @@
 import { ResourceLockedError } from "./errors.js";
 import type { Client, ClientExecutionResult, ExecutionStats } from "./stats.js";
 
-/** One try: all servers are asked at once, and a majority decides. */
+/** One attempt. The request goes to all servers in parallel, and the majority decides. */
 export class Ballot {
   /** Resolves when all servers have voted. */
   readonly stats: Promise<ExecutionStats>;
-  /** Resolves as soon as a majority is certain, or can no longer be reached. */
+  /** Resolves with true as soon as a majority agrees, or with false as soon as that becomes impossible. */
   readonly passed: Promise<boolean>;
-  /** Resolves as soon as `isLocked` is true, which may be after `passed`, or never. */
+  /** Resolves as soon as `isLocked` becomes true, which may be after `passed` has resolved, or never. */
   readonly locked: Promise<void>;
   readonly #stats: ExecutionStats;
   readonly #votes: readonly Promise<ClientExecutionResult>[];
@@ -38,14 +38,17 @@ export class Ballot {
     this.stats = Promise.all(this.#votes).then(() => stats);
   }
 
-  /** True if so many servers have said that somebody else has a resource that no majority is left. */
+  /** True if so many servers report that the lock is not ours that a majority is impossible. */
   get isLocked(): boolean {
     const { membershipSize, quorumSize, votesAgainst } = this.#stats;
     const locked = [...votesAgainst.values()].filter((error) => error instanceof ResourceLockedError);
     return locked.length > membershipSize - quorumSize;
   }
 
-  /** Calls `undo` for each server that has done what was asked, or may have: an error does not say that the script did not run. */
+  /**
+   * Calls `undo` for each server that ran the script or may have run it. A connection error does not prove that it did
+   * not.
+   */
   withdraw(undo: (client: Client) => unknown): void {
     for (const pending of this.#votes) {
       void pending.then((result) => {

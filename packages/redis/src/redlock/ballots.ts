@@ -8,34 +8,37 @@ import { pauseOf, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
 import { voteOf } from "./vote.js";
 
-/** What a majority has agreed to. */
+/** The result of a successful majority vote. */
 interface Agreement {
-  /** The text that stands for the lock on the servers. */
+  /** The random string that identifies this lock on the servers. */
   readonly value: string;
-  /** The votes of each try. */
+  /** The votes of each attempt. */
   readonly attempts: readonly Promise<ExecutionStats>[];
-  /** Monotonic ms up to which the lock is certain. */
+  /** The monotonic time until which the lock is guaranteed. */
   readonly end: number;
 }
 
 const noMajority = "The operation was unable to achieve a quorum during its retry window.";
 
-/** Asks all servers of a `Redlock`, once for each try. Its calls reject with `ExecutionError` when the tries are over. */
+/**
+ * Runs the voting and retry loops of a `Redlock`. Its methods reject with `ExecutionError` when the retries are
+ * exhausted.
+ */
 export class Ballots {
   readonly #clients: ReadonlySet<Client>;
   readonly #scripts: Scripts;
   readonly #events: Pick<Emitting, "emit">;
-  /** By the value of a lock. */
+  /** Keyed by the lock's value. */
   readonly #lossListeners = new Map<string, (error: ExecutionError) => void>();
 
-  /** `events` hears of each vote against. */
+  /** Each negative vote is emitted on `events` as an error. */
   constructor(clients: ReadonlySet<Client>, scripts: Scripts, events: Pick<Emitting, "emit">) {
     this.#clients = clients;
     this.#scripts = scripts;
     this.#events = events;
   }
 
-  /** Each try has a value of its own: what is undone late must not take a later try with it. */
+  /** Each attempt uses a new value, so that a delayed rollback cannot release the lock of a later attempt. */
   async acquire(resources: readonly string[], duration: number, settings: Settings): Promise<Agreement> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
@@ -74,7 +77,7 @@ export class Ballots {
     return this.#change(settings, () => this.#ask(this.#scripts.releaseScript, resources, [value]));
   }
 
-  /** Does not ask again where a majority has said that the lock is somebody else's. */
+  /** Retries until a majority agrees, but stops early once a majority reports that the lock is no longer ours. */
   async #change(settings: Settings, ask: (earlier: Agreement["attempts"]) => Ballot): Promise<Agreement["attempts"]> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
@@ -99,12 +102,12 @@ export class Ballots {
   }
 }
 
-/** Returns the monotonic ms up to which a lock is certain that is asked for now. */
+/** Returns the monotonic time until which a lock that is requested now is guaranteed. */
 function endOf(duration: number, settings: Settings): number {
   return monotonicNow() + validityMsOf(duration, settings);
 }
 
-/** Waits for the next try. Throws `ExecutionError` when there is none. */
+/** Waits before the next attempt, or throws `ExecutionError` if the retries are exhausted. */
 async function pauseOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
   const { retryCount } = settings;
   if (retryCount !== -1 && attempts.length > retryCount) throw new ExecutionError(noMajority, attempts);

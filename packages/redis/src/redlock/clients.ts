@@ -12,7 +12,7 @@ export interface PromiseNodeRedis {
   eval(script: string, options: ScriptOptions): Promise<unknown>;
 }
 
-/** False in the `legacyMode` of version 4, where the commands take callbacks. */
+/** False for node-redis 4 in `legacyMode`, whose commands take callbacks. */
 export function isPromiseNodeRedis(client: unknown): client is PromiseNodeRedis {
   return isNodeRedis(client) && "evalSha" in client && !isCallbackNodeRedis(client);
 }

@@ -1,11 +1,11 @@
 import { EventEmitter } from "node:events";
 
-/** The arguments are `any` as in Node's own types, so that a listener needs no annotations. */
+/** The arguments are `any`, as in Node's own types, so that listeners need no annotations. */
 // oxlint-disable-next-line typescript/no-explicit-any
 type Listener = (...args: any[]) => void;
 type EventName = string | symbol;
 
-/** The methods of an `EventEmitter` of Node, declared here so that the types need no others. */
+/** The methods of Node's `EventEmitter`, redeclared so that our types do not depend on `@types/node`. */
 export interface Emitting {
   on(event: EventName, listener: Listener): this;
   once(event: EventName, listener: Listener): this;
@@ -24,5 +24,4 @@ export interface Emitting {
   emit(event: EventName, ...args: unknown[]): boolean;
 }
 
-/** The class `EventEmitter` of Node. */
 export const Emitter: new () => Emitting = EventEmitter as never;

@@ -1,6 +1,8 @@
 import type { ExecutionStats } from "./stats.js";
 
-/** A server did not do what it was asked for, because somebody else has one of the resources. */
+/**
+ * One server refused the operation, because a resource is locked by another client or is no longer locked by this one.
+ */
 export class ResourceLockedError extends Error {
   declare readonly name: "ResourceLockedError";
 
@@ -12,10 +14,10 @@ export class ResourceLockedError extends Error {
   }
 }
 
-/** No majority of the servers did what they were asked for. */
+/** The operation did not succeed on a majority of the servers. */
 export class ExecutionError extends Error {
   declare readonly name: "ExecutionError";
-  /** The votes of each try. */
+  /** The votes of each attempt. */
   declare readonly attempts: readonly Promise<ExecutionStats>[];
 
   constructor(message: string, attempts: readonly Promise<ExecutionStats>[]) {
@@ -26,10 +28,10 @@ export class ExecutionError extends Error {
   }
 }
 
-/** The error of the calls that redlock 4 has. */
+/** The error that the redlock 4 methods, such as `lock` and `unlock`, reject with. */
 export class LockError extends Error {
   override readonly name = "LockError";
-  /** The number of tries. */
+  /** The number of attempts. */
   readonly attempts: number | undefined;
 
   constructor(message = "Failed to lock the resource.", attempts?: number) {

@@ -5,23 +5,27 @@ import { ExecutionError } from "./errors.js";
 import type { Lock } from "./lock.js";
 import type { Settings } from "./settings.js";
 
-/** The signal of a section of `using`. `error`: why the lock is lost. */
+/** The signal that `using` passes to its routine. It aborts when the lock is lost, and `error` then holds the cause. */
 export type RedlockAbortSignal = Signal & { error?: Error };
 
-/** ms between two tries to extend a lock that is certain for some time yet. */
+/** The delay before a failed extension is retried, while the lock is still valid. */
 const pause = 20;
 
-/** The lock of one section of `using`: extends it, and tells when it ends nevertheless. */
+/** The lock of one `using` call. It is extended automatically, and aborts its signal if it is lost anyway. */
 export class KeptLock {
   readonly signal: RedlockAbortSignal;
   readonly #controller = new AbortController();
   readonly #duration: number;
   readonly #settings: Settings;
-  readonly #extensionTimer = new DeadlineTimer(() => void this.#extend(), { background: false });
+  readonly #extensionTimer = new DeadlineTimer(
+    () => {
+      void this.#extend();
+    },
+    { background: false },
+  );
   readonly #endTimer = new DeadlineTimer(() => this.#lose(this.#failure), { background: false });
   readonly #removeLossListener: () => void;
   #lock: Lock;
-  /** Monotonic ms up to which the lock is certain. */
   #end = 0;
   #stopped = false;
   #failure: Error = new ExecutionError("The lock expired before it was extended.", []);
@@ -35,7 +39,7 @@ export class KeptLock {
     this.#keep(lock);
   }
 
-  /** Returns the lock, which is not extended any more. */
+  /** Stops extending, and returns the current lock for the caller to release. */
   stop(): Lock {
     this.#stopped = true;
     this.#removeLossListener();

@@ -1,57 +1,68 @@
 import type { Settings } from "./settings.js";
 import type { ExecutionResult, ExecutionStats } from "./stats.js";
 
-/** The calls of a `Redlock` that its locks make. */
+/** The `Redlock` methods that a `Lock` delegates to. */
 export interface LockCalls {
   release(lock: Lock): Promise<ExecutionResult>;
   extend(lock: Lock, duration: number, settings?: Partial<Settings> | Callback<Lock>): Promise<Lock>;
   unlock(lock: Lock, callback?: Callback<void>): Promise<void>;
 }
 
-/** The `Redlock` of a lock. redlock.ts adds the members of that class, because an import here would be circular. */
+/**
+ * The `Redlock` that created a lock. redlock.ts augments this interface, because importing the class here would be
+ * circular.
+ */
 export interface LockOwner {}
 
 type Votes = readonly Promise<ExecutionStats>[];
 
-/** A lock on some resources, as redlock 4 and 5 have it. */
+/** A lock on one or more resources, compatible with redlock 4 and 5. */
 export class Lock {
   readonly redlock: LockOwner & LockCalls;
   readonly resources: string[];
-  /** The random text that stands for this lock on every server. */
+  /** The random string that identifies this lock on every server. */
   readonly value: string;
-  /** The votes of each try; of `lock()`, the number of tries. The type lets programs for redlock 5 use the array without a check. */
+  /**
+   * The votes of each attempt, or the number of attempts if the lock came from `lock()`. The type lets redlock 5
+   * programs use the array without a check.
+   */
   readonly attempts: Votes | (Votes & number);
-  /** The time, as of `Date.now()`, at which the lock ends; 0: it was given up. */
+  /** The `Date.now()` at which the lock expires, or 0 once it has been released or replaced by `extend`. */
   expiration: number;
 
   constructor(redlock: LockCalls, resources: string[], value: string, attempts: Votes | number, expiration: number) {
     this.redlock = redlock as LockOwner & LockCalls;
     this.resources = typeof resources === "string" ? [resources] : resources;
     this.value = value;
-    // Only redlock 4 takes a string or four arguments, and it has the expiration before the attempts.
+    // Only redlock 4 passes a string or four arguments, and its constructor takes `expiration` before `attempts`.
     const isOfVersion4 = typeof attempts === "number" && (typeof resources === "string" || expiration === undefined);
     this.attempts = (isOfVersion4 ? (expiration ?? 0) : attempts) as Votes;
     this.expiration = isOfVersion4 ? attempts : expiration;
   }
 
-  /** The resources as redlock 4 names them. */
+  /** The redlock 4 name for `resources`. */
   get resource(): string[] {
     return this.resources;
   }
 
+  /** Releases the lock. Rejects unless a majority of the servers still had it. */
   release(): Promise<ExecutionResult> {
     return this.redlock.release(this);
   }
 
-  /** Resolves with the extended lock: a new object after `acquire` with an array of resources, and otherwise this one. */
+  /**
+   * Resolves with the extended lock. That is a new object if the lock came from `acquire` with an array of resources,
+   * and this object otherwise.
+   */
   extend(duration: number, callback?: Callback<Lock>): Promise<Lock> {
     return this.redlock.extend(this, duration, callback);
   }
 
+  /** The redlock 4 way to release. It makes one attempt, and rejects with `LockError` on failure. */
   unlock(callback?: Callback<void>): Promise<void> {
     return this.redlock.unlock(this, callback);
   }
 }
 
-/** The last argument of the calls of redlock 4. */
+/** The optional last argument of the redlock 4 methods. */
 export type Callback<Value> = (error: Error | null, value?: Value) => void;

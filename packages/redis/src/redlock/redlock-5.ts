@@ -14,19 +14,22 @@ import { checkClient } from "./vote.js";
 
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
-/** The class of redlock 5. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
+/** The redlock 5 API. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
 export abstract class Redlock5 extends Emitter {
   readonly clients: Set<GivenClient>;
   readonly settings: Settings;
   readonly scripts: Scripts;
   readonly #ballots: Ballots;
-  /** Locks whose resource was given as a string. Only programs for redlock 4 do that, and they extend the same object again and again. */
+  /**
+   * Locks whose resource was passed as a string. Only redlock 4 programs do that, and they extend the same object
+   * repeatedly.
+   */
   readonly #renewedInPlace = new WeakSet<Lock>();
   /** Locks that `extend` has replaced with a new object. */
   readonly #superseded = new WeakSet<Lock>();
   #hasWarned = false;
   #locks: Promise<Locks> | undefined;
-  /** Those of `locks`, which do not close them. */
+  /** The providers behind `locks`. We must close them ourselves, because `Locks.close` does not. */
   #providers: readonly RedisProvider[] = [];
 
   constructor(
@@ -35,7 +38,7 @@ export abstract class Redlock5 extends Emitter {
     scripts: ScriptSettings = {},
   ) {
     super();
-    // An event "error" that nobody hears would end the process.
+    // An "error" event without a listener would crash the process.
     this.on("error", () => {});
     this.clients = new Set(Array.from(clients, checkClient));
     if (this.clients.size === 0) throw new Error("Redlock must be instantiated with at least one redis client.");
@@ -44,12 +47,13 @@ export abstract class Redlock5 extends Emitter {
     this.#ballots = new Ballots(this.clients, this.scripts, this);
   }
 
-  /** The locks of dlock on the same keys, for code that is written anew. `quit` closes them. */
+  /** The dlock API on the same keys, so that you can migrate one call site at a time. `quit` closes it. */
   get locks(): Promise<Locks> {
-    return (this.#locks ??= this.#openLocks());
+    this.#locks ??= this.#openLocks();
+    return this.#locks;
   }
 
-  /** Resolves with the lock of all resources. Rejects with `ExecutionError` when the tries are over. */
+  /** Locks all resources for `duration` ms. Rejects with `ExecutionError` when the retries are exhausted. */
   async acquire(resources: string | string[], duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
     const all = [resources].flat();
@@ -59,13 +63,13 @@ export abstract class Redlock5 extends Emitter {
     return lock;
   }
 
-  /** Gives the lock up. Rejects with `ExecutionError` unless a majority had it. */
+  /** Releases the lock. Rejects with `ExecutionError` unless a majority of the servers still had it. */
   async release(lock: Lock, settings?: Partial<Settings>): Promise<ExecutionResult> {
     lock.expiration = 0;
     return { attempts: await this.#ballots.release(lock.resources, lock.value, this.#settingsWith(settings)) };
   }
 
-  /** Resolves with a lock that lasts for `duration` ms from now. Rejects with `ExecutionError` when the lock is lost. */
+  /** Resolves with a lock that lasts for `duration` ms from now. Rejects with `ExecutionError` if the lock is lost. */
   async extend(lock: Lock, duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
     if (this.#superseded.has(lock)) this.#warnOfSuperseded(lock);
@@ -73,7 +77,7 @@ export abstract class Redlock5 extends Emitter {
     const { resources, value } = lock;
     const { attempts, end } = await this.#ballots.extend(resources, value, duration, this.#settingsWith(settings));
     if (this.#renewedInPlace.has(lock)) {
-      // A release during the extension has ended the lock.
+      // Do not revive a lock that was released during the extension.
       return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: epochOf(end) });
     }
     lock.expiration = 0;
@@ -82,8 +86,8 @@ export abstract class Redlock5 extends Emitter {
   }
 
   /**
-   * Runs the routine while it has the lock, which is extended before it ends. The signal aborts when the lock ends nevertheless. Rejects with
-   * `ExecutionError` when the lock was lost, also after a routine that did not look at the signal.
+   * Runs the routine under the lock, and extends the lock automatically. If the lock is lost anyway, the signal aborts
+   * and the call rejects with `ExecutionError`, even if the routine ignored the signal.
    */
   using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
   using<Result>(
@@ -112,7 +116,7 @@ export abstract class Redlock5 extends Emitter {
     try {
       result = await routine(kept.signal);
     } catch (error) {
-      // The error of the routine says more than that of the release.
+      // The routine's error matters more than a failed release.
       await kept
         .stop()
         .release()
@@ -123,10 +127,10 @@ export abstract class Redlock5 extends Emitter {
     return result;
   }
 
-  /** A call of redlock 4, which locks have too. */
+  /** The redlock 4 way to release, which `Lock.unlock` delegates to. */
   abstract unlock(lock: Lock, callback?: Callback<void>): Promise<void>;
 
-  /** Closes the clients. */
+  /** Closes `locks` and the clients that were passed to the constructor. */
   async quit(): Promise<void> {
     await (await this.#locks)?.close();
     await Promise.all(this.#providers.map((provider) => provider.close()));
@@ -159,7 +163,7 @@ function checkDuration(duration: number): void {
   if (!Number.isSafeInteger(duration)) throw new Error("Duration must be an integer value in milliseconds.");
 }
 
-/** Returns a monotonic time as of `Date.now()`. */
+/** Converts a monotonic time to the `Date.now()` scale. */
 function epochOf(end: number): number {
   return Math.floor(Date.now() + end - monotonicNow());
 }

@@ -7,15 +7,31 @@ import type { Settings } from "./settings.js";
 import type { ExecutionResult } from "./stats.js";
 
 /**
- * The class of redlock 5 with the calls of redlock 4 beside it, and with the same keys and values in Redis: processes with either of them and with this
- * class exclude each other. A lock that came from `lock` is extended and released as by redlock 4. Programs for
- * redlock 4 should import `@dlock/redis/redlock4`, which has all of its behaviour.
+ * A drop-in replacement for redlock 5 that also has the methods of redlock 4. It uses the same keys and values in
+ * Redis, so it shares locks with processes that run either version.
+ *
+ * A lock that came from `lock` is extended and released as in redlock 4. Programs written for redlock 4 should import
+ * `@dlock/redis/redlock4`, which reproduces all of its behaviour.
+ *
+ * @example
+ * ```ts
+ * import Redlock from "@dlock/redis/redlock";
+ * import { Redis } from "ioredis";
+ *
+ * const redlock = new Redlock([new Redis()]);
+ * await redlock.using(["stock:42"], 5_000, async (signal) => {
+ *   if (signal.aborted) throw signal.error;
+ * });
+ * ```
  */
 export class Redlock extends Redlock5 {
   static readonly Lock: typeof Lock = Lock;
   static readonly LockError: typeof LockError = LockError;
 
-  /** Resolves with the lock of all resources. Rejects with `ExecutionError` when the tries are over. With a callback, it is `lock`. */
+  /**
+   * Locks all resources for `duration` ms. Rejects with `ExecutionError` when the retries are exhausted. With a
+   * callback, it behaves like `lock`.
+   */
   override acquire(
     resources: string | string[],
     duration: number,
@@ -25,30 +41,36 @@ export class Redlock extends Redlock5 {
     return super.acquire(resources, duration, settings);
   }
 
-  /** Gives the lock up. Rejects with `ExecutionError` unless a majority had it, and with `LockError`, after one try, if it came from `lock`. */
+  /**
+   * Releases the lock. Rejects with `ExecutionError` unless a majority of the servers still had it. For a lock that
+   * came from `lock`, it makes one attempt and rejects with `LockError`.
+   */
   override release(lock: Lock, settings?: Partial<Settings> | Callback<void>): Promise<ExecutionResult> {
     if (typeof settings === "function") return answered(this.#releaseOnce(lock), (error) => settings(error));
     return isOfVersion4(lock) ? this.#releaseOnce(lock) : super.release(lock, settings);
   }
 
-  /** Makes the lock last for `duration` ms from now. Rejects with `ExecutionError` when it is lost, and with `LockError` if it came from `lock`. */
+  /**
+   * Makes the lock last for `duration` ms from now. If the lock is lost, rejects with `ExecutionError`, or with
+   * `LockError` for a lock that came from `lock`.
+   */
   override extend(lock: Lock, duration: number, settings?: Partial<Settings> | Callback<Lock>): Promise<Lock> {
     const [own, callback] = typeof settings === "function" ? [undefined, settings] : [settings, undefined];
     const work = isOfVersion4(lock) ? this.#prolong(lock, duration, own) : super.extend(lock, duration, own);
     return answered(work, callback);
   }
 
-  /** Closes the clients. */
+  /** Closes `locks` and the clients that were passed to the constructor. */
   override quit(callback?: Callback<void>): Promise<void> {
     return answered(super.quit(), callback);
   }
 
-  /** Redlock 4: as `acquire`, but rejects with `LockError`. */
+  /** From redlock 4. Like `acquire`, but rejects with `LockError`. */
   lock(resource: string | string[], ttl: number, callback?: Callback<Lock>): Promise<Lock> {
     return this.lockWithOptions(resource, ttl, {}, callback);
   }
 
-  /** Redlock 4: `lock` with settings of its own. */
+  /** From redlock 4. Like `lock`, with settings for this call only. */
   lockWithOptions(
     resource: string | string[],
     ttl: number,
@@ -64,7 +86,7 @@ export class Redlock extends Redlock5 {
     return answered(work, callback);
   }
 
-  /** Redlock 4: another name of `lockWithOptions`. */
+  /** From redlock 4. An alias of `lockWithOptions`. */
   acquireWithOptions(
     resource: string | string[],
     ttl: number,
@@ -74,7 +96,10 @@ export class Redlock extends Redlock5 {
     return this.lockWithOptions(resource, ttl, options, callback);
   }
 
-  /** Redlock 4: gives the lock up in one try. Rejects with `LockError` unless a majority had it. */
+  /**
+   * From redlock 4. Releases the lock in one attempt, and rejects with `LockError` unless a majority of the servers
+   * still had it.
+   */
   unlock(lock: Lock, callback?: Callback<void>): Promise<void> {
     return answered(
       this.#releaseOnce(lock).then(() => {}),
@@ -82,7 +107,7 @@ export class Redlock extends Redlock5 {
     );
   }
 
-  /** Redlock 4: a disposer for `using` of bluebird, which the application has installed. */
+  /** From redlock 4. Returns a disposer for `Bluebird.using`. Your application must have bluebird installed. */
   disposer(resource: string | string[], ttl: number, onError: (error: unknown) => void = () => {}): unknown {
     const bluebird = installedModule({ names: ["bluebird"], newExport: "using" }) as Bluebird | undefined;
     if (bluebird === undefined) {
@@ -99,22 +124,22 @@ export class Redlock extends Redlock5 {
     }
   }
 
-  /** Resolves with the same lock, as redlock 4 does. */
+  /** Resolves with the same object, as redlock 4 does. */
   async #prolong(lock: Lock, ttl: number, options?: Partial<Settings>): Promise<Lock> {
     const { resources, value, expiration } = lock;
     if (expiration < Date.now()) {
       const message = `Cannot extend lock on resource "${resources.join()}" because the lock has already expired.`;
       throw new LockError(message, 0);
     }
-    // Redlock 5 ends the lock that it extends.
+    // Extend a copy, because redlock 5 invalidates the object that it extends.
     const copy = new Lock(this, resources, value, [], expiration);
     const extended = await super.extend(copy, ttl, options).catch(this.#asLockError(resources, options));
-    // An `unlock` during the extension has ended the lock.
+    // Do not revive a lock that was released during the extension.
     if (lock.expiration !== 0) lock.expiration = extended.expiration;
     return lock;
   }
 
-  /** Returns a function that throws the error of redlock 4 for one of redlock 5. */
+  /** Returns a rejection handler that converts a redlock 5 error to its redlock 4 equivalent. */
   #asLockError(resources: readonly string[], options?: Partial<Settings>): (error: unknown) => never {
     const retryCount = options?.retryCount ?? this.settings.retryCount;
     return (error) => {
@@ -129,7 +154,7 @@ type LockInstance = Lock;
 type LockErrorInstance = LockError;
 type CallbackOf<Value> = Callback<Value>;
 
-/** The types that programs for redlock 4 name most, such as `Redlock.Lock`. */
+/** The types that redlock 4 programs use most, such as `Redlock.Lock`. */
 export declare namespace Redlock {
   type Lock = LockInstance;
   type LockError = LockErrorInstance;
@@ -149,7 +174,10 @@ function isOfVersion4({ attempts }: Lock): boolean {
   return typeof attempts === "number";
 }
 
-/** Tells the callback of redlock 4 too, if there is one. Then nobody has to read the promise. */
+/**
+ * Also passes the result to a redlock 4 callback, if there is one. The caller may then ignore the promise without
+ * causing an unhandled rejection.
+ */
 function answered<Value>(work: Promise<Value>, callback?: Callback<Value>): Promise<Value> {
   if (callback !== undefined) {
     work.then(

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-/** A script, and the name by which servers know it. */
+/** A script's source and its SHA-1 digest. */
 export interface Script {
   readonly value: string;
   readonly hash: string;
@@ -8,7 +8,7 @@ export interface Script {
 
 type Change = string | ((script: string) => string) | undefined;
 
-/** Changes of the scripts, by their names in redlock 5 and 4. */
+/** Functions that customize the Lua scripts, under their names in redlock 5 and redlock 4. */
 export interface ScriptSettings {
   readonly acquireScript?: Change;
   readonly extendScript?: Change;
@@ -17,7 +17,10 @@ export interface ScriptSettings {
   readonly unlockScript?: Change;
 }
 
-/** The scripts of one `Redlock`. KEYS: the resources. ARGV: the value, the duration in ms. Each returns the number of resources that it changed. */
+/**
+ * The scripts of one `Redlock`. KEYS are the resources, and ARGV is the lock's value and the duration in ms. Each
+ * script returns the number of resources that it changed.
+ */
 export interface Scripts {
   readonly acquireScript: Script;
   readonly extendScript: Script;
@@ -51,7 +54,7 @@ for _, key in ipairs(KEYS) do
 end
 return count`;
 
-/** Returns the scripts with the changes of the application. */
+/** Returns the scripts with the application's overrides applied. */
 export function scriptsOf(changes: ScriptSettings): Scripts {
   return {
     acquireScript: changed(acquire, changes.acquireScript ?? changes.lockScript),
@@ -60,7 +63,7 @@ export function scriptsOf(changes: ScriptSettings): Scripts {
   };
 }
 
-/** Returns the scripts under their names in redlock 4, with the changes of the application. */
+/** Returns the scripts under their redlock 4 names, with the application's overrides applied. */
 export function version4ScriptsOf(
   changes: ScriptSettings,
 ): Record<"lockScript" | "unlockScript" | "extendScript", Script> {
@@ -71,7 +74,7 @@ export function version4ScriptsOf(
   };
 }
 
-/** Both versions of redlock take no notice of a change that is no function. */
+/** Like both redlock versions, ignores an override that is not a function. */
 function changed(script: string, change: Change): Script {
   const value = typeof change === "function" ? change(script) : script;
   return { value, hash: createHash("sha1").update(value).digest("hex") };

@@ -1,14 +1,14 @@
-/** The settings of redlock, with its defaults. */
+/** The settings of redlock 5, with the same defaults. */
 export interface Settings {
-  /** The part of a duration by which the clocks of servers may differ. */
+  /** The fraction of a lock's duration that is reserved for clock drift. Default: 0.01. */
   readonly driftFactor: number;
-  /** The tries after the first one; -1: without an end. */
+  /** The number of attempts after the first one, or -1 for no limit. Default: 10. */
   readonly retryCount: number;
-  /** ms between two tries. */
+  /** The delay between attempts, in milliseconds. Default: 200. */
   readonly retryDelay: number;
-  /** ms by which that time differs at random. */
+  /** The maximum random variation of that delay, in milliseconds. Default: 100. */
   readonly retryJitter: number;
-  /** ms before the end of a lock at which `using` extends it. */
+  /** How many milliseconds before expiry `using` extends the lock. Default: 500. */
   readonly automaticExtensionThreshold: number;
 }
 
@@ -22,20 +22,22 @@ const defaults: Settings = {
   automaticExtensionThreshold: 500,
 };
 
-/** Returns `base` with those of the settings that are numbers. */
+/** Applies the overrides to `base`, ignoring any that are not numbers. */
 export function settingsFrom(given: GivenSettings | null | undefined, base: Settings = defaults): Settings {
-  // By name, because a configuration object may inherit its members or have getters.
+  // Read each setting by name, because a configuration object may have inherited members or getters.
   const names = Object.keys(defaults) as (keyof Settings)[];
   const own = names.map((name) => [name, given?.[name]] as const).filter(([, value]) => typeof value === "number");
   return { ...base, ...Object.fromEntries(own) };
 }
 
-/** Returns for how long after the send a lock is certain. Two ms are subtracted for the precision of Redis. */
+/**
+ * Returns how long a lock is guaranteed, counted from when the request is sent. The 2 ms allow for the expiry precision
+ * of Redis.
+ */
 export function validityMsOf(durationMs: number, { driftFactor }: Pick<Settings, "driftFactor">): number {
   return durationMs - Math.round(driftFactor * durationMs) - 2;
 }
 
-/** Returns the ms until the next try. */
 export function pauseOf({ retryDelay, retryJitter }: Pick<Settings, "retryDelay" | "retryJitter">): number {
   return Math.max(0, retryDelay + Math.floor((Math.random() * 2 - 1) * retryJitter));
 }

@@ -1,9 +1,12 @@
 import type { RedisClient } from "../client/driver/redis-client.js";
 
-/** A client of ioredis, or of node-redis 4 or later, that is connected to one server or cluster. */
+/** An ioredis client, or a client of node-redis 4 or later, for one server or cluster. */
 export type Client = RedisClient;
 
-/** A client as the application gets it back. Programs for redlock 5 call methods of ioredis on it, whose types this package cannot depend on. */
+/**
+ * A client as we hand it back to the application. It is `any` because redlock 5 programs call ioredis methods on it,
+ * and this package cannot depend on the ioredis types.
+ */
 // oxlint-disable-next-line typescript/no-explicit-any
 export type GivenClient = any;
 
@@ -12,7 +15,7 @@ export type ClientExecutionResult =
   | { readonly client: GivenClient; readonly vote: "for"; readonly value: number }
   | { readonly client: GivenClient; readonly vote: "against"; readonly error: Error };
 
-/** The votes of one try. */
+/** The votes of one attempt. */
 export interface ExecutionStats {
   readonly membershipSize: number;
   readonly quorumSize: number;
@@ -20,7 +23,7 @@ export interface ExecutionStats {
   readonly votesAgainst: Map<GivenClient, Error>;
 }
 
-/** What a call did, try by try. Each promise resolves when all servers have voted. */
+/** The votes of each attempt of a call. Each promise resolves when all servers have voted. */
 export interface ExecutionResult {
   attempts: readonly Promise<ExecutionStats>[];
 }

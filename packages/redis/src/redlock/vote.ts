@@ -9,7 +9,7 @@ interface PromiseClient {
   eval(script: string, keyCount: number, keysAndArgs: readonly (string | number)[]): Promise<unknown>;
 }
 
-/** Throws for a client on which no script can be run. */
+/** Throws unless we can run scripts on this client. */
 export function checkClient(client: unknown): Client {
   if (isCallbackNodeRedis(client)) {
     throw new Error('This client of node-redis takes callbacks. Import Redlock from "@dlock/redis/redlock4".');
@@ -19,7 +19,7 @@ export function checkClient(client: unknown): Client {
   throw new Error("Redlock needs clients of ioredis or node-redis, or stubs with evalsha and eval.");
 }
 
-/** Asks one server. Never rejects. */
+/** Runs the script on one server and returns its vote. Never rejects. */
 export async function voteOf(
   client: Client,
   script: Script,

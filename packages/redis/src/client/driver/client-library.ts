@@ -7,45 +7,43 @@ import type { DriverName } from "./driver-name.js";
 import type { ConnectionSource } from "./driver.js";
 import { nameOf } from "./server-name.js";
 
-/** A client library that connects to what a URL names. */
+/** A client library (ioredis or node-redis) that dlock uses to connect to the servers in a URL. */
 export interface ClientLibrary {
   readonly name: DriverName;
   readonly packages: DriverPackages;
   /**
-   * Loads the library. Returns a function that returns the way to connections with some credentials. Throws `LockConfigError` if the library is not installed,
-   * or only an old version of it.
+   * Loads the library, and returns a factory that creates an `Opener` for a set of credentials. Throws
+   * `LockConfigError` if the library is missing or too old.
    */
   load(): (credentials: Credentials) => Opener;
 }
 
-/** The user of a connection, and the options for TLS, if it has any. */
 interface Credentials extends User {
   readonly tls: Tls | undefined;
 }
 
-/** The servers that a URL names, with all that a connection to them needs. */
+/** A parsed URL: the servers, and everything needed to connect to them. */
 export interface DeploymentAddress {
   readonly kind: "server" | "sentinel" | "cluster";
-  /** The server, the sentinels, or nodes of the cluster. */
+  /** The server, the sentinels, or the cluster's seed nodes. */
   readonly hosts: readonly Address[];
-  /** Name of the primary that the sentinels watch. */
+  /** The name of the primary that the sentinels monitor. */
   readonly primary?: string | undefined;
   readonly database: number;
   readonly user: User;
-  /** User at the sentinels. */
   readonly sentinelUser?: User | undefined;
-  /** Left out for connections without TLS. */
+  /** Omitted for plaintext connections. */
   readonly tls?: Tls | undefined;
 }
 
-/** The user of a connection. */
+/** Login credentials. */
 export interface User {
   readonly username?: string | undefined;
-  /** A function is called before each connect. */
+  /** A function is called before each connect, so passwords can rotate. */
   readonly password?: string | ReadSecret | undefined;
 }
 
-/** Returns the source for a deployment. Throws as `load` does. */
+/** Creates the connection source for a deployment. Throws `LockConfigError` if the library is missing or too old. */
 export function sourceOf(
   library: ClientLibrary,
   { kind, hosts, primary: name = "", database, user, sentinelUser = {}, tls }: DeploymentAddress,
@@ -64,7 +62,7 @@ export function sourceOf(
   return serverSource(place, (watch) => opener(server, watch));
 }
 
-/** Returns the error for a client library that is needed and not there. `install`: the package to install. */
+/** Returns the error for a missing client library. `install` is the npm package that provides it. */
 export function notInstalledError(name: DriverName, install: string): LockConfigError {
   const inBundle = `a bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
   return new LockConfigError(

@@ -8,35 +8,38 @@ import { hashSlotCount } from "../keys/hash-slot.js";
 import type { ScriptCall } from "./script.js";
 import { silenceTimeout } from "../sockets/silence-timer.js";
 
-/** Nodes that one command is sent to, at most. Each but the last one only said where the slot is. */
 const mostRedirects = 5;
 
 const noSlots =
   "the node is part of a cluster that has no slots yet; form the cluster (redis-cli --cluster create), or name a node that has joined one";
 
-/** Returns a new connection to a node. `announced`: the name is one that the cluster tells, not one that the application gave. */
+/**
+ * Creates a connection to a node. `announced` is true if the address came from the cluster rather than from the
+ * application.
+ */
 export type ConnectionTo = (server: ServerName, announced: boolean) => Connection;
 
 /**
- * A cluster, by one connection to each primary. The clients of the drivers for a cluster are not used: this one knows which command may be sent
- * again.
+ * A Redis Cluster client with one connection per primary. We do not use the drivers' own cluster clients, because we
+ * must control which commands are sent again.
  */
 export class ClusterClient implements DriverClient {
   readonly isCluster = true;
   readonly #connectionTo: ConnectionTo;
   readonly #startNodes: () => Promise<readonly ServerName[]>;
   readonly #watch: DriverWatch;
-  /** The primaries, and for a while nodes that only a redirect has named. */
+  /** The primaries, plus any node that we know only from a redirect, until the next slot map arrives. */
   readonly #nodes = new Map<ServerName, Connection>();
-  /** Nodes whose connection is made again when it ends. */
+  /** Nodes that `#keepConnected` reconnects automatically. */
   readonly #kept = new Set<Connection>();
-  /** Empty before the client connects, and after it was closed. */
+  /** The owner of each slot. Empty before `connect` and after `close`. */
   #slots: readonly ServerName[] = [];
   #slotOwners = "";
   #refreshing = false;
+  /** Incremented by `close`, so that a `connect` in progress can tell that it is obsolete. */
   #ends = 0;
 
-  /** `startNodes` are asked first, and again when no other node answers. */
+  /** `seedNodes` provides the first slot map, and is the fallback when no known node replies. */
   constructor(startNodes: () => Promise<readonly ServerName[]>, connectionTo: ConnectionTo, watch: DriverWatch) {
     this.#startNodes = startNodes;
     this.#connectionTo = connectionTo;
@@ -52,9 +55,10 @@ export class ClusterClient implements DriverClient {
     return this.#slotOwners;
   }
 
-  /** Asks one node after the other for the slots. Rejects with the reason of the last one if none answers. */
+  /** Loads the slot map from the first node that replies. If none does, rejects with the last error. */
   async connect(): Promise<void> {
-    // At random among those that are connected: one that was cut off from the others would always say what it knew then.
+    // Try connected nodes first, in random order. With a fixed order, a partitioned node could serve us its stale map
+    // forever.
     const ranks = [...this.#nodes.values()].map((node) => ({ node, rank: Number(!node.connected) + Math.random() }));
     const known = ranks.toSorted((one, other) => one.rank - other.rank).map(({ node }) => node);
     const ends = this.#ends;
@@ -82,7 +86,7 @@ export class ClusterClient implements DriverClient {
 
   close(): void {
     const nodes = [...this.#nodes.values()];
-    this.#ends++;
+    this.#ends += 1;
     this.#nodes.clear();
     this.#slots = [];
     for (const node of nodes) node.end();
@@ -94,7 +98,8 @@ export class ClusterClient implements DriverClient {
       const known = this.#nodes.get(server);
       const node = known?.connected ? known : await this.#reach(server);
       try {
-        // Lets a node answer about a slot that it is about to get. It counts for the next command only, which fails if this one does.
+        // ASKING lets a node serve a slot that it is importing, for the next command only. We can ignore its error,
+        // because that command then fails too.
         if (asking) node.send("ASKING").catch(() => {});
         return await node.run(call, inFull);
       } catch (error) {
@@ -120,10 +125,12 @@ export class ClusterClient implements DriverClient {
   refresh(): void {
     if (this.#refreshing || this.#slots.length === 0) return;
     this.#refreshing = true;
-    // `watch` was told of each failure.
+    // `#observer` has already received each error.
     void this.connect()
       .catch(() => {})
-      .finally(() => (this.#refreshing = false));
+      .finally(() => {
+        this.#refreshing = false;
+      });
   }
 
   async #learnFrom(server: ServerName, ends: number): Promise<void> {
@@ -132,7 +139,7 @@ export class ClusterClient implements DriverClient {
       await node.connect();
       const ranges = await node.send("CLUSTER", "SLOTS");
       if (!isSlotList(ranges)) throw new Error("CLUSTER SLOTS was answered by what is no list of slots");
-      // So answers a node that was taken out of the cluster.
+      // A node that was removed from the cluster reports no slots.
       if (!ranges.some(([, , primary]) => primary)) throw new Error(noSlots);
       if (this.#ends !== ends) throw new Error("the connection was closed");
       this.#learn(ranges, server);
@@ -144,7 +151,7 @@ export class ClusterClient implements DriverClient {
     }
   }
 
-  /** `server`: the node that answered. */
+  /** Applies the slot map that `server` returned, and opens and closes connections to match it. */
   #learn(ranges: readonly SlotRange[], server: ServerName): void {
     const own = addressOf(server);
     const slots = Array.from<ServerName>({ length: hashSlotCount }).fill("");
@@ -155,9 +162,12 @@ export class ClusterClient implements DriverClient {
     for (const [server, node] of this.#nodes) {
       if (servers.has(server)) continue;
       this.#nodes.delete(server);
-      if (this.#slots.includes(server)) node.end();
-      // Only a redirect has named it so far: what was sent there may be under way.
-      else setTimeout(() => node.end(), silenceTimeout).unref();
+      if (this.#slots.includes(server)) {
+        node.end();
+      } else {
+        // We know this node only from a redirect, and the redirected command may still be in flight.
+        setTimeout(() => node.end(), silenceTimeout).unref();
+      }
     }
     this.#slots = slots;
     this.#slotOwners = slotOwnersOf(ranges);
@@ -165,7 +175,10 @@ export class ClusterClient implements DriverClient {
     this.#watch.serversChanged();
   }
 
-  /** Connects to a node, and again each time that the connection ends. Stops when an attempt fails: a command begins anew. */
+  /**
+   * Connects to a node, and reconnects whenever the connection closes. It stops after a failed attempt, and the next
+   * command for the node restarts it.
+   */
   async #keep(node: Connection): Promise<void> {
     if (this.#kept.has(node)) return;
     this.#kept.add(node);
@@ -185,7 +198,6 @@ export class ClusterClient implements DriverClient {
     this.#kept.delete(node);
   }
 
-  /** Returns the connection to a node of the cluster, a new one if there is none. */
   #nodeOf(server: ServerName): Connection {
     const node = this.#nodes.get(server) ?? this.#connectionTo(server, true);
     this.#nodes.set(server, node);
@@ -193,15 +205,15 @@ export class ClusterClient implements DriverClient {
   }
 
   /**
-   * Resolves with the connection to a node that was not connected, or that only a redirect has named so far. Makes one attempt, of 3 s at most:
-   * nothing was sent yet. Rejects with `LockBackendError` if it fails.
+   * Connects to a node that is disconnected or that we know only from a redirect. It makes one attempt of at most 3
+   * seconds. If that fails, the error has `noEffect`, because the command has not been sent.
    */
   async #reach(server: ServerName): Promise<Connection> {
     if (server === "" || this.#nodes.has(server)) this.refresh();
     if (server === "" || this.#slots.length === 0) throw notConnectedError();
     const node = this.#nodeOf(server);
     void this.#keep(node);
-    // It ends as soon as the cluster has another primary in its place. `#keep` reports why it failed.
+    // The connection is closed as soon as the cluster replaces this primary. `#keepConnected` reports any error.
     await Promise.race([node.connect(), node.ended()]).catch(() => {});
     if (!node.connected) throw notConnectedError();
     return node;

@@ -9,12 +9,15 @@ import { ServerClient } from "./server-client.js";
 import { addressOf, nameOf, type ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
-/** Returns the way to open connections to the server at this address. */
+/** Returns a function that opens connections to the server at this address. */
 export type Opener = (address: Address, watch: SocketWatch) => OpenConnection;
 
 type Place = Pick<ConnectionSource, "driver" | "keyPrefix" | "database" | "address">;
 
-/** The addresses at which the application reaches servers that the others know by other ones. Both drivers have such an option. */
+/**
+ * Translates the addresses that servers announce into addresses that the application can reach, for example through
+ * NAT. Both drivers have such an option.
+ */
 export type AddressMap =
   | Readonly<Record<ServerName, Address>>
   | ((announced: ServerName) => Address | null | undefined);
@@ -24,12 +27,12 @@ function reachedAt(announced: Address, map: AddressMap | undefined): Address {
   return (typeof map === "function" ? map(name) : map?.[name]) ?? announced;
 }
 
-/** Returns the source for one server. */
+/** Creates the connection source for a standalone server. */
 export function serverSource(place: Place, opener: (watch: SocketWatch) => OpenConnection): ConnectionSource {
   return { ...place, open: (watch) => new ServerClient(place.address, opener(watch), watch) };
 }
 
-/** Returns the source for a cluster. `startNodes` resolves with nodes to begin with. */
+/** Creates the connection source for a cluster. */
 export function clusterSource(
   place: Place,
   startNodes: () => Promise<readonly Address[]>,
@@ -48,14 +51,14 @@ export function clusterSource(
   };
 }
 
-/** The sentinels that watch the primary of this name. */
+/** The sentinels that monitor the primary called `name`. */
 export interface SentinelGroup {
   readonly name: string;
   readonly sentinels: readonly Address[];
   readonly toSentinel: Opener;
 }
 
-/** Returns the source for the primary that sentinels name. */
+/** Creates the connection source for a primary that is discovered through Sentinel. */
 export function sentinelSource(
   place: Place,
   { name, sentinels, toSentinel }: SentinelGroup,

@@ -4,7 +4,10 @@ import type { ConnectionListener, ServerConnection, Subscriber } from "./driver.
 import { selectDatabase } from "./select-database.js";
 import type { OpenConnection, SingleConnection } from "./single-connection.js";
 
-/** The way to one server. Each `connect` makes a new connection: none of a client library is used again after it has ended. */
+/**
+ * A reconnectable connection to one server. Each `connect` creates a new driver connection, because a closed one is
+ * never reused.
+ */
 export class Connection implements ServerConnection, Subscriber {
   readonly address: string;
   readonly #open: OpenConnection;
@@ -12,11 +15,13 @@ export class Connection implements ServerConnection, Subscriber {
   readonly #database: number;
   #current: SingleConnection | undefined;
   #connecting: Promise<void> | undefined;
+  /** Incremented by `end`, so that events of an earlier driver connection can be ignored. */
   #ends = 0;
-  /** Called when the connection ends. */
   #atEnd: (() => void)[] = [];
 
-  /** `database`: that of a cluster, which is selected before anybody can send a command. */
+  /**
+   * `database` is only for cluster nodes. It is selected as part of `connect`, before any other command can be sent.
+   */
   constructor(address: string, open: OpenConnection, listener: ConnectionListener = {}, database = 0) {
     this.#listener = listener;
     this.address = address;
@@ -30,7 +35,9 @@ export class Connection implements ServerConnection, Subscriber {
 
   async connect(): Promise<void> {
     if (this.connected) return;
-    this.#connecting ??= this.#connect().finally(() => (this.#connecting = undefined));
+    this.#connecting ??= this.#connect().finally(() => {
+      this.#connecting = undefined;
+    });
     await this.#connecting;
   }
 
@@ -63,14 +70,14 @@ export class Connection implements ServerConnection, Subscriber {
   }
 
   ping(): Promise<unknown> {
-    // In small letters: ioredis 5.4 sends no other form while it is subscribed.
+    // ioredis 5.4 only accepts the lowercase name on a subscribed connection.
     return this.send("ping");
   }
 
   end(): void {
     const current = this.#current;
     this.#current = undefined;
-    this.#ends++;
+    this.#ends += 1;
     if (current === undefined) return;
     current.end();
     const listeners = this.#atEnd;
@@ -86,11 +93,13 @@ export class Connection implements ServerConnection, Subscriber {
     let isOver = false;
     const connection = await this.#open({
       message: (text, channel) => this.#listener.message?.(text, channel),
-      // A client library also reports that it was ended, which would hide why.
-      failed: (error) => isPresent() && this.#listener.failed?.(error),
+      failed: (error) => {
+        // The driver also reports an error when we close the connection, which would hide the real cause.
+        if (isPresent()) this.#listener.failed?.(error);
+      },
       ended: () => {
         isOver = true;
-        // Until it is open, whoever connects hears the reason.
+        // While the connection is still opening, `connect` rejects with the cause and cleans up.
         if (isPresent() && isOpen) this.end();
       },
       demoted: () => {

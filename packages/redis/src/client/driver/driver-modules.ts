@@ -1,23 +1,23 @@
 import { DriverModules } from "@dlock/core/adapter";
 
-/** The packages that have a client library. One of them is enough. */
+/** The npm packages that provide a client library. Any one of them is enough. */
 export interface DriverPackages {
   readonly names: readonly string[];
   /**
-   * A function that they export since the first version that dlock can use. An application may have an older one, or see that of another package:
-   * pnpm shows dlock what anybody installed.
+   * A function that only supported versions export. The application may have an older version installed, and with pnpm
+   * we may even resolve the version that another package depends on.
    */
   readonly newExport: string;
 }
 
 export const driverModules: DriverModules = new DriverModules();
 
-/** True if an entry point has brought one of these packages along. */
+/** True if an entry point such as `@dlock/redis/ioredis` has imported one of these packages statically. */
 export function isIncluded({ names }: DriverPackages): boolean {
   return names.some((name) => driverModules.included.has(name));
 }
 
-/** Returns the module of the first of these packages that is installed in a version that dlock can use. Returns `undefined` if none is. */
+/** Loads the first of these packages that is installed in a supported version, or returns `undefined`. */
 export function installedModule({ names, newExport }: DriverPackages): unknown {
   for (const module of modulesOf(names)) {
     if (typeof (module as Readonly<Record<string, unknown>>)[newExport] === "function") return module;

@@ -1,5 +1,5 @@
-/** The client libraries that dlock connects through, the default one first. */
+/** The supported client libraries. The first is the default. */
 export const driverNames = ["ioredis", "node-redis"] as const;
 
-/** Names a client library. node-redis is the one in the packages `redis` and `@redis/client`. */
+/** The client library that dlock connects with. `node-redis` means the npm package `redis` or `@redis/client`. */
 export type DriverName = (typeof driverNames)[number];

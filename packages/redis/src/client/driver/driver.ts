@@ -5,8 +5,9 @@ import type { ServerName } from "./server-name.js";
 import type { ConnectionEvents } from "./single-connection.js";
 
 /**
- * A connection to one server, by some client library. It sends each command at once or rejects it, and never sends one again. It rejects with the
- * error reply of the server (see `isErrorReply`), or with another error if nobody knows what became of the command.
+ * A connection to one server, independent of the client library. Each command is either sent immediately or rejected,
+ * and is never sent twice. A call rejects with the server's error reply (see `isErrorReply`), or with another error if
+ * the outcome is unknown.
  */
 export interface ServerConnection {
   /** `host:port` */
@@ -15,70 +16,75 @@ export interface ServerConnection {
   /** Resolves when commands can be sent. */
   connect(): Promise<void>;
   send(command: string, ...args: readonly (string | number)[]): Promise<unknown>;
-  /** Runs a script. `inFull`: with its text, so that the server learns it; otherwise by its digest. */
+  /**
+   * Runs a script. With `withSource` it uses EVAL, which also caches the script on the server. Otherwise it uses
+   * EVALSHA.
+   */
   run(call: ScriptCall, inFull: boolean): Promise<unknown>;
-  /** Returns another connection to the same server, which is not open yet. */
+  /** Creates a second, unopened connection to the same server for Pub/Sub. */
   subscriber(listener: ConnectionListener): Subscriber;
 }
 
-/** Hears what happens to a connection. */
 export type ConnectionListener = Partial<Omit<ConnectionEvents, "ended">>;
 
-/** A connection that receives the messages of channels. After it has ended, it can connect again. */
+/** A Pub/Sub connection. It can reconnect after it has closed. */
 export interface Subscriber {
   readonly connected: boolean;
   connect(): Promise<void>;
-  /** Resolves when the present connection or the next one ends. */
+  /** Resolves when the current connection closes, or the next one if none is open. */
   ended(): Promise<void>;
-  /** `sharded`: by SSUBSCRIBE, which gets only the messages of the shard. One connection uses one of both forms. */
+  /**
+   * With `sharded` it uses SSUBSCRIBE, which receives only the shard's messages. Do not mix both forms on one
+   * connection.
+   */
   subscribe(channel: string, sharded?: boolean): Promise<unknown>;
   unsubscribe(channel: string, sharded: boolean): Promise<unknown>;
-  /** Makes a server that does not answer any more end the connection. */
+  /** Sends PING. If the server is unresponsive, the reply timeout then closes the connection. */
   ping(): Promise<unknown>;
-  /** Ends the connection. */
   end(): void;
 }
 
-/** The connections for commands to one deployment: a server, the primary behind Sentinel, or all nodes of a cluster. */
+/**
+ * The command connections to one deployment: a standalone server, the primary behind Sentinel, or all primaries of a
+ * cluster.
+ */
 export interface DriverClient extends Pick<ServerConnection, "connect" | "run"> {
   readonly isCluster: boolean;
   readonly connected: boolean;
-  /** Changes when the client learns that a slot has another primary. Empty without a cluster. */
+  /** A fingerprint of the slot map, which changes when a slot gets a new primary. Empty outside a cluster. */
   readonly slotOwners: string;
-  /** Ends the connections. Resolves when `connect` may be called again. */
+  /** Closes the connections. Resolves when `connect` may be called again. */
   disconnect(): Promise<void>;
-  /** Ends the connections for good. */
+  /** Closes the connections permanently. */
   close(): void;
-  /** Returns the server that has the hash slot at present. */
+  /** Returns the server that currently owns the hash slot. */
   serverOf(slot: number): ServerName;
   /** Returns one connection to each primary. */
   primaries(): readonly ServerConnection[];
-  /** Asks the cluster again which node has which slots. */
+  /** Reloads a cluster's slot map in the background. */
   refresh(): void;
 }
 
-/** Is told about the connections of a deployment. Its methods must not throw. */
+/** Receives the connection events of a deployment. Its methods must not throw. */
 export interface DriverWatch extends SocketWatch {
-  /** A node of a cluster failed. */
   nodeFailed(error: unknown, server: ServerName): void;
-  /** The cluster has a node that was not known before. */
+  /** The client is about to connect or reconnect to a cluster node. */
   nodeFound(node: ServerConnection): void;
-  /** The servers may be others than before. */
+  /** The set of primaries may have changed. */
   serversChanged(): void;
 }
 
-/** Makes connections to one deployment. */
+/** A factory for connections to one deployment. */
 export interface ConnectionSource {
-  /** The client library that makes them. */
   readonly driver: DriverName;
-  /** Prefix that the lent client puts before every key. */
+  /** The `keyPrefix` of the application's client, which lock keys must have too. */
   readonly keyPrefix: string;
   /**
-   * Number of the database of the locks. It is kept from the driver, which would only report that it could not select the database, and go on
-   * in database 0.
+   * The database that holds the locks. We select it ourselves, because a driver that fails to select it only emits an
+   * error and carries on in database 0.
    */
   readonly database: number;
-  /** Names the place that the connections lead to: all sources of one place have the same address. */
+  /** Identifies the deployment. All sources for the same deployment have the same address. */
   readonly address: string;
   /** Returns a client that is not connected yet. */
   open(watch: DriverWatch): DriverClient;

@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { allKeys, type LockKeys } from "../keys/lock-keys.js";
 
-/** Source of a Lua script, and the digest by which the server finds it once it was sent in full. */
+/** A Lua script, and the digest under which the server caches it. */
 export interface ScriptSource {
   readonly lua: string;
   /** SHA-1, in hexadecimal. */
   readonly sha: string;
 }
 
-/** One call of a script, as it is sent. */
+/** A script call, ready to send. */
 export interface ScriptCall {
   readonly script: ScriptSource;
   /** The hash slot of the keys. */
@@ -27,7 +27,7 @@ interface Codec<Args, Reply> {
   readonly reply: (raw: unknown, args: NoInfer<Args>) => Reply;
 }
 
-/** A Lua script and its codec: named arguments become KEYS and ARGV, the raw reply becomes a typed value. */
+/** A Lua script with its codec, which turns named arguments into KEYS and ARGV and the raw reply into a typed value. */
 export class Script<Args, Reply> implements ScriptSource {
   readonly lua: string;
   readonly sha: string;
@@ -39,13 +39,13 @@ export class Script<Args, Reply> implements ScriptSource {
     this.#codec = codec;
   }
 
-  /** Returns the call with these arguments. */
+  /** Encodes a call without sending it. */
   call(keys: LockKeys, args: Args): ScriptCall {
     const { keys: keysFor = allKeys, argv } = this.#codec;
     return { script: this, slot: keys.slot, keys: keysFor(keys, args), argv: argv(args) };
   }
 
-  /** Returns what the server replied to a call with these arguments, as a typed value. */
+  /** Decodes the reply to a call that had these arguments. */
   decode(raw: unknown, args: Args): Reply {
     return this.#codec.reply(raw, args);
   }

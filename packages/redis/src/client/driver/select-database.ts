@@ -3,12 +3,12 @@ import { isErrorReply, isNotLetIn, isNotPermitted, isTransient } from "../errors
 import { withoutArguments } from "../errors/lock-error.js";
 import { wrongServerError } from "../errors/wrong-server.js";
 
-/** Start of the error reply of a cluster that has one database. */
+/** The error reply of a cluster that only supports database 0. */
 const onlyOne = "ERR SELECT is not allowed in cluster mode";
 
 /**
- * Selects a database. Rejects with `LockConfigError` if the server does not have it, or does not let this user select it. `send` sends a command. `isCluster`:
- * the server is a node of a cluster, as it should be.
+ * Sends SELECT. Rejects with `LockConfigError` if the database does not exist or the user may not select it.
+ * `isCluster` means that the server is expected to be a cluster node.
  */
 export async function selectDatabase(
   send: (command: string, database: number) => Promise<unknown>,
@@ -19,7 +19,8 @@ export async function selectDatabase(
     await send("SELECT", database);
   } catch (error) {
     const hasOne = isCluster && isErrorReply(error) && error.message.startsWith(onlyOne);
-    // These are not about the database: the server is busy, the connection broke, the user may do nothing at all, or it is the wrong server.
+    // These errors are not about the database: the connection broke, the server is busy, authentication failed, or it
+    // is the wrong kind of server.
     if (!hasOne && (!isErrorReply(error) || isTransient(error) || isNotLetIn(error) || wrongServerError(error))) {
       throw error;
     }

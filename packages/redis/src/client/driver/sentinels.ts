@@ -4,18 +4,17 @@ import { notLetInError } from "../errors/lock-error.js";
 import type { Connection } from "./connection.js";
 import { nameOf } from "./server-name.js";
 
-/** ms for which a sentinel that gave no answer is asked last: one that is dead takes seconds. */
+/** An unresponsive sentinel is queried last for this long, because a dead one takes seconds to time out. */
 const silentPause = 10_000;
-/** Sentinels that are known, at most. */
 const mostSentinels = 100;
 
-/** The sentinels that watch one primary. */
+/** Discovers the current primary through the sentinels that monitor it. */
 export class Sentinels {
   readonly #name: string;
   readonly #connectionTo: (sentinel: Address) => Connection;
-  /** In the order in which they are asked. */
+  /** In the order in which they are queried. */
   #inOrder: readonly Address[];
-  /** Monotonic ms until which a sentinel is asked last, by its address. */
+  /** Keyed by the sentinel's address. */
   readonly #silentUntil = new Map<string, number>();
 
   constructor(name: string, given: readonly Address[], connectionTo: (sentinel: Address) => Connection) {
@@ -24,7 +23,7 @@ export class Sentinels {
     this.#connectionTo = connectionTo;
   }
 
-  /** Resolves with the address of the primary. Asks one sentinel after the other, and rejects with the reason of the last one. */
+  /** Queries the sentinels in turn for the primary's address. If all of them fail, rejects with the last error. */
   async findPrimary(): Promise<Address> {
     let reason: unknown;
     for (const sentinel of this.#inOrder) {
@@ -34,7 +33,7 @@ export class Sentinels {
         this.#silentUntil.delete(nameOf(sentinel));
         const others = connection.send("SENTINEL", "sentinels", this.#name).catch((error: unknown) => error);
         const primary = await connection.send("SENTINEL", "get-master-addr-by-name", this.#name);
-        // The refusal to tell of others says that there is no such primary.
+        // For an unknown primary this reply is just null, but the error from SENTINEL SENTINELS explains the problem.
         if (!Array.isArray(primary)) throw await others;
         this.#begin(sentinel, await others);
         return { host: String(primary[0]), port: Number(primary[1]) };
@@ -48,13 +47,13 @@ export class Sentinels {
     throw reason;
   }
 
-  /** Asks another one first from now on: the last one may have been cut off from the others, and name a primary of the past. */
+  /** Moves the first sentinel to the back. It may be partitioned from the others and still report a former primary. */
   distrust(): void {
     const [first, ...others] = this.#inOrder;
     if (first) this.#order([...others, first]);
   }
 
-  /** Asks this one first from now on, and those last that only it has told of. */
+  /** Moves this sentinel to the front, and appends the new sentinels that it reported. */
   #begin(sentinel: Address, others: unknown): void {
     const place = this.#inOrder.indexOf(sentinel);
     const known = new Set(this.#inOrder.map(nameOf));
@@ -68,7 +67,10 @@ export class Sentinels {
   }
 }
 
-/** Returns the addresses in the answer to SENTINEL SENTINELS, which lists names and values of each one. */
+/**
+ * Extracts the addresses from the reply to SENTINEL SENTINELS, which has an array of alternating field names and values
+ * for each sentinel.
+ */
 function addressesIn(answer: unknown): Address[] {
   if (!Array.isArray(answer)) return [];
   return answer.flatMap((fields: unknown) => {

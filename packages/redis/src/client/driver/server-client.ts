@@ -3,14 +3,17 @@ import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
 import type { ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
-/** One server, or the primary that Sentinel names. */
+/** The client for a standalone server, or for the primary behind Sentinel. */
 export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
   readonly slotOwners = "";
   readonly #watch: DriverWatch;
   readonly #distrust: () => void;
 
-  /** `distrust` is called when the server may be no primary: the next `open` should ask somebody else for it. */
+  /**
+   * `onSuspectPrimary` is called when the server may no longer be the primary, so that the next `open` can query a
+   * different sentinel.
+   */
   constructor(address: string, open: OpenConnection, watch: DriverWatch, distrust: () => void = () => {}) {
     super(address, open, { failed: (error) => watch.failed(error), demoted: distrust });
     this.#watch = watch;
@@ -21,7 +24,7 @@ export class ServerClient extends Connection implements DriverClient {
     try {
       await super.connect();
     } catch (error) {
-      // Not every reason is one of the connection: the sentinels or a password may be out of reach.
+      // The connection only reports its own errors, but finding the primary or reading the password can fail too.
       this.#watch.failed(error);
       throw error;
     }

@@ -1,12 +1,12 @@
 import type { ScriptCall } from "./script.js";
 
-/** One connection by a client library. It connects once, and is of no use after its end. */
+/** One connection of a client library. It connects once and cannot be reused after it closes. */
 export interface SingleConnection {
   /** True if a command can be sent. */
   readonly isReady: boolean;
-  /** Resolves when commands can be sent. Rejects with the reason. */
+  /** Resolves when commands can be sent. Rejects with the cause of the failure. */
   connect(): Promise<unknown>;
-  /** Ends the connection, also while it is being made. */
+  /** Closes the connection, even while it is still connecting. */
   end(): void;
   send(command: string, args: readonly (string | number)[]): Promise<unknown>;
   run(call: ScriptCall, inFull: boolean): Promise<unknown>;
@@ -14,14 +14,14 @@ export interface SingleConnection {
   unsubscribe(channel: string, sharded: boolean): Promise<unknown>;
 }
 
-/** Is told what happens to a connection. Its methods do not throw. */
+/** Receives the events of a connection. Its methods must not throw. */
 export interface ConnectionEvents {
   message(text: string, channel: string): void;
   failed(error: unknown): void;
   ended(): void;
-  /** The server refused a write: it is a primary no more. */
+  /** The server rejected a write because it is no longer the primary. */
   demoted(): void;
 }
 
-/** Resolves with a new connection, which is not open yet. */
+/** Creates a connection that is not open yet. */
 export type OpenConnection = (events: ConnectionEvents) => Promise<SingleConnection>;

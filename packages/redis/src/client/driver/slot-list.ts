@@ -1,14 +1,16 @@
 import { hashSlotCount } from "../keys/hash-slot.js";
 
-/** Nodes of one cluster, at most: Redis is made for no more. There is a connection to each of them. */
+/**
+ * Redis Cluster is designed for at most this many nodes. We open a connection to each, so a larger reply is rejected.
+ */
 const mostNodes = 1_000;
 
-/** True if a cluster may answer CLUSTER SLOTS with this. */
+/** True for a well-formed reply to CLUSTER SLOTS. */
 export function isSlotList(answer: unknown): answer is readonly SlotRange[] {
   return Array.isArray(answer) && answer.every(isRange) && nodesIn(answer as readonly SlotRange[]).size <= mostNodes;
 }
 
-/** Slots with the same nodes. The primary comes first. */
+/** A range of slots and the nodes that serve it, primary first. */
 export type SlotRange = readonly [
   first: number,
   last: number,
@@ -16,8 +18,10 @@ export type SlotRange = readonly [
 ];
 
 /**
- * Returns the address of a node in a list of slots. `own`: that of the node that answered. One that does not know its own address has "" as the host, and is
- * reached where the answer came from, whatever port it names. Where the host is left out (null), all nodes are at the host of that one.
+ * Resolves a node's address in a CLUSTER SLOTS reply. `responder` is the address of the node that replied.
+ *
+ * An empty host means that the responder does not know its own address, so we use the host and port that we reached it
+ * at. A null host means that the node is on the responder's host.
  */
 export function addressOfNode(
   [host, port]: readonly [host: string | null, port: number, id?: string],
@@ -26,7 +30,10 @@ export function addressOfNode(
   return host === "" ? [own.host ?? "", own.port ?? port] : [host ?? own.host ?? "", port];
 }
 
-/** Returns a string that is equal for two lists if they give each slot to the same primary. It has node ids, because nodes may see different addresses. */
+/**
+ * Returns a fingerprint that is equal for two slot maps with the same primaries. It uses node IDs, because nodes may
+ * see each other under different addresses.
+ */
 export function slotOwnersOf(ranges: readonly SlotRange[]): string {
   const owners = ranges.map(([first, last, primary]) => `${first}-${last} ${primary?.[2] ?? primary?.join(":")}`);
   return owners.toSorted().join();
@@ -45,7 +52,7 @@ function isRange(range: unknown): boolean {
 function isNode(node: unknown): boolean {
   if (!Array.isArray(node)) return false;
   const [host, port] = node as readonly unknown[];
-  // A node that does not know its own address answers with "" or null.
+  // A node that does not know its own address reports "" or null.
   return (host === null || typeof host === "string") && isIndex(port, 65_535);
 }
 

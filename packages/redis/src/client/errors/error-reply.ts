@@ -1,10 +1,10 @@
 import { isNativeError } from "node:util/types";
 
-/** Redis before 7 wraps the error of a command in a script, the whole of it or only its start. */
+/** The prefix that Redis before version 7 puts in front of a command's error inside a script. */
 const wrapped = /^(?:ERR Error running script \(call to f_\w+\): )?(?:@user_script: ?\d+: )+-?(?=[A-Z]+ )/;
-/** Later versions say at which line of the script it was. */
+/** Matches an error that was raised inside a script. Redis 7 and later append the line number instead of a prefix. */
 const inScript = /^ERR Error running script |, on @user_script:\d+\.$/;
-/** Where the user lacks a right for a command in a script, no code comes first. */
+/** An ACL failure inside a script does not start with the code NOPERM. */
 const notPermitted =
   /^(?:ERR )?(?:Error running script .*?|@user_script: ?\d+: )?(?:ACL failure in script: |The user executing the script can't )/;
 
@@ -21,80 +21,80 @@ const transientCodes = [
   "ASK",
   "NOSCRIPT",
   "NOREPLICAS",
-  // Ends a WAIT when the primary is demoted.
+  // Interrupts a WAIT when the primary is demoted.
   "UNBLOCKED",
   "MISCONF",
 ];
 
-/** Start of the error reply of a server that has no more connections to give. */
 const full = "ERR max number of clients";
 
-/** Starts of the error replies of proxies (Envoy, Twemproxy) that have no answer of the server to pass on. */
+/** Error replies of proxies (Envoy, twemproxy) that got no reply from the server. */
 const notPassedOn =
   /^(?:upstream (?:failure|protocol error)|no upstream host|ERR Connection (?:refused|reset|timed out))/;
 
-/** Starts of the error replies of a server that does not let a user in. */
 const notLetIn = ["WRONGPASS", "NOAUTH", "ERR invalid password"];
 
-/** True if the error is an error reply of the server: it did not do what it was asked. */
+/** True for an error reply from the server, as opposed to a connection error. */
 export function isErrorReply(error: unknown): error is Error {
-  // Not `instanceof`: Jest gives tests an `Error` of their own, which errors of a driver do not extend.
+  // `instanceof` fails under Jest, whose sandbox has its own `Error` class that driver errors do not extend.
   return isNativeError(error) && error.name === "ReplyError";
 }
 
-/** Returns the code that Node gave to an error of a socket; `""` if there is none. */
+/** Returns the `code` of a Node.js system error, or `""`. */
 export function codeOf(error: unknown): string {
   return isNativeError(error) && "code" in error ? String(error.code) : "";
 }
 
-/** Returns the code that an error reply begins with; `""` if there is none. The text behind it may quote anything, names of locks too. */
+/**
+ * Returns the code at the start of an error reply, or `""`. Do not search the rest of the text, which can quote
+ * anything, including lock names.
+ */
 export function errorCodeOf(error: unknown): string {
   if (!isErrorReply(error)) return "";
   if (notPermitted.test(error.message)) return "NOPERM";
   return /^[A-Z]+/.exec(error.message.replace(wrapped, ""))?.[0] ?? "";
 }
 
-/** True if a script was stopped in the middle. */
+/** True if a script failed partway through, so its earlier commands have taken effect. */
 export function wasStoppedMidway(error: unknown): boolean {
   return isErrorReply(error) && inScript.test(error.message);
 }
 
-/** True if the server does not let this user in. */
 export function isNotLetIn(error: unknown): boolean {
   return isErrorReply(error) && notLetIn.some((start) => error.message.startsWith(start));
 }
 
-/** True if the server ends every connection with this reply: it has too many clients, or is in protected mode. */
+/** True if the server rejects every new connection, because it has too many clients or is in protected mode. */
 export function letsNobodyIn(error: Error): boolean {
   return error.message.startsWith(full) || errorCodeOf(error) === "DENIED";
 }
 
-/** True if the server has no password, and refused the one that it was sent. */
+/** True if we sent a password to a server that has none configured. */
 export function isPasswordUnneeded(error: unknown): boolean {
   return isErrorReply(error) && /^ERR .*(?:without any password configured|no password is set)/.test(error.message);
 }
 
-/** True if the server said that the user lacks a right. */
+/** True if the user lacks an ACL permission. */
 export function isNotPermitted(error: unknown): boolean {
   return errorCodeOf(error) === "NOPERM";
 }
 
-/** True if the server is a replica, and takes no writes. */
+/** True if the server rejected a write because it is a replica. */
 export function isReadOnly(error: unknown): boolean {
   return errorCodeOf(error) === "READONLY";
 }
 
-/** True if the server does not know the digest of the script, which has to be sent in full. */
+/** True if the script is not in the server's cache, so its source must be sent. */
 export function isUnknownScript(error: unknown): boolean {
   return errorCodeOf(error) === "NOSCRIPT";
 }
 
-/** True if a proxy answered for the server, which may have done what it was asked. */
+/** True if a proxy generated the error. The server may still have run the command. */
 export function isAnswerOfProxy(error: unknown): boolean {
   return isErrorReply(error) && notPassedOn.test(error.message);
 }
 
-/** True if the same command may succeed later: a connection that broke, a silent server, and some error replies. */
+/** True if a retry may succeed. That covers broken connections, timeouts and some error replies. */
 export function isTransient(error: unknown): boolean {
   if (!isErrorReply(error) || isAnswerOfProxy(error)) return true;
   return transientCodes.includes(errorCodeOf(error)) || error.message.startsWith(full);

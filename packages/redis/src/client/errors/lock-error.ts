@@ -10,11 +10,10 @@ import {
 } from "./error-reply.js";
 import { tlsLockError } from "./tls-error.js";
 
-/** Advice for the people who can grant rights. */
 const neededRights =
   "the rights that a user needs are listed in the README of @dlock/redis, for its keys ~dlock:* ~{*}?dlock:* &dlock2.*";
 
-/** Returns what the driver rejected with as an error of dlock. */
+/** Converts a driver error to a `LockError`. */
 export function toLockError(error: unknown, key?: string): LockError {
   if (error instanceof LockError) return error;
   const tlsError = tlsLockError(error, key);
@@ -22,7 +21,8 @@ export function toLockError(error: unknown, key?: string): LockError {
   const about = key === undefined ? "" : ` about "${key}"`;
   const said = saidBy(error);
   if (isNotLetIn(error)) return notLetInError(error, "password", key);
-  // A script that was stopped in the middle has done what came before, unless it could not write at all.
+  // Redis does not roll back a failed script. Its earlier writes remain, unless the error (such as OOM or READONLY)
+  // prevented all writes.
   const halfDone = wasStoppedMidway(error) && !isTransient(error);
   const noEffect = isErrorReply(error) && !halfDone && !isAnswerOfProxy(error);
   const remedy = isNotPermitted(error) ? `; ${neededRights}` : "";
@@ -34,26 +34,26 @@ export function toLockError(error: unknown, key?: string): LockError {
   });
 }
 
-/** Returns the error for a password that the server does not take. `field` names the option where that password stands. */
+/** Returns the error for a failed login. `field` is the option that holds the password. */
 export function notLetInError(error: unknown, field: "password" | "sentinelPassword", key?: string): LockConfigError {
   const accepted = `the password of a user whom the server lets in; it said: ${saidBy(error)}`;
-  // There is a value, which nobody may see.
+  // `null` stands in for the password, which must not appear in the error.
   return new LockConfigError(field, null, accepted, key, withoutArguments(error));
 }
 
-/** Returns the error for a command that was not sent, for want of a connection. */
+/** Returns the error for a command that was not sent because there is no connection. */
 export function notConnectedError(): LockBackendError {
   return new LockBackendError("redis is not connected", { retryable: true, noEffect: true });
 }
 
-/** Returns the error for a server that could not be connected to in the time that a call has. */
+/** Returns the error for a call whose deadline passed while it waited for a connection. */
 export function noAnswerError(): LockBackendError {
   return new LockBackendError("redis did not answer in time", { retryable: true, noEffect: true });
 }
 
 /**
- * Returns the error for a server that cannot be reached at the address that others tell, such as one inside of a container; `reason` if something else is wrong.
- * `told`: who tells the address.
+ * Returns the error for a server that is unreachable at its announced address, such as a container-internal one. If the
+ * failure has another cause, returns `reason` unchanged.
  */
 export function announcedAddressError(
   address: string,
@@ -65,15 +65,18 @@ export function announcedAddressError(
   return new LockBackendError(message, { cause: reason, retryable: true, noEffect: true });
 }
 
-/** NOAUTH is cut short: it may answer any of several commands, and what the server tells each of them to do is for drivers. */
+/**
+ * Returns the error's message. NOAUTH is shortened, because the rest varies with the command and is advice for driver
+ * authors.
+ */
 function saidBy(error: unknown): string {
   const said = messageOf(error);
   return isErrorReply(error) && said.startsWith("NOAUTH") ? "NOAUTH Authentication required." : said;
 }
 
 /**
- * Removes the arguments of commands from an error of the driver and from its causes, and returns the error. The driver attaches the command
- * to its errors: that of a handshake has the password in it.
+ * Strips command arguments from a driver error and its causes, in place. The driver attaches the failed command to its
+ * errors, and a handshake command contains the password.
  */
 export function withoutArguments(error: unknown): unknown {
   if (typeof error !== "object" || error === null) return error;

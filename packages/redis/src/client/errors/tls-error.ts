@@ -2,7 +2,7 @@ import { isNativeError } from "node:util/types";
 import { LockBackendError, LockConfigError, type LockError } from "@dlock/core";
 import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
-/** Returns the error that says why a TLS handshake failed; `undefined` if `error` is about something else. */
+/** Explains a failed TLS handshake. Returns `undefined` if `error` is not a TLS error. */
 export function tlsLockError(error: unknown, key?: string): LockError | undefined {
   if (isOutOfDate(error)) {
     const message = `redis cannot be reached: its certificate is not valid now; ${inTime(error)}`;
@@ -19,12 +19,15 @@ export function tlsLockError(error: unknown, key?: string): LockError | undefine
   );
 }
 
-/** True if the certificate has expired or is not valid yet. That is trouble of the server, and passes. */
+/** True if the certificate has expired or is not valid yet. That is a temporary problem on the server's side. */
 export function isOutOfDate(error: unknown): error is Error {
   return tlsFailure(error)?.kind === "date";
 }
 
-/** Returns the error for a certificate out of date at a server that never had another one: to wait for it would be in vain. */
+/**
+ * Returns the error for an invalid certificate date on the first connect. It is not retryable, because this server has
+ * never shown us a valid certificate.
+ */
 export function neverInDateError(error: Error): LockConfigError {
   return new LockConfigError(
     "tls",
@@ -39,7 +42,7 @@ function inTime(error: Error): string {
   return `renew it, or set the clock right; the handshake ended with: ${tlsFailure(error)?.said}`;
 }
 
-/** Returns the error for a port that speaks only clear text, where TLS was asked for. */
+/** Returns the error for a TLS connection to a plaintext port. */
 export function clearTextPortError(): LockConfigError {
   return new LockConfigError(
     "tls",
@@ -48,7 +51,7 @@ export function clearTextPortError(): LockConfigError {
   );
 }
 
-/** Returns the error for a port that speaks only TLS, where clear text was sent. */
+/** Returns the error for a plaintext connection to a TLS port. */
 export function tlsPortError(): LockConfigError {
   return new LockConfigError(
     "tls",
@@ -57,9 +60,9 @@ export function tlsPortError(): LockConfigError {
   );
 }
 
-/** Returns the error for options from which `node:tls` makes no connection. */
+/** Returns the error for options that `node:tls` rejects. */
 export function tlsOptionsError(error: unknown): LockConfigError {
-  // The part after `Received` may be a secret.
+  // Node quotes the value after "Received", and it may be a secret.
   const [said = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
   return new LockConfigError("tls", "…", `options that node:tls takes; it said: ${said.replace(/ ?\(.*\)/s, "")}`);
 }

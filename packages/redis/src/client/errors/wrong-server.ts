@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { isErrorReply } from "./error-reply.js";
 
-/** The answer was none of Redis: another kind of server listens there. */
+/** The peer sent data that is not valid RESP, so it is probably not a Redis server. */
 export class ForeignAnswer extends Error {
   constructor(answer: string) {
     super(`not an answer of Redis: ${answer}`);
@@ -19,7 +19,7 @@ const unknownName = () =>
     "the name of a primary that it watches, as in its sentinel.conf",
   );
 
-/** Error replies to commands that only another kind of server takes. */
+/** Error replies that reveal a mismatch between the configured and the actual kind of server. */
 const replies: readonly (readonly [RegExp, () => LockConfigError])[] = [
   [/^ERR This instance has cluster support disabled/, noCluster],
   [/^ERR unknown command ['`]cluster/i, noCluster],
@@ -29,13 +29,13 @@ const replies: readonly (readonly [RegExp, () => LockConfigError])[] = [
   [/^MOVED /, clusterNode],
 ];
 
-/** Returns the error if the server is not of the kind that the URL or the client is for; `undefined` if something else is wrong. */
+/** Returns a `LockConfigError` if `error` shows that the URL or client points at the wrong kind of server. */
 export function wrongServerError(error: unknown): LockConfigError | undefined {
   if (error instanceof ForeignAnswer) return wrong("no Redis", `the port of a Redis server; ${error.message}`);
   return isErrorReply(error) ? replies.find(([pattern]) => pattern.test(error.message))?.[1]() : undefined;
 }
 
-/** Throws if the server is a node of a cluster or a sentinel. `info` is what it replied to `INFO server`. */
+/** Throws if the reply to `INFO server` comes from a cluster node or a sentinel. */
 export function checkServerMode(info: string): void {
   const [, mode] = /^(?:redis|server)_mode:(\w+)/m.exec(info) ?? [];
   if (mode === "cluster") throw clusterNode();

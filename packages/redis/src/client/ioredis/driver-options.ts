@@ -2,15 +2,16 @@ import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import { silenceTimeout } from "../sockets/silence-timer.js";
 
 /**
- * Options of the driver for every connection. Its defaults keep commands and send them again after a reconnect, long after their callers gave
- * up. With these, a command is sent at once or rejected, and it ends with its connection.
+ * The ioredis options that we force on every connection. By default ioredis queues commands and resends them after a
+ * reconnect, long after their callers have timed out. With these options a command is sent immediately or rejected, and
+ * it fails when its connection closes.
  */
 export const safeOptions: object = {
   lazyConnect: true,
   db: 0,
-  // While a server loads its data, the driver would not call it ready, and a whole cluster would wait for one node.
+  // The ready check waits while a server loads its data, so one node would block a whole cluster.
   enableReadyCheck: false,
-  // Version 6 begins with HELLO, which some proxies refuse before AUTH.
+  // With RESP3, ioredis 6 starts with HELLO, which some proxies reject before AUTH.
   protocol: 2,
   retryStrategy: null,
   enableOfflineQueue: false,
@@ -19,16 +20,17 @@ export const safeOptions: object = {
   autoResubscribe: false,
   enableAutoPipelining: false,
   connectTimeout: silenceTimeout,
-  // Both would also end what has an answer, after the event loop had stood still: `guardSocket` ends silent connections.
-  // `undefined` takes them away from the options of a lent client.
+  // After an event loop stall, these timeouts fire even if the reply has arrived. `guardSocket` has its own reply
+  // timeout instead. The explicit `undefined` overrides the options of the application's client.
   socketTimeout: undefined,
   commandTimeout: undefined,
-  // They would move commands that were sent to another connection.
+  // Maintenance notifications would move in-flight commands to another connection.
   maintNotifications: "disabled",
   keyPrefix: "",
   replyMapping: "legacy",
   stringNumbers: false,
   readOnly: false,
-  // Proxies and firewalls forget connections that are idle, without a word. Version 5 would wait for two hours.
+  // Proxies and firewalls silently drop idle connections. By default, ioredis 5 sends its first TCP keepalive after two
+  // hours.
   keepAlive: tcpKeepAliveDelay,
 };

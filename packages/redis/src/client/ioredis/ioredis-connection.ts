@@ -8,10 +8,12 @@ import type { SocketWatch } from "../sockets/guarded-socket.js";
 import { safeOptions } from "./driver-options.js";
 import { scriptCommand } from "./script-command.js";
 
-/** The options of the driver that are used here. `undefined` stands for the default of the driver, which its types do not know. */
+/** The ioredis options. An explicit `undefined` selects the default, although the driver's types do not allow it. */
 export type ClientOptions = { readonly [Name in keyof DriverOptions]?: DriverOptions[Name] | undefined };
 
-/** Returns the way to connections with these options, which are asked for anew each time: credentials and certificates change. */
+/**
+ * Returns a function that opens connections. It calls `options` each time, because credentials and certificates rotate.
+ */
 export function ioredisOpener(
   newClient: (options: object) => Redis,
   options: () => ClientOptions | Promise<ClientOptions>,
@@ -19,16 +21,15 @@ export function ioredisOpener(
 ): OpenConnection {
   return async (events) => {
     const { tls, ...current } = await options();
-    // Left out, `tls` would be that of the client which is the model.
+    // Always set `tls`, or `duplicate` would inherit it from the template client.
     const like = { ...current, tls: typeof tls === "object" ? await currentTls(tls) : tls };
     return new IoredisConnection(newClient, like, events, hungUp);
   };
 }
 
-/** One connection to one server by ioredis. */
 class IoredisConnection implements SingleConnection {
   readonly #client: Redis;
-  /** Why the connection failed: the driver itself only says that it is closed. */
+  /** The real cause of a connection failure. ioredis itself only rejects with "Connection is closed". */
   #reason: unknown;
 
   constructor(
@@ -38,7 +39,7 @@ class IoredisConnection implements SingleConnection {
     hungUp: SocketWatch["hungUp"],
   ) {
     const failed = (error: unknown): void => {
-      // A server that refuses a connection may also reset it.
+      // A server that refuses a connection may also reset it, and the refusal is the more useful error.
       if (this.#reason === undefined || /^(?:ECONNRESET|EPIPE)$/.test(codeOf(this.#reason))) this.#reason = error;
       events.failed(error);
     };
@@ -46,7 +47,7 @@ class IoredisConnection implements SingleConnection {
       ...options,
       ...safeOptions,
       Connector: guardedConnector({ hungUp, failed }, options.Connector),
-      // Called with each error reply. What it returns is about a client that would connect again.
+      // ioredis calls this for every error reply. We only use it to detect a demotion, and never let ioredis reconnect.
       reconnectOnError(error: Error) {
         if (isReadOnly(error)) events.demoted();
         return false;
@@ -59,7 +60,10 @@ class IoredisConnection implements SingleConnection {
     }
   }
 
-  /** The driver says "ready" until the socket has closed, and refuses commands before that, when the server has ended the connection. */
+  /**
+   * After the server closes its side, ioredis rejects commands but keeps the status "ready" until the socket has
+   * closed.
+   */
   get isReady(): boolean {
     return this.#client.status === "ready" && this.#client.stream.writable;
   }
@@ -68,8 +72,9 @@ class IoredisConnection implements SingleConnection {
     const { username, password, disableClientInfo = true } = this.#client.options;
     try {
       await this.#client.connect();
-      // Early versions say so before the server has taken the password. Until they end the connection, it answers as to a user without one.
-      // Without the client info, which they never send, the driver waits for no answer at all: a proxy accepts connections for a server that is away.
+      // Early ioredis versions report "ready" before the server has accepted the password. And unless it sends client
+      // info, which those versions never do, ioredis waits for no reply at all, so a proxy with a dead server behind it
+      // would look ready. A PING covers both cases.
       if (username || password || disableClientInfo) await this.#ping();
     } catch (error) {
       throw this.#reason ?? error;
@@ -77,7 +82,7 @@ class IoredisConnection implements SingleConnection {
     if (isNotLetIn(this.#reason)) throw this.#reason;
   }
 
-  /** For a connection that has ended already, the driver would keep the process alive for two seconds. */
+  /** Disconnecting an already closed client would keep the process alive for two seconds. */
   end(): void {
     if (this.#client.status !== "end") this.#client.disconnect();
   }
@@ -101,14 +106,17 @@ class IoredisConnection implements SingleConnection {
     return this.#explained(sharded ? this.#client.sunsubscribe(channel) : this.#client.unsubscribe(channel));
   }
 
-  /** Resolves when the server has answered, also with an error: a user may lack the right. Rejects if it lets nobody in. */
+  /**
+   * Any reply counts as success, because the user may lack permission for PING. The exception is a server that rejects
+   * all connections.
+   */
   async #ping(): Promise<void> {
     await this.send("ping", []).catch((error: unknown) => {
       if (!isErrorReply(error) || letsNobodyIn(error)) throw error;
     });
   }
 
-  /** The driver itself only says that the connection is closed. */
+  /** Replaces the driver's generic "Connection is closed" with the real cause. */
   async #explained(answer: Promise<unknown>): Promise<unknown> {
     try {
       return await answer;

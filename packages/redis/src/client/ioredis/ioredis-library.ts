@@ -3,7 +3,6 @@ import { type ClientLibrary, notInstalledError } from "../driver/client-library.
 import { installedModule } from "../driver/driver-modules.js";
 import { ioredisOpener } from "./ioredis-connection.js";
 
-/** ioredis, for what a URL names. */
 export const ioredisLibrary: ClientLibrary = {
   name: "ioredis",
   packages: { names: ["ioredis"], newExport: "Redis" },
@@ -14,7 +13,7 @@ export const ioredisLibrary: ClientLibrary = {
       (address, watch) => {
         const options = async () => ({
           ...address,
-          // Older versions of the driver look for IPv4 addresses only.
+          // Older ioredis versions resolve only IPv4 addresses by default.
           family: 0,
           username,
           password: typeof password === "function" ? await password() : password,

@@ -10,14 +10,14 @@ import { selectedDatabase } from "./selected-database.js";
 import { Nowhere, startNodesOf } from "./start-nodes.js";
 
 /**
- * Returns the source for connections like those of a client, which itself is never used. Throws `LockConfigError` for a client whose
- * connections could not hold locks.
+ * Creates a connection source with the settings of the application's ioredis client. No command is ever sent through
+ * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
 export function lentSource(client: IoredisClient): ConnectionSource {
   const options = client.options as DriverOptions & ClusterOptions;
-  // Known by its mark, not by its class: it may come from another copy of ioredis.
+  // `instanceof` would fail for a client from another copy of ioredis.
   if ("isCluster" in client && client.isCluster === true) return lentCluster(client as unknown as Cluster);
-  // Only older versions have this option. They keep commands in other ways.
+  // Only ioredis 4 and older have this option, and they queue commands differently.
   if ("dropBufferSupport" in options) throw refused("is of one of these versions");
   if (options.monitor === true) throw refused("does not monitor");
   const { role = "master" } = options;
@@ -27,7 +27,7 @@ export function lentSource(client: IoredisClient): ConnectionSource {
 
 function lentServer(client: Redis): ConnectionSource {
   const { sentinels, path, host = "localhost", port = 6_379, name = "", username, Connector } = client.options;
-  // Read when a connection is made: the application may have other credentials by then.
+  // Read the options on every connect, because the application may have rotated its credentials.
   const openerWith =
     (options: () => ClientOptions): Opener =>
     (address, watch) =>
@@ -52,7 +52,7 @@ function lentServer(client: Redis): ConnectionSource {
     host: sentinel,
     port: Number(own),
   }));
-  // Without `sentinels`, the driver connects to the server itself.
+  // We do the Sentinel discovery ourselves. Without `sentinels`, ioredis connects directly to the given address.
   const alone = { sentinels: undefined, path: undefined };
   const toPrimary = openerWith(({ enableTLSForSentinelMode, tls } = client.options) => ({
     ...alone,
@@ -64,7 +64,7 @@ function lentServer(client: Redis): ConnectionSource {
     password: sentinelPassword,
     tls: sentinelTLS,
     connectionName: undefined,
-    // Each sentinel may have its own.
+    // Each sentinel may use a different address family.
     family: 0,
   }));
   const address = `${at}@${name} of ${hosts.map(nameOf).join()}`;
@@ -85,17 +85,18 @@ function lentCluster(client: Cluster): ConnectionSource {
     address: "",
   } as const;
   let found: readonly Redis[] = [];
-  // Each time: the application may have other credentials by then, and hosts other addresses.
+  // This runs on every connect, because credentials and DNS records may have changed.
   const startNodes = async () => {
     const nodes = startNodesOf(client);
-    return (found = found.length === 0 ? await nodes : await nodes.catch(() => found));
+    found = found.length === 0 ? await nodes : await nodes.catch(() => found);
+    return found;
   };
   const opener: Opener = (address, watch) => async (events) => {
     const nodes = await startNodes();
     const own = nodes.find((node) => nameOf(addressOf(node)) === nameOf(address));
     const [model = own] = nodes;
     if (model === undefined) throw new Error("the cluster has no node to begin with");
-    // Left out, they would be those of the node that is the model.
+    // Without these, `duplicate` would inherit the credentials of the template node.
     const none = { username: undefined, password: undefined };
     const options = { ...none, ...client.options.redisOptions, ...ownOptions(own), ...address };
     return ioredisOpener(
@@ -107,7 +108,7 @@ function lentCluster(client: Cluster): ConnectionSource {
   return clusterSource(place, async () => (await startNodes()).map(addressOf), opener, natMap);
 }
 
-/** Returns the options that one node has of its own. They go before those of all nodes. */
+/** Returns the options that were set for this seed node alone. They override `redisOptions`. */
 function ownOptions(node: Redis | undefined): ClientOptions {
   const { username, password, tls, Connector } = node?.options ?? {};
   const own = { username, password, tls, Connector: (Connector as unknown) === Nowhere ? undefined : Connector };
@@ -118,7 +119,7 @@ function addressOf({ options: { host = "localhost", port = 6_379 } }: Redis): Ad
   return { host, port: Number(port) };
 }
 
-/** The driver also takes a prefix as bytes. Bytes that are text are accepted. */
+/** ioredis also allows a Buffer as `keyPrefix`. We accept it if it is valid UTF-8. */
 function textOf(keyPrefix: unknown = ""): string {
   const text = keyPrefix instanceof Uint8Array ? Buffer.from(keyPrefix).toString() : keyPrefix;
   const same = text === keyPrefix || Buffer.from(String(text)).equals(keyPrefix as Uint8Array);

@@ -3,17 +3,21 @@ import type { Command } from "ioredis";
 import type { ScriptCall } from "../driver/script.js";
 
 /**
- * Returns a call of a script, by its digest, as a command for the driver. The driver's own class does more than a script needs: it looks for
- * options, files and keys that a script does not have, and puts the text together in small parts.
+ * Builds an EVALSHA command for ioredis. It is faster than the driver's `Command` class, which checks for options and
+ * keys that a script call does not have and serializes the command in small pieces.
  *
- * Undocumented: `sendCommand` takes any object with these members. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
+ * This relies on undocumented behaviour: `sendCommand` accepts any object with these members. Verified with ioredis
+ * 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function scriptCommand(call: ScriptCall): Command {
-  // The type has private members, which nothing but the class itself can have.
+  // `Command` has private members, so no other class is assignable to it.
   return new ScriptCommand(call) as unknown as Command;
 }
 
-/** What the driver uses of a command. Those who trace it put functions of their own in place of `resolve` and `reject`. */
+/**
+ * The members of `Command` that ioredis uses. `resolve` and `reject` are writable because tracing libraries replace
+ * them.
+ */
 class ScriptCommand {
   readonly name = "evalsha";
   readonly args: readonly string[];
@@ -38,14 +42,14 @@ class ScriptCommand {
     return this.#text;
   }
 
-  /** The driver tells which version of the protocol the connection has. Scripts reply the same in both. */
+  /** ioredis passes the connection's protocol version here. Our scripts reply the same way in RESP2 and RESP3. */
   setReplyContext(): void {}
 }
 
-/** The start of the command before: a quorum sends the same one to each of its servers. */
+/** Caches the previous command's prefix, because a quorum sends the same script and keys to each server. */
 let latest = { sha: "", keys: [] as readonly string[], text: "" };
 
-/** Returns the parts of a command before its ARGV, encoded. */
+/** Encodes everything in the command that precedes ARGV. */
 function startOf(sha: string, keys: readonly string[]): string {
   if (sha !== latest.sha || keys.length !== latest.keys.length || keys.some((key, at) => key !== latest.keys[at])) {
     latest = { sha, keys, text: ["evalsha", sha, keys.length, ...keys].map(encode).join("") };
@@ -53,13 +57,13 @@ function startOf(sha: string, keys: readonly string[]): string {
   return latest.text;
 }
 
-/** Returns a part of a command as the protocol has it. */
+/** Encodes one argument as a RESP bulk string. */
 function encode(part: string | number): string {
   const text = String(part);
   return `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 }
 
-/** Returns a reply with texts in place of bytes. */
+/** Converts the buffers in a reply to strings. */
 function decode(reply: unknown): unknown {
   if (Buffer.isBuffer(reply)) return reply.toString();
   return Array.isArray(reply) ? reply.map(decode) : reply;

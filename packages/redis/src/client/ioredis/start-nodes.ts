@@ -1,6 +1,6 @@
 import type { Cluster, Redis } from "ioredis";
 
-/** Connects to nothing. */
+/** An ioredis connector that never connects. */
 export class Nowhere {
   async connect(): Promise<never> {
     throw new Error("this client is only looked at");
@@ -9,7 +9,10 @@ export class Nowhere {
   disconnect(): void {}
 }
 
-/** No connection is made, and the options of all nodes are left out. */
+/**
+ * Options for a copy of the cluster client that opens no connection. The shared credentials are cleared, so that only
+ * each node's own options remain.
+ */
 const lookedAt = {
   lazyConnect: true,
   clusterRetryStrategy: () => null,
@@ -20,20 +23,22 @@ const lookedAt = {
 } as unknown as object;
 
 /**
- * Resolves with a client for each node that a cluster begins with. None is connected: they tell the class of the clients, the address that the driver finds
- * for a host, and the options that a node has of its own. Rejects if a host is not found.
+ * Resolves with an unconnected client for each of the cluster's seed nodes. These clients give us the client class, the
+ * resolved address of each host, and each node's own options. Rejects if a host name cannot be resolved.
  *
- * Undocumented: a cluster makes them before it has a connection. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
+ * This relies on undocumented behaviour: a `Cluster` creates these clients before it has a connection. Verified with
+ * ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function startNodesOf(cluster: Cluster): Promise<readonly Redis[]> {
-  // The driver makes these clients when it connects, and shows them by an event.
+  // ioredis creates the clients during `connect` and emits "+node" for each.
   const copy = cluster.duplicate([], lookedAt);
   const nodes: Redis[] = [];
   return new Promise((resolve, reject) => {
     copy.on("error", () => {});
     copy.on("+node", (node: Redis) => {
-      if (nodes.push(node) > 1) return;
-      // All of them are made in one step.
+      nodes.push(node);
+      if (nodes.length > 1) return;
+      // All clients are created synchronously, so the array is complete by the next microtask.
       queueMicrotask(() => {
         copy.disconnect();
         resolve(nodes);

@@ -1,4 +1,3 @@
-/** Number of hash slots of a Redis Cluster. */
 export const hashSlotCount = 16_384;
 
 /** Returns the hash slot of a key, as Redis Cluster computes it. */
@@ -8,7 +7,9 @@ export function hashSlotOf(key: string): number {
 
 const [open, close] = [0x7b, 0x7d];
 
-/** Only the part between the first brace and the next closing one is hashed, unless that part is empty or missing. */
+/**
+ * Applies the hash tag rule: if the text between the first `{` and the next `}` is not empty, only that text is hashed.
+ */
 function hashedPart(bytes: Uint8Array): Uint8Array {
   const start = bytes.indexOf(open);
   if (start < 0) return bytes;
@@ -23,7 +24,7 @@ function crc16(bytes: Uint8Array): number {
   return crc;
 }
 
-/** Returns the checksum of a text that is one byte longer than that of `crc`. */
+/** Updates a running checksum with one more byte. */
 export function extendCrc(crc: number, byte: number): number {
   return ((crc << 8) & 0xffff) ^ (table[(crc >> 8) ^ byte] ?? 0);
 }

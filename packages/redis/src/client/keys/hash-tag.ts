@@ -1,14 +1,14 @@
 import { extendCrc, hashSlotCount } from "./hash-slot.js";
 
 const digits = "0123456789abcdefghijklmnopqrstuvwxyz";
-/** The first number that hashes to each slot; -1: it was not found yet. */
+/** For each slot, the smallest number that hashes to it, or -1 if the search has not found one yet. */
 const numbers = new Int32Array(hashSlotCount).fill(-1);
-/** The checksum of each number that was tried, written in base 36. */
+/** The checksum of the base-36 form of each number tried so far. */
 const checksums: number[] = [];
 
 /**
- * Returns the hash tag that puts our keys into a slot: the first number, written in base 36, that hashes to it. The tags are part of
- * the layout (LAYOUT.md). They are searched for when they are needed.
+ * Returns the hash tag that puts our keys into a slot: the smallest base-36 number that hashes to it. The tags are part
+ * of the stored layout (see LAYOUT.md), and are computed lazily.
  */
 export function hashTagOf(slot: number): string {
   if (!(slot in numbers)) throw new RangeError(`there is no slot ${slot}`);
@@ -16,7 +16,10 @@ export function hashTagOf(slot: number): string {
   return String(numbers[slot]?.toString(digits.length));
 }
 
-/** Tries the next number. The first lock of a process needs thousands of tries, so each reuses the checksum of the number without its last digit. */
+/**
+ * Hashes the next number. A process's first lock needs thousands of these, so each one extends the checksum of the
+ * number without its last digit.
+ */
 function tryNext(): void {
   const next = checksums.length;
   const start = next < digits.length ? 0 : (checksums[Math.floor(next / digits.length)] ?? 0);

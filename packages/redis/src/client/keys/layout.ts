@@ -1,15 +1,20 @@
 /**
- * One of the forms in which releases of dlock keep locks in Redis: see LAYOUT.md. The key of a lock is the same in all of them, so their holds
- * exclude each other. Each has a queue of its own.
+ * A storage format for locks in Redis (see LAYOUT.md). All layouts use the same key for the lock itself, so their
+ * holders exclude each other, but each layout has its own queue.
  */
 export interface Layout {
-  /** Start of every value, and of the name of every channel. */
+  /** The prefix of every lock value and channel name, such as `dlock2.`. */
   readonly mark: string;
-  /** Returns the name of a key of ours in a slot; with `lock`, of a key that this lock has for itself. */
+  /**
+   * Returns the name of an auxiliary key. With `lock` the key belongs to that lock, and without it to the whole slot.
+   */
   readonly nameOf: (tag: string, part: string, lock?: string) => string;
-  /** Returns the name of the counter for the tokens of a lock. Default: the key `fence` of its slot. */
+  /** Returns the key of a lock's fencing token counter. By default, all locks in a slot share one counter. */
   readonly counterOf?: (lock: string) => string;
-  /** The layout that other processes may use at the same time. `undefined`: this user has no right to its keys. */
+  /**
+   * The layout that other processes in a mixed fleet may be using. `undefined` if we do not access its keys, for
+   * example because the user lacks permission.
+   */
   readonly neighbour: Layout | undefined;
 }
 
@@ -23,9 +28,9 @@ function layout(number: number, separator: string, neighbour: () => Layout | und
   };
 }
 
-/** The layout of this release. No lock of a user can have the name of one of its keys, for they have a NUL. */
+/** The layout of this release. Its auxiliary keys contain a NUL, so they cannot collide with a lock name. */
 export const presentLayout: Layout = layout(2, "\0", () => firstLayout);
-/** The layout of the first release. */
+/** The layout of version 0.1.0. */
 export const firstLayout: Layout = layout(1, ":", () => presentLayout);
-/** The same, for a user who has only the rights that the first release needs. */
+/** The layout of version 0.1.0, for a Redis user whose ACL does not cover the keys of the current layout. */
 export const firstLayoutAlone: Layout = layout(1, ":", () => undefined);

@@ -2,27 +2,26 @@ import { hashSlotOf } from "./hash-slot.js";
 import { hashTagOf } from "./hash-tag.js";
 import { type Layout, presentLayout } from "./layout.js";
 
-/** The Redis keys of one lock. All of them are in the hash slot of `lock`, whatever braces that name has. */
+/** The Redis keys of one lock. They are all in the hash slot of `lock`, even if that name contains braces. */
 export interface LockKeys {
-  /** The hash slot that the keys are in. */
   readonly slot: number;
-  /** The lock string. Its key is namespace + name, which other libraries may use too. */
+  /** The lock itself, a string. Its key is namespace + name, so other libraries can share it. */
   readonly lock: string;
-  /** The sorted set of the claims that wait. */
+  /** A sorted set of the waiting claims. */
   readonly queue: string;
-  /** The last fencing token of the slot. All locks of the slot share this counter. */
+  /** The counter that holds the last fencing token. All locks in the slot share it. */
   readonly fence: string;
-  /** The sorted set of the times at which holds end, if several hold the lock together. */
+  /** For shared locks and semaphores: a sorted set of the holders, scored by expiry time. */
   readonly holders: string;
-  /** The hash of their fencing tokens. */
+  /** For shared locks and semaphores: a hash with each holder's fencing token. */
   readonly fences: string;
-  /** Exists while a process takes locks of the slot that cannot notify others. Says why. */
+  /** Exists while a process that cannot PUBLISH takes locks in this slot. Its value is the server's error. */
   readonly silence: string;
-  /** The queue and the counter of the neighbouring layout. The own ones again, if there is none. */
+  /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `fence`. */
   readonly neighbour: { readonly queue: string; readonly fence: string };
 }
 
-/** The keys of locks that were used lately: nearly all are used again. */
+/** Caches the keys of recently used locks, because nearly all are used again. A full cache is discarded. */
 const known = new Map<Layout, Map<string, LockKeys>>();
 const mostKnown = 1_000;
 
@@ -55,7 +54,10 @@ function makeKeys(lock: string, layout: Layout): LockKeys {
   };
 }
 
-/** Returns KEYS as most scripts take them: lock, queue, fence, holders, fences, and the queue and the fence of the neighbouring layout. */
+/**
+ * Returns the KEYS that most scripts take: 1 lock, 2 queue, 3 fence, 4 holders, 5 fences, 6 the neighbouring layout's
+ * queue, and 7 its fence.
+ */
 export function allKeys({ lock, queue, fence, holders, fences, neighbour }: LockKeys): readonly string[] {
   return [lock, queue, fence, holders, fences, neighbour.queue, neighbour.fence];
 }

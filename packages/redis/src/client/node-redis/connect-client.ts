@@ -8,8 +8,8 @@ import type { NodeRedisClient } from "./node-redis-client.js";
 import { connectTcp } from "./tcp-socket.js";
 
 /**
- * Connects a client. Rejects with the reason, at the latest when the server did not answer for `silenceTimeout`. Calls `hungUp` if the server
- * ended the connection without a word.
+ * Connects a client, and rejects if that takes longer than `replyTimeoutMs`. Calls `hungUp` if the server closes the
+ * connection without a reply.
  */
 export async function connectClient(client: NodeRedisClient, hungUp: SocketWatch["hungUp"]): Promise<void> {
   const { tls, path, socket: tcp, host = "localhost", port = 6_379, ...options } = client.options?.socket ?? {};
@@ -29,7 +29,7 @@ export async function connectClient(client: NodeRedisClient, hungUp: SocketWatch
   };
   try {
     await withDeadline(connected, monotonicNow() + silenceTimeout, () => silent, { background: true });
-    // A proxy may hang up at the first command that dlock sends.
+    // A proxy may accept the connection and then close it at our first command.
     client.on("error", reportHangUp);
   } catch (error) {
     reportHangUp(error);
@@ -39,31 +39,36 @@ export async function connectClient(client: NodeRedisClient, hungUp: SocketWatch
   }
 }
 
-/** Resolves, for each client whose socket is still connecting, when that is over. */
+/** For each client whose socket is still connecting, a promise that resolves when it has connected or failed. */
 const pending = new WeakMap<NodeRedisClient, Promise<void>>();
 
 function connectSocket(client: NodeRedisClient): Promise<unknown> {
   const connecting = client.connect();
   const opened = new Promise<unknown>((resolve) => client.on("connect", resolve));
-  const settled = () => void pending.delete(client);
+  const settled = (): void => {
+    pending.delete(client);
+  };
   pending.set(client, Promise.race([opened, connecting]).then(settled, settled));
   return connecting;
 }
 
-/** Ends the connection of a client: at once, or as soon as its socket is connected. */
+/** Closes a client. If its socket is still connecting, waits for that first. */
 export async function endClient(client: NodeRedisClient): Promise<void> {
-  // `destroy` of version 5 does not reach a socket that is still connecting, and can be called only once.
+  // In node-redis 5, `destroy` misses a socket that is still connecting, and it can be called only once.
   if (pending.has(client)) await pending.get(client);
   try {
     client.destroy();
   } catch {
-    // It has ended already.
+    // The client is already closed.
   }
   client.options?.socket?.socket?.destroy();
   client.options?.credentialsProvider?.end?.();
 }
 
-/** True for a connection that was reset, and for what the driver says by itself: error replies begin with a code, and other errors of sockets have one. */
+/**
+ * True for a connection reset and for the driver's own errors. Error replies start with an uppercase code, and other
+ * socket errors have a different `code`.
+ */
 function isHangUp(error: unknown): boolean {
   return /^(?:ECONNRESET|EPIPE|)$/.test(codeOf(error)) && !/^[A-Z]{3,} /.test((error as Error).message);
 }

@@ -3,11 +3,15 @@ import { ReplyValidator } from "../sockets/reply-validator.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
 /**
- * Checks the answers to a client that is not connected yet before the driver reads them: it believes every length. Calls `spoiled` once if one is none:
- * the connection has to end, because some versions of the driver would take each later answer for that to the command before. Version 5 of the driver
- * has no place for it.
+ * Validates replies before node-redis parses them, because its parser trusts every length. Call this before the client
+ * connects. `onInvalidReply` is called once and must close the connection, or some versions would match every later
+ * reply to the wrong command.
  *
- * Returns the first words of the server: version 6 loses the reason of one that refuses the connection. The place is not documented. Seen in 6.0 to 6.4.
+ * The result records the server's first reply, because node-redis 6 loses the error of a server that refuses the
+ * connection.
+ *
+ * This hooks into an undocumented decoder. Verified with node-redis 6.0 to 6.4. Version 5 has no such hook, so its
+ * replies are not validated.
  */
 export function guardAnswers(client: NodeRedisClient, spoiled: () => void): FirstWords {
   const first = new FirstWords();
@@ -23,7 +27,7 @@ export function guardAnswers(client: NodeRedisClient, spoiled: () => void): Firs
       answers.check(received);
     } catch (error) {
       reason = error as Error;
-      // The driver has to hear of it first.
+      // Defer the callback, so that the driver sees the error before the connection closes.
       queueMicrotask(spoiled);
       throw error;
     }

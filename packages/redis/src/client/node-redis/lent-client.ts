@@ -13,14 +13,14 @@ import { loadNodeRedis, newClient } from "./new-client.js";
 import type { ClientOptions, NodeRedisClient } from "./node-redis-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 
-/** The options of a client for a cluster or behind Sentinel that are used here. */
+/** The options that we read from a cluster or Sentinel client. */
 interface GroupOptions {
   readonly keyPrefix?: string;
   readonly nodeAddressMap?: AddressMap;
-  /** Only a cluster has them. */
+  /** Cluster clients only. */
   readonly rootNodes?: readonly (ClientOptions & { readonly url?: string })[];
   readonly defaults?: ClientOptions;
-  /** Behind Sentinel. */
+  /** This option and the following ones are for Sentinel clients only. */
   readonly name?: string;
   readonly sentinelRootNodes?: readonly Address[];
   readonly nodeClientOptions?: ClientOptions;
@@ -28,8 +28,8 @@ interface GroupOptions {
 }
 
 /**
- * Returns the source for connections like those of a client of node-redis, which itself is never used. Throws `LockConfigError` for a client
- * whose connections could not hold locks.
+ * Creates a connection source with the settings of the application's node-redis client. No command is ever sent through
+ * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
 export function nodeRedisSource(client: object): ConnectionSource {
   if (!("destroy" in client)) throw refused("of version 5 or later");
@@ -47,7 +47,7 @@ export function nodeRedisSource(client: object): ConnectionSource {
     const hosts = rootNodes.map(hostOf);
     const address = hosts.map(nameOf).join();
     return clusterSource(
-      // Whatever `defaults` say: all releases have their locks there.
+      // Ignore any database in `defaults`. Every dlock release keeps these locks in database 0.
       { ...place, database: 0, address },
       async () => hosts,
       openerWith(defaults),
@@ -87,7 +87,8 @@ function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number])
 }
 
 /**
- * Only `duplicate` shows the options of such a client: it hands them to the constructor of the client. Undocumented. Seen in 5.8 to 6.4 for clusters, and in 6.0 to
+ * Extracts the private options of a cluster or Sentinel client. `duplicate` passes them to `this.constructor`, so we
+ * call it with a fake constructor. This is undocumented. Verified with node-redis 5.8 to 6.4 for clusters, and 6.0 to
  * 6.4 for Sentinel.
  */
 function optionsOf(client: object): GroupOptions {

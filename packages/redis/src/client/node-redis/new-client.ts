@@ -2,21 +2,24 @@ import { notInstalledError } from "../driver/client-library.js";
 import { type DriverPackages, installedModule } from "../driver/driver-modules.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
-/** `@redis/client` is the core of node-redis, which `redis` brings with more. */
+/** `@redis/client` is the core of node-redis, and `redis` bundles it with extra modules. */
 export const nodeRedisPackages: DriverPackages = { names: ["@redis/client", "redis"], newExport: "createSentinel" };
 
-/** Never connected. The driver makes a class for each client but for duplicates, which takes many ms. */
+/**
+ * A client that is only duplicated and never connected. `createClient` generates a new class each time, which takes
+ * many milliseconds, but `duplicate` does not.
+ */
 let template: NodeRedisClient | undefined;
 
 /**
- * Loads node-redis, which stops the event loop for many ms: too long for a process that already holds locks. Throws `LockConfigError` if it is not
- * installed.
+ * Loads node-redis. Call this early, because it blocks the event loop too long for a process that already holds locks.
+ * Throws `LockConfigError` if node-redis is not installed.
  */
 export function loadNodeRedis(): NodeRedisClient {
-  return (template ??= newTemplate());
+  template ??= newTemplate();
+  return template;
 }
 
-/** Returns a new client for one server. */
 export function newClient(options: object): NodeRedisClient {
   return loadNodeRedis().duplicate(options);
 }

@@ -6,7 +6,7 @@ import { silenceTimeout } from "../sockets/silence-timer.js";
 import { type OwnCredentials, ownCredentials } from "./credentials-subscription.js";
 import { withTcpSocket } from "./tcp-socket.js";
 
-/** The options of a client of node-redis that are used here. */
+/** The node-redis client options that we use. */
 export interface ClientOptions {
   readonly socket?: SocketOptions | undefined;
   readonly username?: string | undefined;
@@ -14,7 +14,10 @@ export interface ClientOptions {
   readonly database?: number | undefined;
   readonly keyPrefix?: string | undefined;
   readonly name?: string | undefined;
-  /** Name of the connection. The driver does not know this option, and would end the connection of a user who may not name it. */
+  /**
+   * Our own replacement for `name`. With `name`, node-redis would close the connection if the user may not run CLIENT
+   * SETNAME.
+   */
   readonly connectionName?: string | undefined;
   readonly readonly?: boolean | undefined;
   readonly credentialsProvider?: OwnCredentials | undefined;
@@ -26,7 +29,7 @@ interface SocketOptions extends ConnectionOptions {
   readonly socket?: Socket | undefined;
 }
 
-/** The members of a client of node-redis for one server that are used here. */
+/** The members of a standalone node-redis client that we use. */
 export interface NodeRedisClient {
   readonly isReady: boolean;
   readonly options?: ClientOptions | undefined;
@@ -40,20 +43,20 @@ export interface NodeRedisClient {
   unsubscribe(channel: string): Promise<void>;
   sUnsubscribe(channel: string): Promise<void>;
   on(event: "connect" | "error" | "end", listener: (error?: unknown) => void): unknown;
-  /** Only version 6 has it. */
+  /** Only in version 6. */
   _getQueue?(): { readonly decoder: { write(received: Buffer): unknown } };
 }
 
 /**
- * Returns the options for a connection of our own like one with these options. The defaults of the driver keep commands, and send them after a
- * reconnect. With these, a client has one connection in its life, and a command ends with it.
+ * Overrides the options that are unsafe for locks. By default node-redis queues commands and sends them after a
+ * reconnect. With these options a client connects only once, and its commands fail when that connection closes.
  */
 export function safeOptions(options: ClientOptions): object {
   const { socket = {} } = options;
   return {
     ...options,
     credentialsProvider: ownCredentials(options.credentialsProvider),
-    // Its parts are in the other options.
+    // node-redis has already parsed the URL into the other options.
     url: undefined,
     name: undefined,
     connectionName: options.connectionName ?? options.name,
@@ -71,11 +74,11 @@ export function safeOptions(options: ClientOptions): object {
     RESP: 2,
     disableOfflineQueue: true,
     commandsQueueMaxLength: undefined,
-    // Without the type mapping and the time limit of the application.
+    // This drops the application's type mapping and command timeout.
     commandOptions: { timeout: undefined },
     clientSideCache: undefined,
     emitInvalidate: undefined,
-    // They would move commands that were sent to another connection.
+    // Maintenance notifications would move in-flight commands to another connection.
     maintNotifications: "disabled",
     pingInterval: undefined,
   };

@@ -9,7 +9,9 @@ import { guardAnswers } from "./guard-answers.js";
 import { type ClientOptions, type NodeRedisClient, safeOptions } from "./node-redis-client.js";
 import { withTcpSocket } from "./tcp-socket.js";
 
-/** Returns the way to connections with these options, which are asked for anew each time: credentials and certificates change. */
+/**
+ * Returns a function that opens connections. It calls `options` each time, because credentials and certificates rotate.
+ */
 export function nodeRedisOpener(
   newClient: (options: object) => NodeRedisClient,
   options: () => ClientOptions | Promise<ClientOptions>,
@@ -18,18 +20,16 @@ export function nodeRedisOpener(
   return async (events) => new NodeRedisConnection(newClient(safeOptions(await options())), events, watch);
 }
 
-/** One connection to one server by node-redis. */
 class NodeRedisConnection implements SingleConnection {
   #client: NodeRedisClient;
   readonly #events: ConnectionEvents;
   readonly #watch: Pick<SocketWatch, "hungUp">;
   #ended = false;
-  /** True if the server did not answer. */
   #isSilent = false;
   readonly #silence = new SilenceTimer(silenceTimeout, () => {
     this.#isSilent = true;
     this.#events.ended();
-    // Whoever connects still waits for the answer.
+    // During `connect`, the event above does not close the client, and the caller would keep waiting for the reply.
     this.end();
   });
 
@@ -49,7 +49,7 @@ class NodeRedisConnection implements SingleConnection {
     } catch (error) {
       const reason = replyNamed(error, false);
       if (!isPasswordUnneeded(reason) || this.#ended) throw reason;
-      // ioredis goes on too. The URL may come from a place where the server has a password.
+      // Retry without the password, as ioredis does. The URL may be shared with an environment whose server has one.
       void endClient(this.#client);
       const socket = withTcpSocket(this.#client.options?.socket ?? {});
       this.#client = this.#client.duplicate({ socket, password: undefined, credentialsProvider: undefined });
@@ -83,27 +83,30 @@ class NodeRedisConnection implements SingleConnection {
   async #connect(): Promise<void> {
     const client = this.#client;
     const isPresent = () => client === this.#client && !this.#ended;
+    const endIfCurrent = (): void => {
+      if (isPresent()) this.#events.ended();
+    };
     client.on("error", (error) => {
       const reason = replyNamed(error, false);
-      // For a password that is not needed, there is another attempt.
+      // `connect` retries if the password was unnecessary, so that error is not reported.
       if (!isPresent() || isPasswordUnneeded(reason)) return;
       this.#events.failed(reason);
-      // Later, so that the driver rejects its commands with this reason. Also if it would go on: version 5 does after an answer that it cannot read, and takes
-      // each later one for that to the command before.
-      queueMicrotask(() => isPresent() && this.#events.ended());
+      // Close the connection even if the driver would carry on. After an unparsable reply, node-redis 5 matches every
+      // later reply to the wrong command. Defer it, so that the driver first rejects its commands with this error.
+      queueMicrotask(endIfCurrent);
     });
-    // Calls keep the process alive, connections do not. Again once it is connected: where the first address of a host failed, Node has given the
-    // socket another handle.
+    // Pending calls keep the process alive, but idle connections must not. Unref again after connecting, because Node
+    // gives the socket a new handle if the host's first address fails.
     client.unref();
     client.on("connect", () => client.unref());
-    const first = guardAnswers(client, () => isPresent() && this.#events.ended());
+    const first = guardAnswers(client, endIfCurrent);
     try {
       await connectClient(client, (...about) => this.#watch.hungUp(...about));
     } catch (error) {
       throw first.refusal ?? error;
     }
     const { connectionName } = client.options ?? {};
-    // A user needs no right to it.
+    // The name is optional, so ignore the error of a user who may not set it.
     if (connectionName !== undefined && isPresent()) {
       client.sendCommand(["CLIENT", "SETNAME", connectionName]).catch(() => {});
     }
@@ -115,9 +118,9 @@ class NodeRedisConnection implements SingleConnection {
       return await answer;
     } catch (error) {
       if (this.#isSilent) throw silenceError();
-      // While the connection lives, only the server refuses a command.
+      // If the connection is still open, the error can only have come from the server.
       const reason = replyNamed(error, this.isReady);
-      // The next call finds the new primary.
+      // This closes the connection, so that the next call finds the new primary.
       if (isReadOnly(reason)) this.#events.demoted();
       throw reason;
     } finally {
@@ -126,10 +129,11 @@ class NodeRedisConnection implements SingleConnection {
   }
 }
 
-/** Returns the error. One that is an error reply gets the name by which `isErrorReply` knows it: the driver does not name them. */
+/** Sets `name` to "ReplyError" on an error reply, as ioredis does, so that `isErrorReply` recognizes it. */
 function replyNamed(error: unknown, certainly: boolean): unknown {
   if (!isNativeError(error)) return error;
-  // Errors of sockets have a code, and those of the driver are sentences.
+  // An error reply starts with an uppercase code. Socket errors have a `code` property, and the driver's own errors are
+  // ordinary sentences.
   const isReply = certainly || (/^[A-Z]{3,} /.test(error.message) && !("code" in error));
   return isReply ? Object.assign(error, { name: "ReplyError" }) : error;
 }

@@ -3,7 +3,6 @@ import type { ClientLibrary } from "../driver/client-library.js";
 import { loadNodeRedis, newClient, nodeRedisPackages } from "./new-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 
-/** node-redis, for what a URL names. */
 export const nodeRedisLibrary: ClientLibrary = {
   name: "node-redis",
   packages: nodeRedisPackages,

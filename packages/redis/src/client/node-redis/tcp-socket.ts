@@ -2,8 +2,8 @@ import { Socket, type TcpNetConnectOpts } from "node:net";
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 
 /**
- * Returns the socket options with a new TCP socket for TLS to run on. The driver hands `keepAlive` to `tls.connect`, which ignores it in Node 20,
- * and it does not expose its socket.
+ * Adds our own TCP socket to TLS options, so that we can enable keepalive. node-redis passes `keepAlive` to
+ * `tls.connect`, which ignores it in Node 20, and does not expose its socket.
  */
 export function withTcpSocket<
   Options extends { readonly tls?: boolean | undefined; readonly path?: string | undefined },
@@ -13,12 +13,16 @@ export function withTcpSocket<
   return { ...options, socket };
 }
 
-/** Connects a socket of `withTcpSocket`: `tls.connect` does not. Rejects if it fails or is destroyed. */
+/**
+ * Connects the socket from `withTcpSocket`, which `tls.connect` does not do. Rejects if the socket fails or is
+ * destroyed.
+ */
 export function connectTcp(socket: Socket, options: TcpNetConnectOpts): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.on("error", reject);
     socket.once("close", () => reject(new Error("the connection was closed")));
-    // Calls keep the process alive, connections do not. Node gives the socket another handle if the first address of a host fails.
+    // Idle connections must not keep the process alive. Unref again here, because Node gives the socket a new handle if
+    // the host's first address fails.
     socket.once("connect", () => {
       socket.unref();
       resolve();

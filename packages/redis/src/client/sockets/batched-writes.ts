@@ -2,19 +2,21 @@ import type { Socket } from "node:net";
 import { nextTick } from "node:process";
 import type { SilenceTimer } from "./silence-timer.js";
 
-/** Commands that are sent together, at most. With more of them, the server would wait for this process, and then this process for the server. */
+/** Larger batches would make the server and this process take turns idling instead of working in parallel. */
 const mostTogether = 8;
 
-// Bound at load: fake timers replace it, and CommonJS looks for it at each call.
+// Capture it at load time. Fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
 const afterStep = nextTick;
 
 type Method = (...args: unknown[]) => unknown;
 
 /**
- * Sends the commands of one step of the event loop a few at a time: a system call costs more than everything else about a command. A server that
- * has nothing to do gets the next one at once. The last ones go when the step is over, so that none waits for another event.
+ * Coalesces the commands of one tick into small batches, because the system call is the most expensive part of sending
+ * a command. If no reply is outstanding, the server is idle and the command is written immediately. The last batch is
+ * flushed at the end of the tick.
  *
- * Undocumented: the driver writes each command as one text. Seen in ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
+ * This relies on undocumented behaviour: the driver writes each command as one string. Verified with ioredis 5.4.1 to
+ * 6.2.0 and iovalkey 0.4.0.
  */
 export function batchWrites(stream: Socket, server: SilenceTimer): void {
   const write = stream.write.bind(stream) as Method;
@@ -36,7 +38,7 @@ export function batchWrites(stream: Socket, server: SilenceTimer): void {
         return write(chunk, ...options);
       }
       commands += chunk;
-      count++;
+      count += 1;
       if (server.unanswered === 0 || count === mostTogether) flush();
       else if (count === 1) afterStep(flush);
       return true;

@@ -1,16 +1,19 @@
 /**
- * Calls `read`, and passes to `failed` what it throws: at once, or in a tick that it begins.
+ * Calls `read`, and passes to `onError` anything that it throws, either synchronously or in a `process.nextTick`
+ * callback that it schedules.
  *
- * Why: ioredis throws at an answer that it does not expect, for example a null that nobody asked for. Version 6 catches that error and
- * throws it again in `process.nextTick`, where it ends the application. No option turns that off. Undocumented. Seen in 6.0.0 to 6.2.0.
+ * ioredis throws on an unexpected reply, such as an unsolicited null. Versions 6.0.0 to 6.2.0 catch that error and
+ * rethrow it in `process.nextTick`, which crashes the application. This is undocumented, and no option turns it off.
  *
- * Why this way: in 6.0 the object that does it cannot be reached, and its class also serves the clients of the application. To refuse such
- * answers before would need a list of all that each version stumbles over. A listener of `uncaughtException` would stay for good.
+ * The alternatives are worse. In 6.0 we cannot reach the object that rethrows, and patching its class would affect the
+ * application's clients. Filtering such replies would need a list of everything that each version chokes on. An
+ * `uncaughtException` listener would have to stay installed forever.
  *
- * Why nobody else notices: `process.nextTick` is replaced only during this one synchronous call, on a connection that is our own.
+ * Other code is not affected, because `process.nextTick` is replaced only during this synchronous call, which reads
+ * from our own connection.
  */
 export function catchNowAndInTicks(read: () => void, failed: (error: unknown) => void): void {
-  // `nextTick` needs no `this`, and is put back below.
+  // `nextTick` does not use `this`, and it is restored below.
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
   const catching = <Args extends unknown[]>(callback: (...args: Args) => unknown, ...args: Args): void =>

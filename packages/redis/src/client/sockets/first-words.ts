@@ -1,11 +1,14 @@
-/** Bytes. The reply of a Redis in protected mode has more than a thousand. */
+/** The refusal from a server in protected mode is over 1,000 bytes long. */
 const longestRefusal = 4_000;
-/** A server goes on after a command that it does not know, such as the `CLIENT SETINFO` of drivers. So this is not why a connection ended. */
+/**
+ * An unknown command, such as a driver's `CLIENT SETINFO`, does not make the server close the connection, so this error
+ * is never the cause.
+ */
 const unknownCommand = /^ERR unknown (?:sub)?command/i;
 
 /**
- * Remembers how a server began. One that lets nobody in, for want of a password or because it has too many clients, sends one error reply and ends the
- * connection, whatever it was asked.
+ * Records the first data that a server sends. A server that refuses connections, because it has no password or too many
+ * clients, sends one error reply and closes the connection, regardless of what the client sent.
  */
 export class FirstWords {
   #said: string | undefined;
@@ -14,7 +17,7 @@ export class FirstWords {
     this.#said = this.#said === undefined ? data.toString("latin1", 0, longestRefusal) : "";
   }
 
-  /** The error reply, if the server said nothing else. */
+  /** The error reply, if it was the only data that the server sent. */
   get refusal(): Error | undefined {
     const [, text] = /^-([^\r\n]+)\r\n$/.exec(this.#said ?? "") ?? [];
     if (text === undefined || unknownCommand.test(text)) return undefined;

@@ -3,16 +3,17 @@ import type { AbstractConnector, RedisOptions as DriverOptions } from "ioredis";
 import { guardSocket, type SocketWatch } from "./guarded-socket.js";
 import { type ConnectorOptions, ServerConnector } from "./server-connector.js";
 
-/** The class by which the driver connects: its option `Connector`. */
+/** The type of the ioredis option `Connector`: the class that opens sockets. */
 export type Connector = NonNullable<DriverOptions["Connector"]>;
 
 type ConnectorClass = new (options: ConnectorOptions) => Pick<AbstractConnector, "connect" | "disconnect">;
 
 /**
- * Returns a connector whose sockets are guarded. `Base`: the one of a lent client, if it has its own.
+ * Returns a connector class whose sockets go through `guardSocket`. `Base` is the custom connector of the application's
+ * client, if it has one.
  *
- * The driver listens to the first error of a socket only. A socket that is ended in the middle of a handshake has two, and without another
- * listener the second one ends the process.
+ * ioredis only listens for a socket's first error. A socket that is closed during the handshake emits two, and without
+ * our listener the second would crash the process.
  */
 export function guardedConnector(watch: SocketWatch, Base: unknown = ServerConnector): Connector {
   const Guarded = class extends (Base as ConnectorClass) {
@@ -20,7 +21,7 @@ export function guardedConnector(watch: SocketWatch, Base: unknown = ServerConne
       const options = given.tls ? { ...given, tls: withSafeIdentityCheck(given.tls) } : given;
       super(options);
       const connecting = this.connect.bind(this);
-      // Not a method: of a lent client's connector, it may be a field.
+      // An overriding method would not work if the application's connector defines `connect` as a field.
       this.connect = async (emit) => guardSocket(await connecting(emit), options, watch);
     }
   };

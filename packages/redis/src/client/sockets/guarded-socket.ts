@@ -10,27 +10,30 @@ import type { ConnectorOptions } from "./server-connector.js";
 import { silenceError, SilenceTimer, silenceTimeout } from "./silence-timer.js";
 import { detectClearText } from "./probe.js";
 
-/** Is told about the sockets of a deployment. Its methods must not throw. */
+/** Receives the socket events of a deployment. Its methods must not throw. */
 export interface SocketWatch {
   failed(error: unknown): void;
-  /** The server ended a connection. `tls`: the options with which it was to be secured. */
+  /** The server closed a connection. `tls` has the TLS options of that connection. */
   hungUp(peer: Address, tls: ConnectionOptions | undefined): void;
 }
 
-/** Makes a socket of the driver unable to end the process, and tells `watch` about its failures. Returns the socket. */
+/**
+ * Adds a reply timeout, reply validation and write batching to an ioredis socket. Socket failures go to `observer` and
+ * cannot crash the process.
+ */
 export function guardSocket<Stream extends Socket>(
   stream: Stream,
   { host, tls }: ConnectorOptions,
   watch: SocketWatch,
 ): Stream {
-  // Calls keep the process alive, connections do not.
+  // Pending calls keep the process alive, but idle connections must not.
   stream.unref();
-  // In place of the driver's option `socketTimeout`, which sets a timer for each command.
+  // This replaces the driver's `socketTimeout`, which sets a timer for every command.
   const silence = new SilenceTimer(silenceTimeout, () => stream.destroy(silenceError()));
   const first = new FirstWords();
   containReplies(stream, silence, first);
   batchWrites(stream, silence);
-  // The driver adds a listener for every command that a demoted primary refuses.
+  // ioredis adds a listener for every command that a demoted primary rejects, which would trigger Node's leak warning.
   stream.setMaxListeners(0);
   let peer: Address | undefined;
   const secure = stream instanceof TLSSocket;
@@ -44,7 +47,7 @@ export function guardSocket<Stream extends Socket>(
   });
   stream.once("end", hungUp);
   stream.once("connect", () => {
-    // Again: where the first address of a host failed, Node has given the socket another handle.
+    // Unref again, because Node gives the socket a new handle if the host's first address fails.
     stream.unref();
     const { remoteAddress, remotePort } = stream;
     if (remoteAddress === undefined || remotePort === undefined) return;

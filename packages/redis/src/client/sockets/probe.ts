@@ -5,16 +5,16 @@ import { tlsLockError, tlsPortError } from "../errors/tls-error.js";
 import { FirstWords } from "./first-words.js";
 import { refusingProxyError } from "./proxy-probe.js";
 
-/** ms that a server has for its answer. */
 const timeout = 500;
-/** ms that a handshake may take before the server is asked if it speaks TLS at all. */
+/** If a handshake takes longer than this, we check whether the server speaks TLS at all. */
 const slowHandshake = 500;
-/** ms in which a server that has agreed on TLS says that it wants a certificate. */
+/** How long after the handshake we wait for the server to demand a client certificate. */
 const certificateDemand = 250;
 
 /**
- * Finds out why a server ends connections: the client does not speak TLS, has no certificate, nobody is let in, or a proxy refuses a command. `tls`: the options of the
- * connection that was ended. Resolves with the error, or with `undefined` if there is another reason. Never rejects.
+ * Investigates why a server closes connections: it requires TLS, requires a client certificate, refuses all clients, or
+ * is a proxy that rejects a command. `tls` has the options of the closed connection. Resolves with the error, or with
+ * `undefined` if none of these applies. Never rejects.
  */
 export async function hangUpReason(peer: Address, tls: ConnectionOptions | undefined): Promise<unknown> {
   return (
@@ -24,22 +24,25 @@ export async function hangUpReason(peer: Address, tls: ConnectionOptions | undef
 
 async function plainFailure(peer: Address): Promise<unknown> {
   const secure = speaksTls(peer, timeout);
-  // Redis without TLS says nothing to a handshake, and answers a PING at once.
+  // A plaintext Redis ignores a TLS handshake but replies to PING immediately, so this check avoids waiting for the
+  // timeout.
   const plain = speaksClearText(peer).then((clear) => !clear && secure);
   const refusal = refusalAt(peer);
   return (await Promise.race([secure, plain])) ? tlsPortError() : refusal;
 }
 
 /**
- * Calls `found` if a server does not speak TLS. Such a server takes the handshake for the start of a long command, and waits for the rest.
- * Returns a function that has to be called when the handshake is over.
+ * Calls `onPlaintext` if a slow handshake turns out to be with a plaintext server. Such a server mistakes the handshake
+ * for the start of a long command and waits for the rest. Call the returned function when the handshake finishes.
  */
 export function detectClearText(peer: Address, found: () => void): () => void {
   let done = false;
   const look = async (): Promise<void> => {
     if ((await speaksClearText(peer)) && !done) found();
   };
-  const timer = setTimeout(() => void look(), slowHandshake).unref();
+  const timer = setTimeout(() => {
+    void look();
+  }, slowHandshake).unref();
   return () => {
     done = true;
     clearTimeout(timer);
@@ -50,7 +53,10 @@ async function speaksClearText(peer: Address): Promise<boolean> {
   return /^[+-]/.test(String(await askInClear(peer, "PING\r\n", { timeout })));
 }
 
-/** Resolves with the error reply of a server that lets nobody in. Sends nothing: who does may lose what the server said before. */
+/**
+ * Resolves with the error reply of a server that refuses all clients. It sends nothing, because writing to a closed
+ * connection can discard that reply.
+ */
 async function refusalAt(peer: Address): Promise<Error | undefined> {
   const said = await askInClear(peer, "", { timeout });
   const first = new FirstWords();
@@ -59,8 +65,9 @@ async function refusalAt(peer: Address): Promise<Error | undefined> {
 }
 
 /**
- * Tries the handshake alone. With TLS 1.3 a server refuses a client without a certificate only after the handshake, and a client that sends a
- * command at once may hear no more than that the connection was reset. The certificate of the server is not checked: it gets no secret.
+ * Performs only the handshake. With TLS 1.3, a server rejects a missing client certificate after the handshake, and a
+ * client that immediately sends a command may only see a connection reset. The server's certificate is not verified,
+ * because the probe sends no secret.
  */
 async function handshakeFailure(peer: Address, tls: ConnectionOptions): Promise<unknown> {
   const socket = connectSecurely({ ...tls, ...peer, rejectUnauthorized: false });

@@ -6,12 +6,13 @@ import { probe } from "@dlock/core/tls";
 
 const replyTimeoutMs = 500;
 
-/** What dlock and the drivers send on a new connection, before any lock. */
+/** The commands that dlock and the drivers send on a new connection. */
 const setupCommands: readonly (readonly string[])[] = [["INFO"], ["TIME"], ["CLIENT", "GETNAME"]];
 
 /**
- * Resolves with an error that names the commands at which a proxy such as twemproxy closes the connection, or with `undefined` if the peer is no
- * such proxy. Needs no password: a proxy hangs up when it parses the command. Never rejects.
+ * Detects a proxy such as twemproxy that closes the connection on unsupported commands. Resolves with an error that
+ * lists those commands, or with `undefined`. It needs no password, because the proxy hangs up as soon as it parses the
+ * command. Never rejects.
  */
 export async function refusingProxyError(
   peer: Address,

@@ -1,16 +1,18 @@
 import { ForeignAnswer } from "../errors/wrong-server.js";
 
 const lineEnd = 10;
-/** Bytes of one answer, at most. Our keys have up to 1 kB, and an answer of `inspect` has a few thousand of them. */
+/** Our keys have up to 1 kB, and a reply to `inspect` can contain a few thousand of them. */
 const mostBytes = 64 * 2 ** 20;
-/** Elements of one answer, at most, with those of inner lists: the driver makes room for as many as the answer promises. */
+/** Includes the elements of nested arrays. The driver preallocates as many elements as a reply declares. */
 const mostElements = 2 ** 18;
-/** Lists within each other, at most. */
 const deepest = 10;
-/** Bytes of a line, at most. Statuses and errors come without a length. */
+/** Simple strings and errors have no length prefix, so they need their own limit. */
 const longestLine = 2 ** 16;
 
-/** Allowed text of a line, by its first letter. The driver believes the letter, and skips as many bytes as a line of that kind has. */
+/**
+ * The valid content of a line for each RESP type byte. The driver trusts the type byte, and skips as many bytes as that
+ * type should have.
+ */
 const linePatterns: Readonly<Record<string, RegExp>> = {
   "+": /^[^\r]*$/,
   "-": /^[^\r]*$/,
@@ -19,7 +21,7 @@ const linePatterns: Readonly<Record<string, RegExp>> = {
   ",": /^[+-]?(?:nan|inf|\d{1,400}(?:\.\d{1,400})?(?:[eE][+-]?\d{1,3})?)$/,
   "#": /^[tf]$/,
   _: /^$/,
-  // These begin with a length.
+  // The remaining types start with a length.
   $: /^(?:-1|\d{1,9})$/,
   "!": /^\d{1,9}$/,
   "=": /^(?:[4-9]|[1-9]\d{1,8})$/,
@@ -28,32 +30,31 @@ const linePatterns: Readonly<Record<string, RegExp>> = {
   ">": /^\d{1,9}$/,
   "%": /^\d{1,9}$/,
 };
-/** First letters of texts with a length. */
+/** The type bytes of length-prefixed strings. */
 const textKinds = "$!=";
-/** First letters of lists and maps. */
+/** The type bytes of arrays, sets, pushes and maps. */
 const listKinds = "*~>%";
 
 /**
- * Checks the answers on one connection before the driver reads them. The driver believes every length: a few bytes that promise lists in
- * lists would end the process for want of memory.
+ * A streaming RESP validator that checks one connection's replies before the driver parses them. The driver trusts
+ * every length, so a few bytes that declare huge nested arrays would make the process run out of memory.
  */
 export class ReplyValidator {
-  /** Start of a line that is not complete yet. */
   #partialLine = "";
-  /** Bytes of a text, with its line end, that are still to come. */
+  /** The bytes of the current bulk string that are still to come, including its CRLF. */
   #textLeft = 0;
-  /** For each list that is not complete, from outside in: elements that are still to come. */
+  /** The number of elements still to come in each open array, outermost first. */
   readonly #elementsLeft: number[] = [];
   #bytes = 0;
   #elements = 0;
   readonly #answered: () => void;
 
-  /** `answered` is called for each answer that is complete. */
+  /** `onReply` is called for each complete reply. */
   constructor(answered: () => void = () => {}) {
     this.#answered = answered;
   }
 
-  /** Throws if the bytes are not the next part of valid answers. Nothing of them may be used then. */
+  /** Throws unless the chunk continues a stream of valid replies. After an error, no part of the chunk may be used. */
   check(received: Buffer): void {
     for (let at = 0; at < received.length;) {
       if (this.#textLeft > 0) {
@@ -76,7 +77,7 @@ export class ReplyValidator {
       if (this.#partialLine.length + next - at > longestLine) throw new ForeignAnswer("a line without end");
       this.#partialLine += received.toString("latin1", at, next);
       at = next;
-      // Another kind of server may never end a line: its first letter is enough.
+      // Reject an invalid type byte immediately, because a server that is not Redis may never finish the line.
       if (end >= 0 || !(this.#partialLine.charAt(0) in linePatterns)) this.#readLine(this.#partialLine);
     }
   }
@@ -96,8 +97,11 @@ export class ReplyValidator {
     } else if (listKinds.includes(kind) && length > 0) {
       const elements = kind === "%" ? 2 * length : length;
       this.#count(0, elements);
-      if (this.#elementsLeft.push(elements) > deepest) throw new ForeignAnswer(`lists in more than ${deepest} others`);
-    } else this.#completeElement();
+      this.#elementsLeft.push(elements);
+      if (this.#elementsLeft.length > deepest) throw new ForeignAnswer(`lists in more than ${deepest} others`);
+    } else {
+      this.#completeElement();
+    }
   }
 
   #count(bytes: number, elements: number): void {
@@ -107,7 +111,7 @@ export class ReplyValidator {
     if (this.#elements > mostElements) throw new Error(`the answer has more than ${mostElements} elements`);
   }
 
-  /** An element is complete, and with it each list whose last element it is. */
+  /** Counts a finished element, and closes every array that it completes. */
   #completeElement(): void {
     for (let last = this.#elementsLeft.length - 1; last >= 0; last--) {
       const left = (this.#elementsLeft[last] ?? 0) - 1;
@@ -124,26 +128,22 @@ export class ReplyValidator {
 const [colon, dollar, zero, nine, carriageReturn] = [0x3a, 0x24, 0x30, 0x39, 0x0d];
 
 /**
- * Returns where the answer at `at` ends, if it is a number or a text that is short and complete, or else `at`. Nearly all answers are, and need
- * no closer look.
+ * The fast path for nearly all replies. If a complete integer or short bulk string starts at `offset`, returns the
+ * offset after it. Otherwise returns `offset`.
  */
 function endOfShortAnswer(received: Buffer, at: number): number {
   const kind = received[at];
   if (kind !== colon && kind !== dollar) return at;
   let number = 0;
   let end = at + 1;
-  for (let digit = received[end] ?? 0; digit >= zero && digit <= nine; digit = received[++end] ?? 0) {
+  for (let digit = received[end] ?? 0; digit >= zero && digit <= nine; digit = received[end] ?? 0) {
     number = 10 * number + digit - zero;
+    end += 1;
   }
   const digits = end - at - 1;
-  if (
-    digits === 0 ||
-    digits > (kind === colon ? 20 : 4) ||
-    received[end] !== carriageReturn ||
-    received[end + 1] !== lineEnd
-  ) {
-    return at;
-  }
+  const isShort = digits > 0 && digits <= (kind === colon ? 20 : 4);
+  const isTerminated = received[end] === carriageReturn && received[end + 1] === lineEnd;
+  if (!isShort || !isTerminated) return at;
   if (kind === colon) return end + 2;
   const after = end + 2 + number + 2;
   return after <= received.length ? after : at;

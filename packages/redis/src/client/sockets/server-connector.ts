@@ -5,12 +5,12 @@ import type { RedisOptions as DriverOptions } from "ioredis";
 import { tlsOptionsError } from "../errors/tls-error.js";
 import { connectPlainly } from "./plain-socket.js";
 
-/** The options that a connector gets. The driver has put the options of a TLS profile in place of its name. */
+/** The options that ioredis passes to a connector. It has already expanded the name of a TLS profile into options. */
 export type ConnectorOptions = Omit<DriverOptions, "tls"> & { readonly tls?: ConnectionOptions };
 
 /**
- * The driver does not export its own connector to one server. This one has what the driver uses of it. Documented by types alone. Seen in ioredis 5.4.1 to 6.2.0 and
- * iovalkey 0.4.0.
+ * A replacement for the standalone connector that ioredis does not export. The interface is documented only by the
+ * driver's types. Verified with ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export class ServerConnector {
   /** Read by the driver. */
@@ -23,7 +23,7 @@ export class ServerConnector {
     this.#options = options;
   }
 
-  /** True if the server is the right one, by its `INFO`. */
+  /** ioredis calls this with the `INFO` reply to check the server's role. We accept any server here. */
   check(): boolean {
     return true;
   }
@@ -33,7 +33,9 @@ export class ServerConnector {
     await Promise.resolve();
     if (!this.#connecting) throw new Error("Connection is closed.");
     this.#stream = this.#open();
-    this.#stream.once("error", (error) => (this.firstError = error));
+    this.#stream.once("error", (error) => {
+      this.firstError = error;
+    });
     return this.#stream;
   }
 

@@ -1,36 +1,38 @@
 import { monotonicNow } from "@dlock/core/adapter";
 
-/** ms that a connection may take for an answer before it is ended. */
+/** A connection is closed if the server takes longer than this to reply. */
 export const silenceTimeout = 3_000;
 
-/** ms without a question after which something between may have forgotten the connection, without a word to us. */
+/** After this much idle time, a proxy or firewall may have silently dropped the connection. */
 const longIdle = 20_000;
-/** ms that the first answer after such a time may take. */
+/** The shorter timeout for the first reply after such an idle period. */
 const firstAnswerTimeout = 1_000;
 
-/** Returns the error with which such a connection ends. */
 export function silenceError(): Error {
   return new Error("the server did not answer in time");
 }
 
-/** Notices that a server does not answer any more. */
+/** Detects an unresponsive server, with one timer per connection instead of one per command. */
 export class SilenceTimer {
   readonly #limit: number;
   readonly #silent: () => void;
   #unanswered = 0;
-  /** Monotonic ms at which the server answered last, or was asked after it owed no answer. */
+  /** The start of the current wait: when data last arrived, or when a command was sent on an idle connection. */
   #since = monotonicNow();
-  /** ms that the next answer may take. */
   #patience: number;
   #running = false;
 
-  /** Calls `silent` when the server owes an answer, and has given none for `limit` ms; after a long time without questions, sooner. */
+  /**
+   * Calls `onTimeout` when a reply is outstanding and no data has arrived for `timeoutMs`. The timeout is shorter after
+   * a long idle period.
+   */
   constructor(limit: number, silent: () => void) {
-    this.#limit = this.#patience = limit;
+    this.#limit = limit;
+    this.#patience = limit;
     this.#silent = silent;
   }
 
-  /** Commands without an answer. */
+  /** The number of commands that await a reply. */
   get unanswered(): number {
     return this.#unanswered;
   }
@@ -44,13 +46,13 @@ export class SilenceTimer {
     if (!this.#running) this.#checkIn(this.#patience);
   }
 
-  /** Messages, which nobody asked for, may come here too. */
+  /** Pub/Sub messages are also reported here, so there can be more replies than commands. */
   answered(): void {
-    if (this.#unanswered > 0) this.#unanswered--;
+    if (this.#unanswered > 0) this.#unanswered -= 1;
     this.heard();
   }
 
-  /** A part of an answer came: a long one may take longer than the limit. */
+  /** Restarts the timeout on a partial reply, because a large reply may take longer than the timeout to arrive. */
   heard(): void {
     this.#patience = this.#limit;
     if (this.#unanswered > 0) this.#since = monotonicNow();
@@ -58,7 +60,7 @@ export class SilenceTimer {
 
   #checkIn(ms: number): void {
     this.#running = true;
-    // After the event loop had stood still, the answer may have arrived: it is read first.
+    // After an event loop stall, the reply may already be in the socket. `setImmediate` lets Node read it first.
     setTimeout(() => setImmediate(() => this.#check()), ms).unref();
   }
 

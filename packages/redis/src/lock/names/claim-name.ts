@@ -3,19 +3,25 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Layout } from "../../client/keys/layout.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 
-/** A claim as one layout knows it. */
+/** A claim's name and keys in one layout. */
 export interface Standing {
   readonly layout: Layout;
   readonly keys: LockKeys;
   readonly claimName: string;
 }
 
-/** Returns a new name for one process. Behind the mark of a layout, it starts every claim name of the process, and is the name of its channel. */
+/**
+ * Returns a random process ID. Prefixed with a layout mark, it is the process's channel name and the start of each of
+ * its claim names.
+ */
 export function newProcessName(): string {
   return crypto.randomUUID().replaceAll("-", "");
 }
 
-/** Names that are made at once: random bits cost more than the rest of a claim where they are fetched one by one. */
+/**
+ * Random bits are fetched for this many names at a time. Fetching them one name at a time would cost more than the rest
+ * of a claim.
+ */
 const stock = 256;
 
 const bits = new Uint32Array(2 * stock);
@@ -27,13 +33,15 @@ function randomName(): string {
     crypto.getRandomValues(bits);
     used = 0;
   }
-  const [high = 0, low = 0] = [bits[used++], bits[used++]];
+  const high = bits[used] ?? 0;
+  const low = bits[used + 1] ?? 0;
+  used += 2;
   // 33 bits fit in seven digits, and 31 in six.
   const first = (2 * high + (low & 1)).toString(36).padStart(7, "0");
   return first + (low >>> 1).toString(36).padStart(6, "0");
 }
 
-/** The label of the claim before: nearly always the next one has the same. */
+/** Caches the encoded label, because consecutive claims nearly always have the same owner. */
 let latest = { owner: "", label: "" };
 
 function encoded(owner: string): string {
@@ -41,8 +49,8 @@ function encoded(owner: string): string {
 }
 
 /**
- * Returns a new name for a claim: `process:claim:label`, see LAYOUT.md. The mark of a layout comes before it. Nobody can guess it. The label is
- * encoded: blanks, colons, bars and tildes have a meaning elsewhere.
+ * Returns a new, unguessable claim name of the form `process:claim:label` (see LAYOUT.md). The caller prepends the
+ * layout mark. The label is percent-encoded, because spaces, colons, bars and tildes are delimiters elsewhere.
  */
 export function newClaimName(
   process: string,
@@ -53,12 +61,12 @@ export function newClaimName(
   return `${process}:${kind}${randomName()}:${latest.label}`;
 }
 
-/** Returns the mark of the layout in which a claim stands. */
+/** Returns the layout mark at the start of a claim name. */
 export function markOf(claimName: string): string {
   return claimName.slice(0, claimName.indexOf(".") + 1);
 }
 
-/** Returns the label, as people wrote it, in the name of a claim, also as it stands in the queue. */
+/** Decodes the owner from a claim name or a queue member. */
 export function labelOf(claimName: string): string {
   const [, , label = ""] = claimName.replace(/~$/, "").split(":");
   try {
@@ -68,7 +76,7 @@ export function labelOf(claimName: string): string {
   }
 }
 
-/** Returns the mode that a claim asked for, by its name, also as it stands in the queue. */
+/** Reads the lock mode from a claim name or a queue member. */
 export function modeOf(claimName: string): LockMode {
   return /^[^:]+:s\./.test(claimName) ? "shared" : "exclusive";
 }

@@ -8,94 +8,102 @@ import type { LockKeys } from "../../client/keys/lock-keys.js";
 import { releaseScript } from "../scripts/release.js";
 import { Subscription } from "./subscription.js";
 
-/** ms */
 const watchPause = 2_000;
-/** ms that a claim waits for the channel before it polls. */
+/** How long a claim waits for the subscription before it falls back to polling. */
 const openTimeout = 1_000;
-/** Claims that gave up a place in the queue and are remembered, because they may still be granted the lock: the latest ones. */
+/** We remember this many of the latest claims that left the queue, because they may still be granted the lock. */
 const mostAbandoned = 1_000;
-/** Characters of a message beside the owner and the key: the largest delay, two blanks and a tilde. */
+/** The length of a message without the claim name and key: the largest delay, two spaces and a tilde. */
 const framing = "2147483647".length + 3;
 
 /**
- * The channel of this process. Messages say that a lock was granted to one of its claims. It is subscribed when the first claim has to wait. In
- * a cluster it is subscribed on every primary: PUBLISH in a script counts only the subscribers of its own server.
+ * This process's Pub/Sub channel, on which scripts notify its claims of a grant. We subscribe when the first claim has
+ * to wait. In a cluster we subscribe on every primary, because PUBLISH in a script only counts subscribers on its own
+ * server.
  *
- * Anybody with the right to publish can send anything. So a message is a hint about a claim of this process, never an order. A claim that waits
- * asks again; a claim that gave up releases its own lock, which may have been granted to it. No name in a message gets to the server.
+ * Any Redis user who may publish can forge a message, so messages are not trusted. One only makes a waiting claim
+ * retry, or makes an abandoned claim release a lock that it may have been granted. No text from a message is ever sent
+ * to the server.
  */
 export class Channel {
   readonly name: string;
   readonly #connections: CommandConnections;
   readonly #warn: (message: string) => void;
-  /** Claims that wait, by name. */
+  /** The waiting claims, by claim name. */
   readonly #waiting = new Map<string, WakeUp>();
   readonly #subscriptions = new Map<string, Subscription>();
-  /** Claims that gave up a place in the queue, by name. */
+  /** The claims that left the queue, by claim name. */
   readonly #abandoned = new Map<string, LockKeys>();
-  /** Characters of the longest message that concerns a claim of this process. Longer ones are not read. */
+  /** No message for one of our claims can be longer than this, so longer ones are dropped unparsed. */
   #longest = 0;
   #opening: Promise<void> | undefined;
   #attempted = false;
   #watching = false;
 
-  /** `warn` is called whenever messages cannot arrive for a lasting reason. */
+  /** `warn` is called whenever a persistent problem prevents notifications. */
   constructor(name: string, connections: CommandConnections, warn: (message: string) => void) {
     this.name = name;
     this.#connections = connections;
     this.#warn = warn;
   }
 
-  /** True once the channel was opened, or could not be. */
+  /** True once the first attempt to subscribe has finished, even if it failed. */
   get attempted(): boolean {
     return this.#attempted;
   }
 
-  /** True if no message from this server can arrive: claims for its locks have to poll. */
+  /** True if we are not subscribed on this server, so claims for its locks must poll. */
   isDeafTo(server: ServerName): boolean {
-    for (const [name, { hears }] of this.#subscriptions) if ((server === "" || server === name) && !hears) return true;
+    for (const [name, { hears }] of this.#subscriptions) {
+      if ((server === "" || server === name) && !hears) return true;
+    }
     return false;
   }
 
-  /** A claim is about to ask for a place in the queue: messages for `claimName` go to `wakeUp`. */
+  /** Routes the claim's notifications to `wakeUp`. Call this before the request that joins the queue. */
   join(claimName: string, { lock }: LockKeys, wakeUp: WakeUp): void {
     this.#waiting.set(claimName, wakeUp);
     if (!this.#watching) void this.#watch();
     this.#longest = Math.max(this.#longest, framing + claimName.length + lock.length);
   }
 
-  /** The claim got the lock by its first request: it was never in the queue. */
+  /** Unregisters a claim that got the lock with its first request and so never entered the queue. */
   forget(claimName: string): void {
     this.#waiting.delete(claimName);
   }
 
   /**
-   * The claim gave up. If it ever asked for a place in the queue, it can still be granted the lock: by a request that comes late, or by a
-   * replica that takes over and does not know of the release.
+   * Unregisters a released claim. If it ever tried to join the queue, it can still be granted the lock, either through
+   * a delayed request or by a promoted replica that missed the release.
    */
   leave(claimName: string, keys: LockKeys): void {
-    if (!this.#waiting.delete(claimName)) return;
+    if (!this.#waiting.has(claimName)) return;
+    this.#waiting.delete(claimName);
     this.#abandoned.set(claimName, keys);
     const [oldest] = this.#abandoned.keys();
     if (oldest !== undefined && this.#abandoned.size > mostAbandoned) this.#abandoned.delete(oldest);
   }
 
-  /** Resolves when the channel is subscribed, or could not be; at `until` (monotonic ms) in any case. Never rejects. */
+  /** Resolves when the first attempt to subscribe has finished, or at `deadline`. Never rejects. */
   open(until: number): Promise<void> {
-    return settledBy((this.#opening ??= this.#open()), until);
+    this.#opening ??= this.#open();
+    return settledBy(this.#opening, until);
   }
 
-  /** The servers may be others than before. */
+  /** Updates the subscriptions after the set of primaries may have changed. */
   serversChanged(): void {
     if (this.#opening !== undefined) this.#subscribeToPrimaries();
   }
 
-  /** Checks the subscriptions. A claim lost its place without a message: a connection may be dead although it is open. */
+  /**
+   * Checks the subscriptions. Call this when a claim lost its queue entry without a notification, which suggests a
+   * half-open connection.
+   */
   verify(): void {
     for (const subscription of this.#subscriptions.values()) subscription.verify();
   }
 
-  /** A server was asked at `askedAt` (monotonic ms) and counts no subscriber of this channel. */
+  /** Handles a request, sent at `sentAt`, for which the server counted no subscriber on this channel. */
   notCounted(server: ServerName, askedAt: number): void {
     for (const [name, subscription] of this.#subscriptions) {
       if (server === "" || server === name) subscription.notCounted(askedAt);
@@ -114,7 +122,7 @@ export class Channel {
     this.#attempted = true;
   }
 
-  /** While claims wait, checks every now and then that messages can arrive. */
+  /** Checks the subscriptions periodically for as long as any claim is waiting. */
   async #watch(): Promise<void> {
     this.#watching = true;
     while (this.#waiting.size > 0 && !this.#connections.closed) {
@@ -133,7 +141,7 @@ export class Channel {
     this.#warn(message);
   }
 
-  /** Subscribes on every primary there is now, and nowhere else. */
+  /** Subscribes on every current primary, and closes the subscriptions on other servers. */
   #subscribeToPrimaries(): void {
     if (this.#connections.closed) return;
     const primaries = new Map(this.#connections.primaries().map((node) => [node.address, node]));
@@ -155,12 +163,12 @@ export class Channel {
       subscribed: () => this.#wakeAll(),
       interrupted: () => {
         this.#connections.refresh();
-        // A waiting claim learns only by asking what is wrong.
+        // Waiting claims only discover a connection problem by sending a request.
         this.#wakeAll();
       },
       serverReachable: () =>
         this.#connections.ready(Number.POSITIVE_INFINITY, { toleratesFailure: () => true, background: true }),
-      // The driver makes new clients for the nodes of a cluster as it likes.
+      // Look up the node each time, because a cluster client may have replaced its connection.
       countSubscribers: async () => {
         const present = this.#connections.primaryAt(name) ?? node;
         return Number(await present.send("publish", this.name, ""));
@@ -169,7 +177,7 @@ export class Channel {
     });
   }
 
-  /** A message is `delay claim lock-key`. */
+  /** A message has the form `delay claim lock-key`. */
   #receive(message: string): void {
     if (message.length > this.#longest) return;
     const [, delay = "", claimName] = /^(\d{1,10}) (\S+?)~? /.exec(message) ?? [];
@@ -179,22 +187,22 @@ export class Channel {
     else wakeUp.notify(delay === "0" ? 0 : Number(delay) + 1);
   }
 
-  /** Answers once: in a cluster every primary passes the message on. */
+  /** Releases at most once per claim, although in a cluster every primary delivers the message. */
   #answerAbandoned(claimName: string): void {
     const keys = this.#abandoned.get(claimName);
     if (keys === undefined) return;
     this.#abandoned.delete(claimName);
-    // A grant to a claim that gave up would block everybody until its claim window is over.
+    // Otherwise the grant to the abandoned claim would block all other waiters until its confirmation window expires.
     this.#connections.run(releaseScript, keys, { claimName }, monotonicNow() + 1_000).catch(() => {});
   }
 
-  /** Wakes the waiting claims in the order in which they came. */
+  /** Wakes the waiting claims in arrival order. */
   #wakeAll(): void {
     for (const wakeUp of this.#waiting.values()) wakeUp.now();
   }
 }
 
-/** Resolves when the promise has settled, or at `until` (monotonic ms). */
+/** Resolves when the promise settles or the deadline passes. */
 async function settledBy(promise: Promise<unknown>, until: number): Promise<void> {
   const late = () => new Error("late");
   await withDeadline(() => promise, until, late, { background: false }).catch(() => {});

@@ -2,78 +2,89 @@ import { backoff, monotonicNow, delay, withDeadline } from "@dlock/core/adapter"
 import type { ServerConnection, Subscriber } from "../../client/driver/driver.js";
 import { isErrorReply, isTransient } from "../../client/errors/error-reply.js";
 
-/** Is told about one subscription. */
 export interface SubscriptionListener {
   messageReceived(message: string): void;
-  /** The channel is subscribed. Messages may have been missed until now. */
+  /** The subscription is active. Earlier messages may have been missed. */
   subscribed(): void;
-  /** The connection is lost. */
+  /** The connection was lost. */
   interrupted(): void;
-  /** Resolves when the server that keeps the locks can be reached. */
+  /** Resolves when the command connection is ready. */
   serverReachable(): Promise<void>;
-  /** Resolves with the number of subscribers that this server counts. Rejects with its refusal. */
+  /** Resolves with the number of subscribers that the command connection's server sees, or rejects with its error. */
   countSubscribers(): Promise<number>;
-  /** There are no messages for now: the server refuses the subscription, or several attempts in a row have failed. */
+  /**
+   * No messages will arrive for now, because the server refuses the subscription or several attempts in a row have
+   * failed.
+   */
   refused(reason: unknown): void;
 }
 
-/** Failed attempts in a row before they are reported. A server that restarts ends one or two. */
+/** We warn after this many consecutive failures. One or two are normal when a server restarts. */
 const reportedFailures = 4;
-/** ms for an answer: less than the time after which the driver gives a silent connection up. */
+/** Shorter than `replyTimeoutMs`, so that it fires before the connection is closed as unresponsive. */
 const subscribeTimeout = 2_000;
-/** The reason where commands are answered, but not a subscription. */
+/** The error for a server that replies to commands but not to SUBSCRIBE. */
 const notPassedOn = new Error("no answer to SUBSCRIBE: there may be a proxy that does not pass it on");
-/** ms for the answer to a PING, where the server answers commands. */
 const pingTimeout = 1_000;
 const dropped = new Error("the connection for messages was dropped on the way, and neither side was told");
-/** ms between attempts at a server that refuses subscriptions, at most. It may grant the right or enable the command later. */
+/**
+ * The longest backoff for a server that refuses subscriptions. We keep trying, because an operator may grant the
+ * permission or enable the command later.
+ */
 const refusedPause = 60_000;
 
-/** One connection that is subscribed to one channel at the server that keeps the locks. It reconnects as soon as it can. */
+/** Keeps one connection subscribed to one channel on the server that holds the locks, and reconnects automatically. */
 export class Subscription {
   readonly #connection: Subscriber;
   readonly #channel: string;
   readonly #listener: SubscriptionListener;
   readonly #closed = new AbortController();
-  /** Reason why the connection failed. The driver rejects with no more than that the connection is closed. */
+  /** The real cause of a connection failure. The driver itself only rejects with "connection closed". */
   #lastError: unknown;
-  /** Monotonic ms since when messages arrive; infinite while they do not. */
+  /** `Infinity` while we are not subscribed. */
   #subscribedSince = Number.POSITIVE_INFINITY;
   #verifying = false;
-  /** True if the subscription was ended because the server that keeps the locks did not count it. */
+  /** True if we closed the connection because the server that holds the locks did not count it as a subscriber. */
   #uncounted = false;
   /** Resolves when the first attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
 
   constructor(server: ServerConnection, channel: string, listener: SubscriptionListener) {
     this.#connection = server.subscriber({
-      failed: (error) => (this.#lastError = error),
+      failed: (error) => {
+        this.#lastError = error;
+      },
       message: (message) => listener.messageReceived(message),
     });
     this.#channel = channel;
     this.#listener = listener;
-    this.firstAttempt = new Promise((resolve) => void this.#keepSubscribed(resolve));
+    this.firstAttempt = new Promise((resolve) => {
+      void this.#keepSubscribed(resolve);
+    });
   }
 
-  /** True if messages arrive, as far as anybody knows. */
+  /** True if the subscription is active, as far as we know. */
   get hears(): boolean {
     return this.#subscribedSince !== Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Checks the connection, which may be dead although it is open. The driver destroys it if the server does not answer; it is ended here if the
-   * server is not the one that keeps the locks any more.
+   * Checks a connection that looks open but may be useless. If the server is unresponsive, the reply timeout closes the
+   * connection. If the locks have moved to another server, we close it here.
    */
   verify(): void {
     if (!this.#connection.connected || this.#verifying) return;
     this.#verifying = true;
-    // Only the silence matters, which ends the connection.
+    // The reply does not matter. The PING only starts the reply timeout.
     this.#connection.ping().catch(() => {});
-    void this.#checkServer().finally(() => (this.#verifying = false));
+    void this.#checkServer().finally(() => {
+      this.#verifying = false;
+    });
   }
 
   /**
-   * Ends a connection that is silent while the server answers commands: something on the way has dropped it, and told neither side. Never rejects.
+   * Closes the connection if it ignores a PING while the server still replies to commands. That means that a proxy or
+   * firewall has silently dropped it. Never rejects.
    */
   async checkAlive(): Promise<void> {
     if (!this.hears) return;
@@ -95,8 +106,8 @@ export class Subscription {
   }
 
   /**
-   * The server that keeps the locks was asked at `askedAt` (monotonic ms) and counts no subscriber: the address may lead to another server by
-   * now. Reconnects if the subscription is older than that.
+   * Handles a request, sent at `sentAt`, for which the server that holds the locks counted no subscriber. If we were
+   * already subscribed then, the address may now lead to a different server, so we reconnect.
    */
   notCounted(askedAt: number): void {
     if (askedAt <= this.#subscribedSince) return;
@@ -129,24 +140,28 @@ export class Subscription {
         connected = true;
         await this.#subscribe();
         this.#uncounted = false;
-        const since = (this.#subscribedSince = monotonicNow());
+        const since = monotonicNow();
+        this.#subscribedSince = since;
         attempted();
         this.#listener.subscribed();
         await ended;
         this.#subscribedSince = Number.POSITIVE_INFINITY;
         if (!signal.aborted) this.#listener.interrupted();
-        if (!this.#uncounted || monotonicNow() - since > refusedPause) failures = 0;
-        // Some proxies send scripts to another server than subscriptions, and will do so again.
-        else throw new Error("the server that keeps the locks counts no listener");
+        // Some proxies always route scripts and subscriptions to different servers. Treat that as a failure, so that we
+        // back off.
+        if (this.#uncounted && monotonicNow() - since <= refusedPause) {
+          throw new Error("the server that keeps the locks counts no listener");
+        }
+        failures = 0;
       } catch (error) {
-        failures++;
+        failures += 1;
         const reason = this.#lastError ?? error;
         const denied = isLasting(reason) || reason === notPassedOn;
         this.#connection.end();
         const reported = denied || (connected && failures >= reportedFailures);
         if (reported && !signal.aborted) this.#listener.refused(reason);
         attempted();
-        // A refusal will be the same in a moment.
+        // A refusal is unlikely to change soon, so skip the short delays of the backoff.
         const wait = backoff(denied ? failures + 6 : failures, reported ? refusedPause : undefined);
         await delay(wait, { ...background, signal });
       }
@@ -158,14 +173,14 @@ export class Subscription {
     const subscribing = () => this.#connection.subscribe(this.#channel);
     await withDeadline(subscribing, monotonicNow() + subscribeTimeout, () => notPassedOn, background).catch(
       async (error: unknown) => {
-        // A server that is silent altogether may only be slow.
+        // If commands get no reply either, the server may just be slow, so do not blame a proxy.
         throw error === notPassedOn && !(await this.#isAnswering()) ? new Error("no answer") : error;
       },
     );
     if ((await this.#countSubscribers()) === 0) throw new Error("the server that keeps the locks counts no listener");
   }
 
-  /** Resolves with true if the server answers commands. */
+  /** Resolves with true if the server replies to commands, even with an error. */
   #isAnswering(): Promise<boolean> {
     return this.#listener.countSubscribers().then(
       () => true,
@@ -173,7 +188,10 @@ export class Subscription {
     );
   }
 
-  /** Resolves with `undefined` if the number is not known. Rejects if the server refuses to count: it will refuse messages too. */
+  /**
+   * Resolves with `undefined` if the count is unknown. Rejects if the server refuses the PUBLISH that counts, because
+   * it will then refuse notifications too.
+   */
   async #countSubscribers(): Promise<number | undefined> {
     try {
       return await this.#listener.countSubscribers();
@@ -184,7 +202,7 @@ export class Subscription {
   }
 }
 
-/** True if the server refused, and will refuse again. */
+/** True for an error reply that a retry would get again. */
 function isLasting(error: unknown): boolean {
   return isErrorReply(error) && !isTransient(error);
 }

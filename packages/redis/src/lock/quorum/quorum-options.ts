@@ -2,14 +2,16 @@ import type { LockProvider } from "@dlock/core";
 import type { RedisOptions } from "../../config/redis-options.js";
 import type { RedisProvider } from "../redis-provider.js";
 
-/** A provider whose locks are held by a majority of servers. */
+/** A provider whose locks are held on a majority of independent Redis servers. */
 export type RedisQuorumProvider = LockProvider & Pick<RedisProvider, "driver">;
 
-/** Options of the locks on a quorum of servers. */
+/** Options for `redisQuorum`. */
 export interface RedisQuorumOptions extends Pick<RedisOptions, "namespace" | "prefix" | "emit"> {
-  /** ms that one call to one server may take. Default: three quarters of the ttl, 1 000 at most. */
+  /**
+   * The timeout in milliseconds for one request to one server. Default: three quarters of the ttl, but at most 1,000.
+   */
   readonly memberTimeout?: number | undefined;
 }
 
-/** Fields of `RedisQuorumOptions` that an entry of a configuration may have. */
+/** The `RedisQuorumOptions` that a configuration entry may set. */
 export const quorumFields: readonly string[] = ["namespace", "memberTimeout"];

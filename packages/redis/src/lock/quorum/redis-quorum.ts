@@ -7,10 +7,19 @@ import { openQuorum } from "./open-quorum.js";
 import type { RedisQuorumOptions, RedisQuorumProvider } from "./quorum-options.js";
 
 /**
- * Returns a provider for locks that a majority of independent servers holds, by the Redlock algorithm: `redis+quorum://host1,host2,host3`.
- * Throws `LockConfigError` for a URL or an option that is not accepted.
+ * Creates a provider that holds each lock on a majority of independent Redis servers, using the Redlock algorithm.
+ * Throws `LockConfigError` for an invalid URL or option.
  *
- * A server that may have forgotten its locks must stay away for the longest ttl before it is started again.
+ * A server that may have lost its data must stay down for the longest ttl in use before it restarts. Otherwise two
+ * clients can hold the same lock.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { redisQuorum } from "@dlock/redis";
+ *
+ * const quorumLocks = await createLocks(redisQuorum({ url: "redis+quorum://redis1,redis2,redis3" }));
+ * ```
  */
 export function redisQuorum(
   where: Omit<RedisServer, "sentinelUsername" | "sentinelPassword">,

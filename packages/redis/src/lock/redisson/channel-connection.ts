@@ -1,21 +1,19 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection, Subscriber } from "../../client/driver/driver.js";
 
-/** Is told about the channels of one connection. Its methods must not throw. */
+/** Receives the events of a `ChannelConnection`. Its methods must not throw. */
 export interface ChannelListener {
-  /** Messages arrive from now on. Earlier ones were missed. */
+  /** The subscription is active. Earlier messages were missed. */
   subscribed(channel: string): void;
   messageReceived(channel: string): void;
-  /** The connection has ended, or the server refused a channel. No further message arrives. */
+  /** The connection closed or the server refused a channel. No more messages will arrive. */
   failed(channels: readonly string[], reason: unknown): void;
 }
 
-/** ms between two checks of a connection, at least. */
 const pingPause = 2_000;
 
-/** One connection to one server that is subscribed to the channels of several locks. It is of no use after its end. */
+/** One Pub/Sub connection that carries the channels of several locks. It cannot be reused after it closes. */
 export class ChannelConnection {
-  /** Monotonic ms. */
   readonly madeAt: number = monotonicNow();
   readonly #subscriber: Subscriber;
   readonly #sharded: boolean;
@@ -39,7 +37,7 @@ export class ChannelConnection {
       );
   }
 
-  /** Returns true if messages of the channel arrive. Otherwise sees to it that they will. */
+  /** Returns true if the subscription is already active. Otherwise starts it, if necessary, and returns false. */
   follow(channel: string): boolean {
     const subscription = this.#subscriptions.get(channel);
     if (subscription === undefined) this.#subscribe(channel).catch((error: unknown) => this.#fail(error));
@@ -48,8 +46,9 @@ export class ChannelConnection {
   }
 
   unfollow(channel: string): void {
-    if (!this.#subscriptions.delete(channel)) return;
-    // Behind the request that subscribes.
+    if (!this.#subscriptions.has(channel)) return;
+    this.#subscriptions.delete(channel);
+    // Chain on the same promise as `#subscribe`, so that UNSUBSCRIBE is sent after SUBSCRIBE.
     this.#connected
       .then(() => this.#subscriber.unsubscribe(channel, this.#sharded))
       .catch((error: unknown) => this.#fail(error));
@@ -69,7 +68,10 @@ export class ChannelConnection {
     this.#listener.subscribed(channel);
   }
 
-  /** Something on the way may have dropped the connection, and told neither side. The driver ends one on which no answer comes. */
+  /**
+   * A proxy or firewall may have silently dropped the connection. If the PING gets no reply, the reply timeout closes
+   * it.
+   */
   #checkAlive(): void {
     if (monotonicNow() < this.#pingedAt + pingPause) return;
     this.#pingedAt = monotonicNow();

@@ -6,44 +6,49 @@ import type { Deployment } from "../deployment.js";
 import { ChannelConnection } from "./channel-connection.js";
 import { headStart } from "./redisson-scripts.js";
 
-/** Failed attempts in a row before they are reported. A server that restarts ends one or two. */
+/** We warn after this many consecutive failures. One or two are normal when a server restarts. */
 const reportedFailures = 4;
-/** ms between attempts at a server that refuses subscriptions, at most. */
+/** The longest backoff for a server that refuses subscriptions. */
 const refusedPause = 60_000;
 
 /**
- * The channels of the locks for which claims of this process wait: Redisson has one for each lock. A message is only a hint to ask again. Claims
- * poll while no message can arrive, and each of their waits is the occasion for another attempt to subscribe.
+ * Subscribes to Redisson's per-lock channels for the locks that this process is waiting for. A message only triggers
+ * another attempt. While a subscription is down, claims poll, and each new wait tries to subscribe again.
  */
 export class LockChannels {
   readonly #deployment: Deployment;
   readonly #waiting = new Map<string, Set<WakeUp>>();
   readonly #connections = new Map<ServerName, ChannelConnection>();
   #failures = 0;
-  /** Monotonic ms before which no connection is made. */
   #retryAt = 0;
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
   }
 
-  /** A claim was refused, and is about to wait. */
+  /** Call this each time that a refused claim starts to wait. */
   join(channel: string, slot: number, wakeUp: WakeUp): void {
     const waiting = this.#waiting.get(channel) ?? new Set();
     const connection = this.#connectionTo(this.#deployment.connections.serverOf(slot));
-    // A server ends the subscriptions of a slot that moves away, and the slot may come back.
+    // Unsubscribe on other nodes. A server drops the subscriptions of a slot that moves away, and our record would be
+    // stale if the slot came back.
     for (const other of this.#connections.values()) if (other !== connection) other.unfollow(channel);
     const hears = connection?.follow(channel);
-    if (!hears) wakeUp.in(pollDelay(50 * (1 + Math.random())));
-    // The lock may have been released since the claim asked.
-    else if (!waiting.has(wakeUp)) wakeUp.in(headStart);
+    if (!hears) {
+      wakeUp.in(pollDelay(50 * (1 + Math.random())));
+    } else if (!waiting.has(wakeUp)) {
+      // The lock may have been released between the claim's request and now.
+      wakeUp.in(headStart);
+    }
     this.#waiting.set(channel, waiting.add(wakeUp));
   }
 
-  /** A claim holds the lock, or has given up. */
+  /** Call this when a claim has acquired the lock or stopped waiting. */
   leave(channel: string, wakeUp: WakeUp): void {
     const waiting = this.#waiting.get(channel);
-    if (!waiting?.delete(wakeUp) || waiting.size > 0) return;
+    if (!waiting?.has(wakeUp)) return;
+    waiting.delete(wakeUp);
+    if (waiting.size > 0) return;
     this.#waiting.delete(channel);
     for (const connection of this.#connections.values()) connection.unfollow(channel);
   }
@@ -56,7 +61,7 @@ export class LockChannels {
 
   #connectionTo(server: ServerName): ChannelConnection | undefined {
     const { connections } = this.#deployment;
-    // Since then, commands may go to another server.
+    // After the command connection has reconnected, it may lead to a different server than our subscriptions do.
     if ([...this.#connections.values()].some(({ madeAt }) => madeAt < connections.triedAt)) this.close();
     const known = this.#connections.get(server);
     if (known !== undefined || connections.closed || monotonicNow() < this.#retryAt) return known;
@@ -73,7 +78,7 @@ export class LockChannels {
       failed: (channels, reason) => {
         this.#connections.delete(server);
         this.#failed(reason);
-        // A waiting claim learns only by asking what is wrong.
+        // Waiting claims only discover a connection problem by sending a request.
         this.#wake(channels);
       },
     });

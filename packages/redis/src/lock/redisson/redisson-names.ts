@@ -1,6 +1,9 @@
 import { type Layout, presentLayout } from "../../client/keys/layout.js";
 
-/** Redisson puts the name of the lock in braces, unless it has one: so both are in one hash slot. */
+/**
+ * Like Redisson, wraps the lock name in braces unless it already contains one, so that both keys are in the same hash
+ * slot.
+ */
 function nameBeside(lock: string, prefix: string): string {
   return lock.includes("{") ? `${prefix}:${lock}` : `${prefix}:{${lock}}`;
 }
@@ -10,7 +13,7 @@ export function channelOf(lock: string): string {
   return nameBeside(lock, "redisson_lock__channel");
 }
 
-/** `RLock` has no fencing tokens. Ours come from the counter of the slot, so no key stays for each lock. */
+/** `RLock` has no fencing tokens. Ours come from the slot's counter, so no per-lock key is left behind. */
 export const lockLayout: Layout = { mark: presentLayout.mark, nameOf: presentLayout.nameOf, neighbour: undefined };
 
 /** `RFencedLock` has a counter for each lock. */

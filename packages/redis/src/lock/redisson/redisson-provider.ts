@@ -13,12 +13,15 @@ import { LockChannels } from "./lock-channels.js";
 import { channelOf, fencedLockLayout, lockLayout } from "./redisson-names.js";
 import { type Holder, type RedissonScripts, redissonScripts } from "./redisson-scripts.js";
 
-/** The locks that Redisson calls `RLock` and `RFencedLock`. Claims are those of dlock's own layout, with other scripts and other channels. */
+/**
+ * A provider that shares locks with Redisson's `RLock` and `RFencedLock`. It reuses `RedisClaim` with different scripts
+ * and channels.
+ */
 export class RedissonProvider extends LeaseProvider<RedissonScripts> {
   protected override readonly isLock: typeof isHash = isHash;
   readonly #channels = new LockChannels(this.deployment);
 
-  /** `own`: the guarantees of dlock's own layout. */
+  /** `baseGuarantees` are those of dlock's native layout. */
   constructor(source: ConnectionSource, settings: Settings, own: Guarantees) {
     const fenced = settings.layout === "redisson-fenced";
     const layout = fenced ? fencedLockLayout : lockLayout;
@@ -67,7 +70,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     this.#channels.close();
   }
 
-  /** Without a namespace, most hashes belong to the application. */
+  /** Skips hashes that are not locks. Without a namespace, most hashes belong to the application. */
   protected override inspectListed(key: string): Promise<LockStatus> {
     return this.inspect(key).catch((error: Error) => {
       if (error instanceof LockConfigError || isOtherType(error.cause)) return statusOf(key, undefined);
@@ -83,7 +86,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     return keys;
   }
 
-  /** Rejects for a hold of Redisson, whose holder nobody can tell. */
+  /** Rejects if Redisson holds the lock, because we could not notify that holder of its loss. */
   protected override async holdsOf(key: string, token?: FencingToken): Promise<Holds> {
     const { layout } = this.deployment;
     const holder = await this.#holderOf(key);
@@ -106,7 +109,7 @@ function isOurs({ field }: Holder): boolean {
   return /^dlock\d+\./.test(field);
 }
 
-/** Nobody knows who waits: Redisson has no queue. */
+/** `waiters` is always empty, because Redisson has no queue. */
 function statusOf(key: string, holder: Holder | undefined): LockStatus {
   if (holder === undefined) return { key, holders: [], waiters: [] };
   const { field, fence, pttl } = holder;

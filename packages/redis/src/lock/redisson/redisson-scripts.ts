@@ -9,13 +9,12 @@ import { decodeRenew } from "../scripts/renew.js";
 import { decodeTry } from "../scripts/try-reply.js";
 import { channelOf } from "./redisson-names.js";
 
-/** The one holder of a lock. */
 export interface Holder {
-  /** The name of a claim, or `client:thread` of Redisson. */
+  /** Our claim name, or Redisson's `client:thread`. */
   readonly field: string;
-  /** 0 for a holder of `RLock`. */
+  /** `"0"` if Redisson's `RLock` holds the lock. */
   readonly fence: string;
-  /** ms */
+  /** The remaining lease in milliseconds. */
   readonly pttl: number;
 }
 
@@ -31,28 +30,31 @@ interface RedissonTerms {
 }
 
 /**
- * ms for which a new claim that may wait leaves a free lock to those who wait already. Otherwise a process that releases and asks again would always be
- * faster than a JVM that has to get the message first.
+ * A new claim that is willing to wait leaves a free lock to existing waiters for this long. Otherwise a process that
+ * releases and reacquires would always beat a JVM, which must receive the notification first.
  */
 export const headStart = 10;
 
-/** The functions for tokens find the counter in KEYS[3] and KEYS[7]. */
+/**
+ * The shared Lua functions for tokens expect the counter in KEYS[3] and KEYS[7]. The lock's key pads the unused
+ * positions.
+ */
 const allKeys = ({ lock, fence }: LockKeys) => [lock, channelOf(lock), fence, lock, lock, lock, fence];
 const lockAndChannel = ({ lock }: LockKeys) => [lock, channelOf(lock)];
 const isOne = (raw: unknown) => raw === 1;
 
 /**
- * A lock is a hash with one field, and an expiry. Redisson reads only its own fields, whose values count how often a thread has entered. The value of
- * our field is the fencing token, with a mark behind it once the hold is revoked.
+ * A Redisson lock is a hash with one field and a TTL. Redisson reads only its own fields, whose values are reentrancy
+ * counts. The value of our field is the fencing token, followed by a mark if the hold is revoked.
  */
 const hashLua = ({ fenced, sharded }: RedissonTerms) => `
--- Returns the token of the claim if it holds the lock, and whether that hold is revoked.
+-- If the claim holds the lock, returns its token and whether the hold is revoked.
 local function fenceOf(lock, claim)
   local value = redis.call('TYPE', lock).ok == 'hash' and redis.call('HGET', lock, claim)
   if value then return string.match(value, '^%d*'), string.sub(value, -2) == '${revokedMark}' end
 end
 
--- Returns {field, token, pttl}; or nothing if the lock is free; or nothing and an error, if the key has somebody's data.
+-- Returns {field, token, pttl}, or nothing if the lock is free. If the key holds other data, returns nil and an error.
 local function holder()
   local kind = redis.call('TYPE', KEYS[1]).ok
   if kind == 'none' then return end
@@ -67,7 +69,8 @@ local function holder()
   return {field, type(value) == 'string' and value or '0', pttl}
 end
 
--- Redisson understands only numbers, and 0 says that the lock may be free. A user without the right to publish can still release.
+-- Redisson only understands numbers, and 0 means that the lock may be free. Errors are ignored, so that a user who may
+-- not publish can still release.
 local function notify()
   ${sharded ? "if type(redis.pcall('SPUBLISH', KEYS[2], '0')) == 'number' then return end" : ""}
   redis.pcall('PUBLISH', KEYS[2], '0')
@@ -80,7 +83,10 @@ local function free(field)
 end
 `;
 
-/** Redisson counts in steps of one, and its resources may keep small numbers: so this counter does not follow the clock. */
+/**
+ * Replaces `nextFence` with a plain counter. Redisson increments by one, and its resources may store tokens in small
+ * integers, so this counter must not follow the clock.
+ */
 const countLua = `
 local function nextFence()
   local _, problem = lastFence()
@@ -90,7 +96,10 @@ local function nextFence()
 end
 `;
 
-/** Returns the scripts for Redisson's locks. Arguments and replies are those of the scripts with the same names in `scripts`. */
+/**
+ * Builds the scripts for Redisson's layout. They have the same arguments and decoded replies as their counterparts in
+ * `../scripts`.
+ */
 export function redissonScripts(terms: RedissonTerms): RedissonScripts {
   const hash = hashLua(terms);
   const tokens = `${hash}${freshFenceLua}${fencingTokenLua}${terms.fenced ? countLua : ""}`;
@@ -108,12 +117,12 @@ ${nowLua}
 if now > tonumber(ARGV[3]) then return {now} end
 local fence = fenceOf(KEYS[1], claim)
 if fence then
-  -- A request that comes late must not shorten a lease that was extended meanwhile.
+  -- A delayed request must not shorten a lease that has been extended since.
   if redis.call('PTTL', KEYS[1]) < ttl then redis.call('PEXPIRE', KEYS[1], ttl) end
   return fence
 end
 local other, problem = holder()
--- There is no queue, so every claim is the first.
+-- There is no queue, so every claim has rank 0.
 if other then return {now, other[3], 0, 0, 0} end
 if not problem and ARGV[4] == 'new' and isWaitedFor() then return {now, ${headStart}, 0, 0, 0} end
 if not problem then fence, problem = nextFence(now) end
@@ -140,10 +149,11 @@ if not fence then return 0 elseif revoked then return 'revoked' end
 local left = redis.call('PTTL', KEYS[1])
 if not shortens and left > ttl and left <= ${longestHold} then return -left end
 redis.call('PEXPIRE', KEYS[1], ARGV[2])
--- Waiters have set their timers to the old end.
+-- Waiters have set their timers to the old expiry.
 if shortens then notify() end
 return 1`,
-      // While their slot moves, a cluster refuses a script if some of its keys do not exist.
+      // Pass only the keys that we need. During slot migration, a cluster rejects a script if some of its keys do not
+      // exist.
       keys: (keys, { shortenUntil }) => (shortenUntil === "" ? [keys.lock] : lockAndChannel(keys)),
       argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
       reply: decodeRenew,

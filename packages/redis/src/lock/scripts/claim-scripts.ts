@@ -8,7 +8,9 @@ import { testPublishingScript } from "./test-publishing.js";
 import { tryScript } from "./try.js";
 import { undoScript } from "./undo.js";
 
-/** The requests of a claim, and those that end its hold by force. The layout of another library has other scripts, which take the same arguments and give the same replies. */
+/**
+ * The scripts that a layout provides. Another library's layout has its own scripts with the same arguments and replies.
+ */
 export interface ClaimScripts {
   readonly try: typeof tryScript;
   readonly renew: typeof renewScript;
@@ -18,11 +20,11 @@ export interface ClaimScripts {
   readonly undo: typeof undoScript;
   readonly forceRelease: typeof forceReleaseScript;
   readonly revoke: typeof revokeScript;
-  /** Only where a release has to notify the next claim in a queue. */
+  /** Only for layouts in which a release must notify the next claim in a queue. */
   readonly testPublishing?: typeof testPublishingScript;
 }
 
-/** The scripts of dlock's own layouts. */
+/** The scripts of dlock's native layouts. */
 export const ownScripts: ClaimScripts = {
   try: tryScript,
   renew: renewScript,

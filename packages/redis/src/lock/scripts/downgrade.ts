@@ -3,19 +3,17 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** Arguments of the script `downgrade`. */
 export interface DowngradeArgs {
   readonly claimName: string;
 }
 
 /**
- * Makes an exclusive hold shared, for the time that it had left, and grants the lock to the readers at the head of the queue.
+ * Turns an exclusive hold into a shared one with the same expiry, and grants the lock to the readers at the head of the
+ * queue.
  *
- * KEYS  those of `allKeys`
- * ARGV  1 claim
- * Reply 1: shared · 0: gone
- *
- * Decoded: true if the hold is shared now.
+ * KEYS  see `allKeys`
+ * ARGV  1 claim name
+ * Reply 1 (decoded as true) if the hold is now shared, or 0 if it is gone
  */
 export const downgradeScript: Script<DowngradeArgs, boolean> = new Script({
   lua: `${lockStringLua}${queueLua}
@@ -27,7 +25,7 @@ value = removeExpiredHolds(value, now)
 local fence = fenceOf(value, claim)
 if not fence then return groupOf(value) == 's' and redis.call('HEXISTS', fences, claim) or 0 end
 local left = redis.call('PTTL', KEYS[1])
--- The removal comes first: after it, Redis lets a script write also when its memory is full.
+-- Delete first. Once a script has deleted something, Redis lets it write even when memory is full.
 redis.call('DEL', holders, fences)
 redis.call('SET', KEYS[1], layoutMark .. '|s', 'PX', left)
 redis.call('HSET', fences, claim, fence)

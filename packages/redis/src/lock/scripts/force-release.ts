@@ -3,25 +3,24 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** Arguments of the script `force-release`. */
 export interface ForceReleaseArgs {
-  /** The holds to end, as `inspect` showed them. */
+  /** The holds to release, as `inspect` reported them. */
   readonly holds: readonly HoldName[];
 }
 
-/** Names one hold. A later hold of the same claim has another fence. */
+/** Identifies one hold. A later hold of the same claim has a different token. */
 export interface HoldName {
   readonly claimName: string;
   readonly fence: string;
 }
 
 /**
- * Ends the holds that were seen, and no other: a repeat, or a request that comes late, finds none of them. Then grants the lock to the
- * next in the queue who can be notified.
+ * Releases exactly the given holds, and grants the lock to the next waiter that can be notified. A duplicate or delayed
+ * request is harmless, because it cannot match a newer hold.
  *
- * KEYS  those of `allKeys`
- * ARGV  for each hold: claim, fence
- * Reply number of holds that it ended
+ * KEYS  see `allKeys`
+ * ARGV  the claim name and token of each hold
+ * Reply the number of holds released
  */
 export const forceReleaseScript: Script<ForceReleaseArgs, number> = new Script({
   lua: `${lockStringLua}${queueLua}
@@ -30,8 +29,8 @@ if other then return other end
 ${nowLua}
 value = removeExpiredHolds(value, now)
 local ended, after, leave = 0
-for place = 1, #ARGV, 2 do
-  local claim, fence = ARGV[place], ARGV[place + 1]
+for index = 1, #ARGV, 2 do
+  local claim, fence = ARGV[index], ARGV[index + 1]
   if fenceOf(value, claim) == fence then
     ended, after, leave = ended + 1, false, function() redis.call('DEL', KEYS[1]) end
   elseif groupOf(value) and redis.call('ZSCORE', holders, claim)

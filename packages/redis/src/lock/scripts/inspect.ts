@@ -2,29 +2,28 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** The lock and its queue, as the server has them. */
+/** A snapshot of a lock and its queue. */
 export interface Inspection {
-  /** The lock string; `""`: there is none. */
+  /** The value of the lock's key, or `""` if the lock is free. */
   readonly value: string;
-  /** ms until the lock expires; negative: it does not, or there is none. */
+  /** The remaining lease in milliseconds. Negative if the key has no expiry or does not exist. */
   readonly pttl: number;
-  /** Members of the queue, in their order, and behind them those of the neighbouring layout. */
+  /** The queue in order, followed by the queue of the neighbouring layout. */
   readonly queue: readonly string[];
-  /** `fence` or `fence|g` by claim, if several hold the lock together. */
+  /** For shared locks and semaphores: each claim's token, with its `|g` or `|r` suffix if it has one. */
   readonly fences: ReadonlyMap<string, string>;
-  /** µs until each hold ends, by claim, if several hold the lock together. */
+  /** For shared locks and semaphores: each claim's remaining lease in µs. */
   readonly ends: ReadonlyMap<string, string>;
 }
 
-/** Maps are lists of names and values in turn, as RESP2 has them. */
+/** RESP2 returns a map as an array of alternating keys and values. */
 type RawInspection = [value: string, pttl: number, queue: string[], fences: readonly string[], ends: readonly string[]];
 
 /**
- * Shows the lock and its queue, and changes nothing.
+ * Reads a lock and its queue without changing anything.
  *
- * KEYS  those of `allKeys`
- * Reply {the lock string or "", its pttl, the members of the queue in their order, the fences of several holders by claim, the µs until
- *       each hold ends by claim}
+ * KEYS  see `allKeys`
+ * Reply see `RawInspection` and `Inspection`
  */
 export const inspectScript: Script<void, Inspection> = new Script({
   lua: `${lockStringLua}
@@ -34,12 +33,12 @@ ${nowLua}
 local ends = {}
 for _, item in ipairs(redis.call('ZRANGE', KEYS[4], 0, -1)) do
   ends[#ends + 1] = item
-  -- Capped: Lua would write a larger one in a form that is no whole number to the reader.
+  -- Cap the value, because Lua would format a larger one as something that the client cannot parse as an integer.
   ends[#ends + 1] = string.format('%.0f', math.min(redis.call('ZSCORE', KEYS[4], item) - now, 2 ^ 53))
 end
 local queue = redis.call('ZRANGE', KEYS[2], 0, -1)
 if KEYS[6] ~= KEYS[2] then
-  -- The name may be that of somebody's lock.
+  -- Use pcall, because a legacy queue's key can collide with the name of a lock.
   for _, claim in ipairs(redis.pcall('ZRANGE', KEYS[6], 0, -1)) do queue[#queue + 1] = claim end
 end
 return {

@@ -3,21 +3,18 @@ import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
-/** Arguments of the script `raise`. */
 export interface RaiseArgs {
   readonly claimName: string;
   readonly floor: FencingToken;
 }
 
 /**
- * Makes every later token of the slot exceed a floor, if the lock is held.
+ * Makes every later token in the slot exceed a floor, provided that the claim still holds the lock.
  *
- * KEYS  those of `allKeys`
- * ARGV  1 claim
+ * KEYS  see `allKeys`
+ * ARGV  1 claim name
  *       2 floor
- * Reply 1: they will · 0: not held, nothing was done · an error DLOCK_COUNTER, as of `try`
- *
- * Decoded: true if the lock is held.
+ * Reply 1 (decoded as true) on success, 0 if the claim does not hold the lock, or the error DLOCK_COUNTER
  */
 export const raiseScript: Script<RaiseArgs, boolean> = new Script({
   lua: `${lockStringLua}${freshFenceLua}${fencingTokenLua}

@@ -3,40 +3,37 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** Arguments of the script `release`. */
 export interface ReleaseArgs {
   readonly claimName: string;
-  /** The claim that gets the lock at once, if nobody is before it in the queue. */
+  /** A claim of this process that acquires the lock in the same request, unless another waiter is ahead of it. */
   readonly successor?: Successor;
 }
 
-/** A claim for a lock that one claim holds alone. */
+/** A successor must request an exclusive lock. */
 interface Successor {
   readonly claimName: string;
-  /** ms */
+  /** In milliseconds. */
   readonly ttl: number;
-  /** µs of the server's clock. A request that arrives later treats the claim like any other in the queue. */
+  /** Server time in µs. If the request arrives later, the successor is treated like any other waiter. */
   readonly deadline: string;
 }
 
 /**
- * Gives up a hold or a place in the queue. Then grants the lock to the successor if it is the next, or else to the next in the queue who can
- * be notified.
+ * Releases a hold or removes a queue entry. Then grants the lock to the successor if it is next in line, or else to the
+ * next waiter that can be notified.
  *
- * KEYS  those of `allKeys`
- * ARGV  1 claim
- *       and if there is a successor:
- *       2 its claim name
- *       3 its ttl, ms
- *       4 its deadline, µs of the server's clock
- * Reply the fence of the successor, as a string: it holds the lock · 1: the lock was held · 0: it was not
- *
- * Decoded: the fence of the successor if it holds the lock; else true if the claim held it.
+ * KEYS  see `allKeys`
+ * ARGV  1 claim name
+ *       2 the successor's claim name (2 to 4 are optional)
+ *       3 the successor's ttl in ms
+ *       4 the successor's deadline, as server time in µs
+ * Reply the successor's token, as a string, if it now holds the lock
+ *       otherwise 1 (decoded as true) if the claim held the lock, or 0 if it did not
  */
 export const releaseScript: Script<ReleaseArgs, string | boolean> = new Script({
   lua: `
 local claim, successor = ARGV[1], ARGV[2]
--- The usual case: the claim holds alone, and nobody waits.
+-- Fast path: the claim holds the lock exclusively and both queues are empty.
 if not successor and redis.call('EXISTS', KEYS[2], KEYS[6]) == 0 then
   local value = redis.pcall('GET', KEYS[1])
   if type(value) == 'string' and string.sub(value, 1, #claim + 1) == claim .. '|' then
@@ -57,7 +54,7 @@ if held and successor and now <= tonumber(ARGV[4]) then
   local fence = (not head or claimOf(head) == successor) and not neighbourWithTurn(now) and enter(successor, now, ARGV[3], '')
   if fence then
     if head then redis.call('ZREM', KEYS[2], head) end
-    -- The next one in the queue asks by itself before a longer lease can end.
+    -- Only a short lease needs a notification. The next waiter retries anyway before a longer one can expire.
     if tonumber(ARGV[3]) < ${longestWait} then notifyWatcher(ARGV[3]) end
     return fence
   end
@@ -75,11 +72,11 @@ end
 local head = waiterAt(0)
 local left = redis.call('ZREM', KEYS[2], claim, claim .. '~')
 if left > 0 and claimOf(head) == claim then
-  -- The first in the queue watches the lock. Now that is another claim, which may fit where this one did not.
+  -- The head of the queue has left. The new head must watch the lock, and may be compatible with the current holders.
   local successor = waiterAt(0)
   if successor and (not value or groupOf(value)) then handOver(value, function() end, now) end
   if successor and waiterAt(0) == successor and notify(successor, 0) == 0 then
-    -- It is dead. The one behind it has to look when the holder may be dead too.
+    -- The new head is dead, so the waiter behind it must retry when the lease expires, in case the holder is dead too.
     notifyWatcher(math.max(redis.call('PTTL', KEYS[1]), 0))
   end
 end

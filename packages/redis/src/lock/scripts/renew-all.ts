@@ -2,21 +2,21 @@ import { longestHold } from "./lib/group-holds.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
-/** One lease to restart, of a claim that holds alone. */
+/** The renewal of one exclusive hold. */
 export interface LeaseRenewal {
   /** The Redis key of the lock. */
   readonly lock: string;
   readonly claimName: string;
-  /** ms */
+  /** In milliseconds. */
   readonly ttl: number;
 }
 
 /**
- * Restarts the leases of several claims, each of which holds alone, and makes none of them shorter.
+ * Renews several exclusive holds in one call. It never shortens a lease.
  *
- * KEYS  the lock of each claim
- * ARGV  claim and ttl (ms) of each
- * Reply a digit for each claim. 1: held, and renewed · 0: not so, the script `renew` tells why
+ * KEYS  the lock key of each claim
+ * ARGV  the claim name and ttl (in ms) of each claim
+ * Reply a string with one digit per claim: 1 if it was renewed, or 0 if the caller must run `renew` to find out more
  */
 export const renewAllScript: Script<readonly LeaseRenewal[], readonly boolean[]> = new Script({
   lua: `${lockStringLua}

@@ -5,38 +5,40 @@ import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** Arguments of the script `renew`. */
 export interface RenewArgs {
   readonly claimName: string;
-  /** ms */
+  /** In milliseconds. */
   readonly ttl: number;
-  /** µs of the server's clock until which the request may shorten the lease; `""`: it may only make it longer. */
+  /** The server time in µs until which this request may shorten the lease. With `""` it can only lengthen it. */
   readonly shortenUntil: string;
-  /** True if this claim is the only one that may hold. */
+  /** True if no other claim can hold the lock at the same time. */
   readonly alone: boolean;
 }
 
-/** What became of a renewal. */
 export interface RenewReply {
-  /** `late`: the request came too late to shorten the lease, and did nothing. */
+  /** `late` means that a shortening request arrived after `shortenUntil` and had no effect. */
   readonly outcome: "held" | "gone" | "revoked" | "late";
-  /** µs of the server's clock; 0 unless `late`. */
+  /** The server time in µs if the outcome is `late`, and otherwise 0. */
   readonly serverMicros: number;
-  /** ms for which the lease goes on, if that is longer than asked; otherwise 0. */
+  /** The remaining lease if it is longer than the requested ttl, and otherwise 0. */
   readonly left: number;
 }
 
 /**
- * Restarts the lease of a hold. Never brings back a hold that is gone. Shortens a lease only until a deadline: otherwise a request that
- * comes late would shorten what a later one has made longer.
+ * Renews a lease, but never recreates a lost hold. It shortens a lease only before a deadline, because a delayed
+ * request could otherwise undo a later, longer renewal.
  *
- * KEYS  lock, and where several may hold, or the lease becomes shorter: queue, fence, holders, fences; the first two only if it becomes shorter,
- *       else the lock stands in their place
- * ARGV  1 claim
- *       2 ttl, ms
- *       3 µs of the server's clock until which it may shorten the lease, or ""
- * Reply 1: held · 0: gone · "revoked": held, and not renewed · the time, in µs: came too late to shorten it, nothing was done · a negative number: held for so many ms, which is
- *       longer than asked
+ * KEYS  to shorten a lease: see `allKeys`
+ *       otherwise, for an exclusive hold: the lock only
+ *       otherwise, for a group hold: the lock three times (as padding), holders, fences
+ * ARGV  1 claim name
+ *       2 ttl in ms
+ *       3 the server time in µs until which the lease may be shortened, or ""
+ * Reply 1                  renewed
+ *       0                  the hold is gone
+ *       "revoked"          still held, but revoked and therefore not renewed
+ *       a negative number  still held for that many ms, which is longer than requested
+ *       the time in µs     too late to shorten the lease, so nothing was changed
  */
 export const renewScript: Script<RenewArgs, RenewReply> = new Script({
   lua: `${lockStringLua}
@@ -59,14 +61,15 @@ if not alone then
   if groupOf(value) then ends, valid = holdEndOf(claim, now) end
   if ends <= now then return 0 end
   if string.sub(redis.call('HGET', fences, claim) or '', -2) == '${revokedMark}' then return 'revoked' end
-  local wanted = now + ttl * 1000
-  if shortens or wanted > ends or not valid then setHoldEnd(claim, wanted, now) else return math.min(-1, math.floor((now - ends) / 1000)) end
+  local requestedEnd = now + ttl * 1000
+  if shortens or requestedEnd > ends or not valid then setHoldEnd(claim, requestedEnd, now) else return math.min(-1, math.floor((now - ends) / 1000)) end
 end
--- The first in the queue has set its timer to the old end.
+-- The head of the queue has set its timer to the old expiry.
 if shortens and ttl < ${longestWait} then notifyWatcher(ttl) end
 return 1
 `,
-  // Only keys that exist, where that is enough: while their slot moves, a cluster refuses all if some are missing.
+  // Where possible, pass only keys that exist. During slot migration, a cluster rejects a script if some of its keys
+  // are missing.
   keys(keys, { alone, shortenUntil }) {
     if (shortenUntil !== "") return allKeys(keys);
     return alone ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences];
@@ -75,7 +78,6 @@ return 1
   reply: decodeRenew,
 });
 
-/** Returns the raw reply of the script `renew` as a typed value. */
 export function decodeRenew(raw: unknown): RenewReply {
   if (raw === "revoked") return { outcome: raw, serverMicros: 0, left: 0 };
   const number = Number(raw);

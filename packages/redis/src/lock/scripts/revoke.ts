@@ -3,11 +3,11 @@ import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
 /**
- * Marks a hold, so that it is not renewed any more. Leaves a grant alone that its claim has not confirmed.
+ * Marks a hold as revoked, so that it can no longer be renewed. It does not affect an unconfirmed grant.
  *
- * KEYS  those of `allKeys`
- * ARGV  1 claim
- *       2 fence
+ * KEYS  see `allKeys`
+ * ARGV  1 claim name
+ *       2 the hold's token
  */
 export const revokeScript: Script<HoldName, void> = new Script({
   lua: `${lockStringLua}

@@ -1,21 +1,20 @@
 import { Script } from "../../client/driver/script.js";
 
-/** Arguments of the script `test-publishing`. */
 export interface TestPublishingArgs {
-  /** A claim of the process. */
+  /** Any claim of this process. Its name starts with the process's channel. */
   readonly claimName: string;
-  /** ms for which others are told, if scripts may not publish. */
+  /** How long a failure stays visible to waiters. */
   readonly period: number;
 }
 
 /**
- * Finds out if scripts may publish, which is another right than that of a client. If they may not, nobody is notified when this process releases a
- * lock: the reason is left for the claims that wait in the slot, which then ask by themselves.
+ * Tests whether this user's scripts may publish, which can differ from what the client itself may do. If they may not,
+ * this process's releases notify no waiter. The script then stores the reason, which makes the slot's waiters poll.
  *
- * KEYS  silence
- * ARGV  1 claim
- *       2 ms for which the reason stays
- * Reply "": they may · the channels that the process needs, as an ACL names them, a blank, and the reason why they may not
+ * KEYS  1 `publishFailure`
+ * ARGV  1 claim name
+ *       2 the TTL of the stored reason, in ms
+ * Reply "" if scripts may publish, or else the required ACL channel pattern, a space and the server's error
  */
 export const testPublishingScript: Script<TestPublishingArgs, string> = new Script({
   lua: `

@@ -1,20 +1,20 @@
-/** Reply of the script `try`. */
+/** The decoded reply of the `try` script. */
 export type TryReply =
-  /** The claim holds the lock. The fence is as the server wrote it: it may be no token. */
+  /** The claim holds the lock. `fence` is the fencing token as the server sent it, not yet validated. */
   | { readonly outcome: "held"; readonly fence: string; readonly serverMicros?: number }
-  /** The request came after its deadline, and did nothing. */
+  /** The request arrived after its deadline and had no effect. */
   | { readonly outcome: "late"; readonly serverMicros: number }
   | TryRefusal;
 
-/** The claim does not hold the lock, and may ask again. */
+/** The claim did not get the lock, and may try again. */
 export interface TryRefusal {
   readonly outcome: "refused";
   readonly serverMicros: number;
-  /** ms until a place may come free by itself. -1: the lock has no end. -2: there is no lock. */
+  /** Milliseconds until the lock or a permit expires. As with PTTL, -1 means no expiry and -2 means no lock. */
   readonly pttl: number;
-  /** Place in the queue, from 0; -1: none. */
+  /** The zero-based position in the queue, or -1 if the claim is not queued. */
   readonly rank: number;
-  /** µs of the server's clock at which the claim first joined the queue. */
+  /** The server time in µs at which the claim first joined the queue. */
   readonly ticket: string;
   /** The lock is held by another library, or by another layout of dlock. */
   readonly foreign: boolean;
@@ -22,26 +22,26 @@ export interface TryRefusal {
   readonly otherLayout: boolean;
   /** The lock was granted to a claim that has not confirmed it yet. */
   readonly unconfirmed: boolean;
-  /** The claim is in the queue as one that cannot be notified. */
+  /** The claim is queued as a polling waiter, which gets no notifications. */
   readonly polling: boolean;
-  /** The claim has to ask in the neighbouring layout. It has no place in the queue of this one any more. */
+  /** The claim must retry in the neighbouring layout. It has been removed from this layout's queue. */
   readonly elsewhere: boolean;
-  /** Reason why nobody may notify the claim when the lock is free; `""`: somebody will. */
+  /** Why a release may be unable to notify the claim, or `""` if notifications work. */
   readonly silence: string;
-  /** The claim had lost its place in the queue, and has it again. */
+  /** The claim's queue entry had been lost, and this request restored it. */
   readonly rejoined: boolean;
 }
 
-/** Bits of the flags in a refusal: the script writes them, `decodeTry` reads them. */
+/** The flag bits of a refusal, shared by the script and `decodeTry`. */
 export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8, rejoined: 16, elsewhere: 32 };
 
-/** µs by which a proposed token may differ from the server's clock. */
+/** How far a proposed token may be from the server's clock. */
 export const farthestProposal = 1_000_000;
 
-/** Returns the raw reply of the script `try` as a typed value. */
 export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigint | undefined }): TryReply {
   if (typeof raw === "string") return { outcome: "held", fence: raw };
-  // Any other number is no reply of this script, and must not count as a hold.
+  // The script only returns a bare number (its time) if it accepted the proposal. Any other number must not count as a
+  // grant.
   if (typeof raw === "number" && Math.abs(raw - Number(proposed)) < farthestProposal) {
     return { outcome: "held", fence: String(proposed), serverMicros: raw };
   }

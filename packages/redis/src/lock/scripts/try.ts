@@ -7,47 +7,49 @@ import { Script } from "../../client/driver/script.js";
 import { decodeTry, farthestProposal, flagBits, type TryReply } from "./try-reply.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** µs for which the processes of another release are expected to come again. */
+/** If the neighbouring layout issued a token within this time, we assume that its processes are still running. */
 const neighbourhood = 60_000_000;
 
-/** Arguments of the script `try`. */
 export interface TryArgs {
   readonly claimName: string;
-  /** ms */
+  /** In milliseconds. */
   readonly ttl: number;
-  /** µs of the server's clock. A request that arrives later does nothing. */
+  /** Server time in µs. A request that arrives later has no effect. */
   readonly deadline: string;
-  /** `join` takes a place in the queue, `barge` only if others wait there, `once` never. */
+  /**
+   * Whether a refused claim joins the queue: `join` always does, `barge` only if the queue is not empty, and `once`
+   * never.
+   */
   readonly mode: "once" | "join" | "barge";
-  /** µs of the server's clock at which the claim first joined the queue; `undefined`: it never did. */
+  /** The server time in µs at which the claim first joined the queue, or `undefined` if it has not. */
   readonly ticket: string | undefined;
-  /** True if this process cannot be notified. */
+  /** True if this process cannot receive notifications. */
   readonly polls: boolean;
-  /** The token that a quorum wants for a free lock. */
+  /** The token that a quorum would like all its members to use if the lock is free. */
   readonly proposed?: bigint | undefined;
 }
 
 /**
- * Takes the lock if it is free and nobody is before this claim; confirms a grant; otherwise takes a place in the queue if asked to.
+ * Makes one attempt. It acquires the lock if it is available and no waiter is ahead of this claim, or confirms a grant
+ * that the claim received while it waited. Otherwise it queues the claim, depending on the mode.
  *
- * KEYS  those of `allKeys`, and silence
- * ARGV  1 claim
- *       2 ttl, ms
- *       3 deadline, µs of the server's clock: a request that arrives later does nothing
- *       4 "once": no place in the queue · "join": a place · "barge": a place only if others wait
- *       5 ticket: µs of the server's clock at which this claim first joined, or "", which may be left out at the end
- *       6 "1": this process cannot be notified; may be left out otherwise
- *       7 a proposed fence, which may be left out: a free lock gets it if it exceeds the counter, and is within a second of the clock
- * Reply the fence, as a string: held, for the full ttl from now or for longer
- *       now: the same, with the fence that was proposed
- *       {now, fence}: the same, of a free lock for which another fence was proposed
- *       {now}: came too late, nothing was done
- *       {now, ms until a place may come free by itself or a negative pttl, rank in the queue or -1, ticket, flags, reason}: not now. The
- *       reason says why nobody may notify the claim, and is "" where somebody will
- *       an error DLOCK_LIMIT n: the key is in use with that limit
- *       an error DLOCK_COUNTER t: the slot's counter is a value of that type, which no token can follow
- *       an error DLOCK_END never: a hold ends more than a year ahead or never, as none of ours does
- *       an error DLOCK_TYPE t, as of every script: the lock's name has a value of that type, which is nobody's lock
+ * KEYS  see `allKeys`, followed by `publishFailure`
+ * ARGV  1 claim name
+ *       2 ttl in ms
+ *       3 deadline, as server time in µs
+ *       4 mode (see `TryArgs`)
+ *       5 ticket, or "" (5 to 7 are optional)
+ *       6 "1" if this process cannot receive notifications
+ *       7 a proposed token, used if the lock is free and the token exceeds the counter and is near the server's time
+ * Reply token (a string)  held for at least the full ttl from now
+ *       now               held, with the proposed token
+ *       {now, token}      held, with a different token than the proposed one
+ *       {now}             the deadline had passed, so nothing was changed
+ *       {now, pttl, rank, ticket, flags, publishFailure}  refused (see `TryRefusal`)
+ * Error DLOCK_LIMIT n     the lock is in use with the limit n
+ *       DLOCK_COUNTER t   the slot's counter is damaged, and has the type t
+ *       DLOCK_END never   a hold has no expiry, or expires more than a year from now
+ *       DLOCK_TYPE t      the lock's key holds other data of the type t
  */
 export const tryScript: Script<TryArgs, TryReply> = new Script({
   lua: `
@@ -55,7 +57,7 @@ local claim, ttl = ARGV[1], ARGV[2]
 ${nowLua}
 if now > tonumber(ARGV[3]) then return {now} end
 ${freshFenceLua}
--- The usual case: one who will hold alone finds neither a holder nor a queue, and perhaps the counter of an earlier release.
+-- Fast path: an exclusive claim finds no holder and no queue. Only the neighbouring layout's counter may exist.
 local found = redis.call('EXISTS', KEYS[1], KEYS[2], KEYS[6], KEYS[7])
 if (found == 0 or found == 1 and redis.call('EXISTS', KEYS[7]) == 1) and not string.find(claim, '^[^:]+:[sp]%d*%.') then
   local proposed = tonumber(ARGV[7])
@@ -73,7 +75,7 @@ if problem then return problem end
 local fence = fenceOf(value, claim)
 if fence then
   local granted = string.sub(value, -2) == '|g'
-  -- A request that comes late must not shorten a lease that was extended meanwhile.
+  -- A delayed request must not shorten a lease that has been extended since.
   if granted or redis.call('PTTL', KEYS[1]) < ttl then redis.call('PEXPIRE', KEYS[1], ttl) end
   if granted then redis.call('SET', KEYS[1], claim .. '|' .. fence, 'KEEPTTL') end
   return fence
@@ -94,24 +96,26 @@ if groupOf(value) then
 end
 
 ${handOverLua}
--- The lock is held in the neighbouring layout, or the first of all who wait does so there: the claim has to ask there.
+-- True if the claim must retry in the neighbouring layout, because the lock is held there or the earliest waiter is
+-- there.
 local function isElsewhere()
   if KEYS[6] == KEYS[2] then return false end
   if value then return not isOurs(value) and string.find(value, '^dlock[12]%.') end
   if neighbourWithTurn(ticket ~= '' and ticket or now) then return true end
   if kindOf(claim) == '' or waiterAt(0) then return false end
-  -- Our counter is behind if a process that knows the other layout alone took a lock. Readers of such processes can join only there.
+  -- If the other counter is ahead, a process that only knows that layout has taken a lock. Its readers can only join a
+  -- group in that layout.
   local theirs = neighbourFence()
   return theirs and isLess(lastFence() or '0', theirs) and tonumber(theirs) > now - ${neighbourhood}
 end
 if isElsewhere() then
   local first = waiterAt(0)
-  -- The next one has to go there too.
+  -- Wake the next waiter, which must move there too.
   if redis.call('ZREM', KEYS[2], claim, claim .. '~') > 0 and claimOf(first) == claim then notifyWatcher(0) end
   return {now, redis.call('PTTL', KEYS[1]), -1, tonumber(ticket) or 0, ${flagBits.elsewhere}, ''}
 end
 
--- A claim that waited for the end of such a hold would wait for ever.
+-- Reject a hold without a plausible expiry, because the claim would wait for it forever.
 if value and isOurs(value) then
   local left = redis.call('PTTL', KEYS[1])
   local last = groupOf(value) and redis.call('ZRANGE', holders, -1, -1)[1]
@@ -121,7 +125,7 @@ end
 
 local kind = kindOf(claim)
 local function limitOf(kind) return tonumber(string.sub(kind, 2)) or 1 end
--- Returns the error if the key is in use with another limit.
+-- Returns an error if the lock is in use with a different limit.
 local function limitConflict(value)
   if not value or not isOurs(value) then return nil end
   local inUse = limitOf(groupOf(value) or '')
@@ -130,7 +134,7 @@ end
 local other = limitConflict(value)
 if other then return other end
 
--- Returns the ms until a place may come free by itself.
+-- Returns the number of ms until the lock expires, or for a semaphore until its first permit does.
 local function nextEnd(value)
   if string.sub(groupOf(value) or '', 1, 1) ~= 'p' then return redis.call('PTTL', KEYS[1]) end
   return math.ceil((tonumber(redis.call('ZRANGE', holders, 0, 0, 'WITHSCORES')[2]) - now) / 1000)
@@ -144,34 +148,35 @@ if fits(kind, value) and not waiterAt(0) and not (value and firstNeighbour()) th
 local member, rejoined, waitedBefore = claim, false, ticket ~= ''
 if mode == 'join' or (mode == 'barge' and waiterAt(0)) then
   local former = claim .. '~'
-  local place = redis.call('ZSCORE', KEYS[2], claim)
-  local polling = not place and redis.call('ZSCORE', KEYS[2], former)
-  if polls or not place then
+  local score = redis.call('ZSCORE', KEYS[2], claim)
+  local polling = not score and redis.call('ZSCORE', KEYS[2], former)
+  if polls or not score then
     polls = polls or isGone(claim)
     if ticket == '' then
-      ticket = place or polling
+      ticket = score or polling
       if not ticket then
-        -- Behind everybody, also when the clock was set back.
+        -- Join at the back of the queue, even if the clock was set back.
         local last = redis.call('ZRANGE', KEYS[2], -1, -1, 'WITHSCORES')[2]
         ticket = math.max(now, (tonumber(last) or 0) + 1)
       end
       ticket = string.format('%.0f', ticket)
     end
     if polls then member, former = former, claim end
-    -- After a removal, even of nothing, Redis lets a script write also when its memory is full: who waits can go on.
-    if place or polling then redis.call('ZREM', KEYS[2], '') end
+    -- Once a script has run a removal, even of nothing, Redis lets it write when memory is full. This keeps existing
+    -- waiters queued.
+    if score or polling then redis.call('ZREM', KEYS[2], '') end
     local added = redis.call('ZADD', KEYS[2], 'NX', ticket, member)
-    local moved = (place or polling) and redis.call('ZREM', KEYS[2], former) or 0
+    local moved = (score or polling) and redis.call('ZREM', KEYS[2], former) or 0
     rejoined = waitedBefore and added > moved
   end
-  if ticket == '' then ticket = string.format('%.0f', place) end
+  if ticket == '' then ticket = string.format('%.0f', score) end
   redis.call('PEXPIRE', KEYS[2], 60000)
 end
 
--- Those before the caller enter first, as many as fit: nobody beside one who holds alone.
+-- Unless the lock is held exclusively, first grant it to as many of the waiters ahead of the caller as can hold it.
 while not value or groupOf(value) do
   local first, gone, mayNotNotify, blocked = nextEligible(claim, value)
-  -- It may be dead, so that its grant must have an end.
+  -- We cannot tell whether the first waiter is alive, so give it a grant that expires.
   if mayNotNotify then first = waiterAt(gone) end
   if first and claimOf(first) ~= claim then
     local window = mayNotNotify and pollingWindow or passWindow
@@ -182,12 +187,12 @@ while not value or groupOf(value) do
   elseif blocked or not fits(kind, value) then
     break
   else
-    -- The caller is alive, for it asks; those before it are gone.
+    -- It is the caller's turn. This request proves that it is alive, and any waiters ahead of it are dead.
     local taken = take()
     if isError(taken) then return taken end
     redis.call('ZREMRANGEBYRANK', KEYS[2], 0, first and gone or -1)
     grantFollowing(now)
-    -- The next one may not have looked since long before this hold.
+    -- The next waiter's timer may date from long before this hold, so tell it about a short lease.
     local ends = nextEnd(redis.call('GET', KEYS[1]))
     if ends < ${longestWait} then notifyWatcher(ends) end
     return taken

@@ -3,29 +3,26 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
 
-/** Arguments of the script `undo`. */
 export interface UndoArgs {
   readonly claimName: string;
-  /** µs of the server's clock at which the claim first joined the queue; `undefined`: it never did. */
+  /** The server time in µs at which the claim first joined the queue, or `undefined` if it has not. */
   readonly ticket: string | undefined;
-  /** True if this process cannot be notified. */
+  /** True if this process cannot receive notifications. */
   readonly polls: boolean;
-  /** Fence of the hold. */
+  /** The token of the hold to roll back. */
   readonly fence: string;
 }
 
 /**
- * Takes back a hold that too few replicas acknowledged. A claim that waited keeps its place: the next in the queue would need the same
- * replicas.
+ * Rolls back a hold that too few replicas acknowledged. A claim that had waited gets its queue position back, because
+ * the next waiter would depend on the same replicas.
  *
- * KEYS  those of `allKeys`
- * ARGV  1 claim
+ * KEYS  see `allKeys`
+ * ARGV  1 claim name
  *       2 ticket, or ""
- *       3 "1": this process cannot be notified
- *       4 fence of the hold: a request that comes late leaves a later hold alone
- * Reply 1: it was held · 0: it was not
- *
- * Decoded: true if it was held.
+ *       3 "1" if this process cannot receive notifications
+ *       4 the hold's token, so that a delayed request cannot roll back a newer hold
+ * Reply 1 (decoded as true) if the hold existed, or 0 if it did not
  */
 export const undoScript: Script<UndoArgs, boolean> = new Script({
   lua: `${lockStringLua}${queueLua}

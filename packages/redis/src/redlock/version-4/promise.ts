@@ -1,7 +1,7 @@
-/** @ts-ignore An application need not have @types/bluebird. This type is `any` then. */
+/** @ts-ignore The application may not have @types/bluebird, in which case this type is `any`. */
 type Installed<Value> = import("bluebird")<Value>;
 
-/** A promise of Bluebird. Without @types/bluebird, it has the type of a native promise. */
+/** A Bluebird promise. Without @types/bluebird, it is typed as a native promise. */
 export type BluebirdPromise<Value> = [unknown] extends [Installed<void>] ? Promise<Value> : Installed<Value>;
 
 /** @ts-ignore As above. */

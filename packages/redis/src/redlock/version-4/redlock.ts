@@ -50,6 +50,7 @@ export class Lock {
     this.attemptsRemaining = attemptsRemaining;
   }
 
+  /** Releases the lock in one attempt. Rejects with `LockError` unless a majority of the servers had it. */
   unlock(callback?: Callback<void>): BluebirdPromise<void> {
     return this.redlock.unlock(this, callback);
   }
@@ -61,7 +62,8 @@ export class Lock {
 }
 
 /**
- * The class of redlock 4.2, with the same keys and values in Redis. Each call returns a promise of Bluebird, and also takes a callback.
+ * A drop-in replacement for redlock 4.2, with the same keys and values in Redis. Each method returns a Bluebird promise
+ * and also accepts a callback.
  *
  * ```js
  * const redlock = new Redlock([client], { retryCount: 3 });
@@ -118,7 +120,10 @@ export class Redlock extends Emitter {
     return this._lock(resource, null, ttl, {}, callback);
   }
 
-  /** `lock` with its own `retryCount` and `retryDelay`. As in redlock 4, 0 means the value of this instance. */
+  /**
+   * Like `lock`, with `retryCount` and `retryDelay` for this call only. As in redlock 4, 0 selects the instance's
+   * setting.
+   */
   lockWithOptions(
     resource: Resource,
     ttl: number,
@@ -138,7 +143,10 @@ export class Redlock extends Emitter {
     return this._lock(resource, null, ttl, retry, callback);
   }
 
-  /** A lock for `Bluebird.using`, which unlocks it. An error of that `unlock` goes to `onError`. */
+  /**
+   * Returns a disposer for `Bluebird.using`, which releases the lock afterwards. If the release fails, the error goes
+   * to `onError`.
+   */
   disposer(resource: Resource, ttl: number, onError?: Callback<void>): Disposer<Lock> {
     return this._lock(resource, null, ttl).disposer((lock) => lock.unlock().catch(onError ?? (() => {})));
   }
@@ -167,7 +175,7 @@ export class Redlock extends Emitter {
     // A shorter ttl may take effect even if the call fails.
     const earliestExpiration = Date.now() + validityMsOf(Number(ttl), this);
     if (earliestExpiration < lock.expiration) lock.expiration = earliestExpiration;
-    // An `unlock` during the extension has ended the lock.
+    // Do not revive a lock that was released during the extension.
     return this._lock(lock.resource, lock.value, ttl)
       .then(({ value, expiration }) => (lock.expiration === 0 ? lock : Object.assign(lock, { value, expiration })))
       .nodeify(callback as Callback<Lock>);
@@ -180,7 +188,10 @@ export class Redlock extends Emitter {
     return Bluebird.map(this.servers, quit).nodeify(callback as Callback<unknown>);
   }
 
-  /** Acquires a lock, or extends the lock that has this `value`. Redlock 4 has it under this name, and programs call it. */
+  /**
+   * Acquires a lock, or extends the lock that has this `value`. It is public because existing redlock 4 programs call
+   * it.
+   */
   _lock(
     resource: Resource,
     value: string | null,
@@ -233,10 +244,11 @@ async function lockOrExtend(
     const lock = new Lock(redlock, keys, value, expiration, attempts, retryCount - attempts);
     if (passed && monotonicNow() < deadline && Date.now() < expiration) return lock;
 
-    // No retry brings a lost lock back, so without a limit the holder would never learn of the loss.
+    // Retrying cannot recover a lost lock, and with unlimited retries the holder would never learn of the loss.
     const isLost = !isNew && refused;
     const isLast = retryCount === -1 ? isLost : !(attempts <= retryCount);
-    // After an extension that only met errors, the holder still relies on its lock until `expiration`.
+    // Do not release after an extension that failed only with errors, because the holder relies on its lock until
+    // `expiration`.
     if (isNew || (isLost && isLast)) await release(redlock, keys, value).catch(() => {});
     if (isLast) throw new LockError(`Exceeded ${retryCount} attempts to lock the resource "${keys.join()}".`, attempts);
     await new Promise((resolve) => setTimeout(resolve, pauseOf({ retryDelay, retryJitter: redlock.retryJitter })));
@@ -249,7 +261,10 @@ async function release(redlock: Redlock, resource: Resource, value: string | nul
   if (!passed) throw new LockError(`Unable to fully release the lock on resource "${keys.join()}".`);
 }
 
-/** Runs the script on all servers, and waits for all of them. `refused`: so many replied with "no" that no majority is left. */
+/**
+ * Runs the script on all servers and waits for every reply. `refused` means that so many servers declined that a
+ * majority is impossible.
+ */
 async function vote(
   redlock: Redlock,
   script: Script,

@@ -1,29 +1,31 @@
 /**
- * Start of the error that says of which type the slot's counter is, if it is not a counter of ours. `string` means that its text is no
- * number to count on from.
+ * The error code for a damaged token counter. It is followed by the key's Redis type, where `string` means that the
+ * value is not a number that we can increment.
  */
 export const brokenCounterError = "DLOCK_COUNTER";
 
 /**
- * Lua functions for the next fencing token of the slot, as long as the server's clock is ahead of the last one. Each layout has a counter. Both
- * are read and written, so that tokens also grow where releases of both layouts share locks.
+ * Lua functions for the fast path of token generation, which applies while the server's clock is ahead of the last
+ * token. Each layout has its own counter. We read and update both, so that tokens also increase in a mixed fleet.
  */
 export const freshFenceLua: string = `
 local greatestFence = '9223372036854775807'
 
--- Whole numbers, as text.
-local function isLess(one, other)
-  return #one < #other or #one == #other and one < other
+-- Compares two integers given as strings, because Lua's numbers cannot hold all tokens exactly.
+local function isLess(a, b)
+  return #a < #b or #a == #b and a < b
 end
 
--- Returns the last token of the neighbouring layout. There may be none, and its key may be somebody's lock.
+-- Returns the neighbouring layout's last token, if any. Its key may be missing, or may collide with the name of a lock.
 local function neighbourFence()
   local last = redis.pcall('GET', KEYS[7])
   if type(last) == 'string' and string.find(last, '^[1-9]%d*$') and isLess(last, greatestFence) then return last end
 end
 
--- Returns the time as the next token; or nothing, if it cannot follow the last one, which then stays. SET returns the last token. "alone": the
--- neighbouring layout is known to have no counter. "proposed": the time is a client's, and only a counter that exists shows that it is late enough.
+-- Uses the time as the next token. If the time does not exceed the last token, restores the counter and returns
+-- nothing.
+-- "alone" means that the neighbouring layout is known to have no counter.
+-- "proposed" means that the time came from a client, so only an existing counter can prove that it is large enough.
 local function freshFence(now, alone, proposed)
   local fence = string.format('%.0f', now)
   local neighbour = not alone and neighbourFence()
@@ -39,14 +41,14 @@ local function freshFence(now, alone, proposed)
 end
 `;
 
-/** Lua functions for the next fencing token of the slot. They come after `freshFenceLua`. */
+/** Lua functions for token generation in all other cases. They require `freshFenceLua`. */
 export const fencingTokenLua: string = `
 local function isError(reply)
   return type(reply) == 'table' and reply.err ~= nil
 end
 
--- Returns the last token, false before the first one; or nothing, and the error: behind what is there no token can follow, and it stays as
--- it is.
+-- Returns the last token, or false if there is none yet. For a damaged counter, returns nil and an error and changes
+-- nothing.
 local function lastFence()
   local last = redis.pcall('GET', KEYS[3])
   if isError(last) then
@@ -60,7 +62,7 @@ local function lastFence()
   return last
 end
 
--- Makes every later token larger than this one. Returns an error, or nothing.
+-- Makes every later token larger than "floor". Returns an error on failure.
 local function raiseFence(floor)
   local last, problem = lastFence()
   if problem then return problem end
@@ -72,8 +74,8 @@ local function raiseFence(floor)
   if neighbour and isLess(neighbour, floor) then redis.call('SET', KEYS[7], floor) end
 end
 
--- Returns the next token; or nothing, and the error. Tokens follow the clock, so that they also grow when the counter is lost. INCR counts
--- where Lua's numbers are not exact any more.
+-- Returns the next token, or nil and an error. Tokens follow the clock, so they keep increasing even if the counter is
+-- lost. If the counter is ahead of the clock, INCR advances it, because Lua's numbers may be inexact there.
 local function nextFence(now)
   local fresh = freshFence(now)
   if fresh then return fresh end

@@ -1,14 +1,14 @@
-/** ms. No hold lasts so long, also none that was granted before the clock was set back. */
+/** No legitimate lease is this long, even after the server's clock was set back. */
 export const longestHold: number = 365 * 24 * 60 * 60 * 1_000;
-/** Start of the error that says that a hold ends later than any hold of ours, or never. */
+/** The error code for a hold that has no expiry, or one beyond `maxLeaseMs`. */
 export const endlessHoldError = "DLOCK_END";
 
 /**
- * Returns Lua functions for a lock that several hold. They come after `lockStringLua` and `fencingTokenLua`. The numbers say where the keys
- * `holders` and `fences` are in KEYS.
+ * Returns the Lua functions for group holds, which are shared locks and semaphores. They require `lockStringLua` and
+ * `fencingTokenLua`. The arguments are the positions of the two keys in KEYS.
  *
- * `holders` has the time at which each hold ends (server µs). `fences` has its token, with "|g" behind it until its claim confirms the
- * grant. Both keys, and the lock, last as long as the last of the holds.
+ * `holders` stores each hold's expiry in server µs. `fences` stores its token, followed by `|g` until the claim
+ * confirms the grant. Both keys and the lock itself expire with the last hold.
  */
 export function groupHoldsLua(holders: number, fences: number): string {
   return `
@@ -20,21 +20,22 @@ local function expireWithLastHold(now)
   for _, key in ipairs({KEYS[1], holders, fences}) do redis.call('PEXPIRE', key, left) end
 end
 
--- After a removal, Redis lets a script write also when its memory is full: who holds can go on. Nothing is removed: while the slot moves, a key
--- that lost its last member could not be written again.
+-- Once a script has run a removal, Redis lets it write even when memory is full, so the ZREM keeps renewals working. It
+-- deliberately removes nothing, because during slot migration a key that lost its last member cannot be recreated.
 local function setHoldEnd(claim, ends, now)
   redis.call('ZREM', holders, '')
   redis.call('ZADD', holders, string.format('%.0f', ends), claim)
   expireWithLastHold(now)
 end
 
--- Returns when the claim's hold ends, 0 if it has none; and true if that is a time of ours, which a later request may not shorten.
+-- Returns the expiry of the claim's hold (0 if it has none), and whether it is plausible. A later request must not
+-- shorten a plausible expiry.
 local function holdEndOf(claim, now)
   local ends = tonumber(redis.call('ZSCORE', holders, claim) or 0)
   return ends, ends <= now + ${longestHold * 1_000}
 end
 
--- Removes the holds whose time is over, each by itself. Returns the lock string, if there still is one.
+-- Removes the expired holds of a group. Returns the lock string, or false if no hold is left.
 local function removeExpiredHolds(value, now)
   if not groupOf(value) then return value end
   for _, claim in ipairs(redis.call('ZRANGEBYSCORE', holders, '-inf', string.format('%.0f', now))) do

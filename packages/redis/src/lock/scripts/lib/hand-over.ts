@@ -1,19 +1,23 @@
 import { fencingTokenLua, freshFenceLua } from "./fencing-token.js";
 import { groupHoldsLua } from "./group-holds.js";
 
-/** ms after which a waiting claim asks again without a message, at most. */
+/** A waiting claim retries at least this often, even without a notification. */
 export const longestWait = 5_000;
 
 /**
- * Lua functions that grant the lock to the next in the queue. They come after `lockStringLua`, `fencingTokenLua` and `groupHoldsLua`.
+ * Lua functions that grant the lock to the next waiter. They require `lockStringLua`, `fencingTokenLua` and
+ * `groupHoldsLua`.
  *
- * A member of the queue is the name of a claim. A "~" behind it says that its process cannot be notified, so that the claim polls. The part of the
- * name up to its first colon is the channel of its process. A message is "delay claim lock-key": the claim should ask again in so many ms.
+ * A queue member is a claim name, with a trailing `~` if the claim polls because its process cannot be notified. The
+ * name up to the first colon is the channel of that process. The message `delay claim lock-key` tells the claim to
+ * retry after `delay` ms.
  */
 export const handOverLua: string = `
--- ms in which a grant has to be confirmed. Each window is for grants by somebody else: a release that notified the waiter, a waiter
--- that passes the lock on, a release that nobody heard, and a user who may not notify, so that the claim finds the grant when it
--- polls.
+-- How many ms a waiter has to confirm a grant, depending on how the grant was made:
+--   claimWindow    by a release that notified the waiter
+--   passWindow     by another claim's attempt, which found the lock free and this waiter ahead of it
+--   unheardWindow  by a release whose notifications reached no waiter
+--   pollingWindow  by a user who may not publish, so the waiter only finds the grant when it polls
 local claimWindow, passWindow, unheardWindow, pollingWindow = 1500, 250, 500, 5100
 
 local function waiterAt(rank)
@@ -24,7 +28,8 @@ local function claimOf(member)
   return (string.gsub(member, '~$', ''))
 end
 
--- Returns how many received the message. 0: the connection of the waiter is gone. -1: this user may not publish.
+-- Returns the number of receivers: 0 if the waiter's connection is gone, or -1 if this user may not publish. A polling
+-- waiter always counts as reached.
 local function notify(member, delay)
   if string.sub(member, -1) == '~' then return 1 end
   local channel = string.match(member, '^[^:]+')
@@ -33,17 +38,17 @@ local function notify(member, delay)
   return receivers
 end
 
--- True if nobody listens for the claim any more. A user without the right to ask never finds that out.
+-- True if the claim's process is no longer subscribed. Always false for a user who may not run PUBSUB.
 local function isGone(claim)
   local heard = redis.pcall('PUBSUB', 'NUMSUB', (string.match(claim, '^[^:]+')))
   return not isError(heard) and heard[2] == 0
 end
 
--- Returns the first in the queue of the neighbouring layout, and its ticket. Removes those before it who are gone. A release of that layout hands
--- the lock over in that queue only, and a release of ours in ours: so one who knows both has to see who came first.
+-- Returns the head of the neighbouring layout's queue and its ticket, after removing dead waiters in front of it. A
+-- release only hands over within its own layout's queue, so we must compare both to keep FIFO order.
 local function firstNeighbour()
   while KEYS[6] ~= KEYS[2] do
-    -- The name may be that of somebody's lock.
+    -- Use pcall, because a legacy queue's key can collide with the name of a lock.
     local first = redis.pcall('ZRANGE', KEYS[6], 0, 0, 'WITHSCORES')
     if not first[1] then return end
     if claimOf(first[1]) ~= first[1] or not isGone(first[1]) then return first[1], tonumber(first[2]) end
@@ -51,7 +56,8 @@ local function firstNeighbour()
   end
 end
 
--- Returns the first in the queue of the neighbouring layout, if nobody in ours came before it, nor a claim with this ticket.
+-- Returns the head of the neighbouring layout's queue if it arrived before the head of ours. If our queue is empty, it
+-- is compared with "ticket" instead.
 local function neighbourWithTurn(ticket)
   local neighbour, theirs = firstNeighbour()
   if not neighbour then return end
@@ -59,14 +65,14 @@ local function neighbourWithTurn(ticket)
   return (not ours or theirs < tonumber(ours)) and neighbour
 end
 
--- True if a claim of this kind may enter beside those who hold: readers beside readers, and as many as there are permits.
+-- True if a claim of this kind can hold the lock now: it is free, a reader joins readers, or a permit is available.
 local function fits(kind, value)
   if not value then return true end
   if kind == '' or groupOf(value) ~= kind then return false end
   return kind == 's' or redis.call('ZCARD', holders) < tonumber(string.sub(kind, 2))
 end
 
--- Writes a new hold and returns its token; or nothing, and the error: there is no memory for it, or no token.
+-- Writes a new hold and returns its token. Returns nil and an error if memory is full or the counter is damaged.
 local function enter(claim, now, ms, mark)
   local fence, problem = nextFence(now)
   if not fence then return nil, problem end
@@ -86,7 +92,7 @@ local function enter(claim, now, ms, mark)
   return fence
 end
 
--- Grants the lock to a member, the last of the first "count" in the queue, and then removes all of these from the queue.
+-- Grants the lock to a member, and removes the first "count" members, of which it is the last, from the queue.
 local function grant(member, count, now, window)
   local fence, problem = enter(claimOf(member), now, window, '|g')
   if not fence then return false, problem end
@@ -94,7 +100,7 @@ local function grant(member, count, now, window)
   return true
 end
 
--- Asks the first waiter that can be notified to look, when the window is over, if the grant was confirmed.
+-- Tells the first reachable waiter to retry after "window" ms, so that the queue moves on if a grant is not confirmed.
 local function notifyWatcher(window)
   for rank = 0, 7 do
     local watcher = waiterAt(rank)
@@ -102,13 +108,12 @@ local function notifyWatcher(window)
   end
 end
 
--- Returns four values:
--- the first in the queue who can be notified, if it fits beside those who hold;
--- how many before it cannot be notified;
--- true if this user may not notify;
--- true if somebody in the queue does not fit, or if its turn comes after that of a neighbour. Writers who are gone do not count: readers may go
--- on for long.
--- Notifying comes before writing, because it may fail.
+-- Finds and notifies the next waiter. Callers write the grant afterwards, because notifying can fail. Returns:
+--   1. the first reachable waiter, if it is compatible with the current holders
+--   2. the number of unreachable waiters in front of it
+--   3. true if this user may not publish
+--   4. true if the queue is blocked by an incompatible waiter, or by an earlier one in the neighbouring layout
+-- A dead writer does not block the queue, because readers may keep the lock for a long time.
 local function nextEligible(me, value)
   local gone = 0
   local theirs = value and select(2, firstNeighbour())
@@ -129,7 +134,7 @@ local function nextEligible(me, value)
   end
 end
 
--- Grants the lock to those behind who fit beside the one who got it last: readers beside readers, while there are permits.
+-- After a grant to a reader or a permit holder, also grants the lock to the compatible waiters that follow.
 local function grantFollowing(now)
   while true do
     local value = redis.call('GET', KEYS[1])
@@ -139,15 +144,15 @@ local function grantFollowing(now)
   end
 end
 
--- Hands the lock over. "leave" removes the caller's hold, "after" is the lock string without it. When nobody can be notified, all
--- waiters may have lost their connections at once: the first one gets a short grant, and the others keep their places. After a DEL,
--- Redis lets a script write also when its memory is full.
+-- Passes the lock to the next waiter. "leave" removes the caller's hold, and "after" is the lock string without it. If
+-- no waiter is reachable, they may all have lost their connections at the same time, so the first gets a short grant
+-- and the others stay queued. The DEL in "leave" lets the script write even when memory is full.
 local function handOver(after, leave, now)
   local neighbour = not after and neighbourWithTurn()
   if neighbour then
     leave()
     notify(neighbour, 0)
-    -- The first of ours finds out whose turn it is, and may go there.
+    -- Wake the head of our queue too, because it may have to move to the neighbouring layout.
     notifyWatcher(0)
     return
   end
@@ -161,8 +166,8 @@ local function handOver(after, leave, now)
   notifyWatcher(window)
 end
 
--- Removes the claim's hold from a group. Returns the lock string without it, and a function for the rest of the work: the last hold is
--- removed only after the next claim was notified.
+-- Removes the claim's hold from a group. Returns the lock string without it, and a function that finishes the removal.
+-- The last hold is only deleted by that function, after the next waiter has been notified.
 local function removeHold(claim, value, now)
   if redis.call('ZCARD', holders) == 1 then
     return false, function() redis.call('DEL', KEYS[1], holders, fences) end
@@ -172,11 +177,11 @@ local function removeHold(claim, value, now)
   local left = redis.call('PTTL', KEYS[1])
   expireWithLastHold(now)
   local shorter = redis.call('PTTL', KEYS[1])
-  -- The first in the queue has set its timer to the end of the last hold, which is sooner now.
+  -- The head of the queue has set its timer to the lock's expiry, which is now earlier.
   if shorter < left then notifyWatcher(shorter) end
   return value, function() end
 end
 `;
 
-/** `handOverLua` with all that it needs but `lockStringLua`. */
+/** `handOverLua` with all its dependencies except `lockStringLua`. */
 export const queueLua: string = `${freshFenceLua}${fencingTokenLua}${groupHoldsLua(4, 5)}${handOverLua}`;

@@ -1,21 +1,27 @@
-/** Start of the error that says which limit is in use for the key. */
+/** The error code for a conflicting semaphore limit. It is followed by the limit in use. */
 export const otherLimitError = "DLOCK_LIMIT";
-/** Start of the error that says of which type the value is that has the lock's name. */
+/** The error code for a lock key that holds other data. It is followed by the key's Redis type. */
 export const otherTypeError = "DLOCK_TYPE";
-/** Stands behind the fence of a hold that was revoked. */
+/** The suffix on the token of a revoked hold. */
 export const revokedMark = "|r";
 
 /**
- * Lua functions that read the lock string and claims. They come first in every script. The layout is that of the first argument, a claim.
+ * Lua functions that parse claim names and the lock string, which is the value of the lock's key. They must precede the
+ * other shared functions. The layout is taken from the claim name in ARGV[1].
  *
- * The lock string is one of these: `claim|fence` is a hold. `claim|fence|g` is a grant that its claim has not confirmed yet, and `claim|fence|r` a hold that was revoked.
- * `dlock2.|kind` says that several hold. (In the first layout, the mark is `dlock1.`.) Whatever does not start with the mark of this layout belongs to somebody else: to another
- * library, or to another layout. A kind is "s" for readers, "p3" for three permits, and "" where one holds alone.
+ * The lock string has one of these forms:
+ * - `claim|fence`: an exclusive hold. `fence` is its fencing token.
+ * - `claim|fence|g`: a grant that the claim has not confirmed yet.
+ * - `claim|fence|r`: a revoked hold.
+ * - `dlock2.|kind`: a group of holders. The legacy layout has the mark `dlock1.` instead.
+ *
+ * A value without this layout's mark belongs to another library or layout. The kind of a hold is `s` for a reader, `p3`
+ * for one of three permits, and the empty string for an exclusive hold.
  */
 export const lockStringLua: string = `
 local layoutMark = string.sub(ARGV[1] or '', 1, 7)
 
--- Returns the lock string; or nothing, and the error that names the type of another value: that is no lock, and stays as it is.
+-- Returns the lock string. If the key has another type, returns nil and an error that names the type.
 local function lockString()
   local value = redis.pcall('GET', KEYS[1])
   if type(value) ~= 'table' then return value end
@@ -24,24 +30,24 @@ local function lockString()
   return nil, redis.error_reply('${otherTypeError} ' .. (kind.ok or 'value'))
 end
 
--- True if this layout has written the value. Another library, and another layout of dlock, are foreign.
+-- True if the value was written in this layout, rather than by another library or another dlock layout.
 local function isOurs(value)
   return string.sub(value, 1, 7) == layoutMark
 end
 
--- Returns the token of the claim, if it holds alone.
+-- Returns the claim's token if it holds the lock exclusively.
 local function fenceOf(value, claim)
   if value and string.sub(value, 1, #claim + 1) == claim .. '|' then
     return string.match(value, '^%d+', #claim + 2)
   end
 end
 
--- Returns the kind of those who hold, if several may hold.
+-- Returns the kind of the holders if a group holds the lock.
 local function groupOf(value)
   return value and isOurs(value) and string.match(value, '^|([sp]%d*)$', 8)
 end
 
--- Returns the kind of hold that the claim asks for.
+-- Returns the kind of hold that the claim requests.
 local function kindOf(claim)
   return string.match(claim, '^[^:]+:([sp]%d*)%.') or ''
 end

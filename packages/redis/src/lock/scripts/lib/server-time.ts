@@ -1,9 +1,9 @@
-/** Start of the error that says why the server did not tell a script its time. */
+/** The error code for a failed TIME command. It is followed by the server's error. */
 export const noTimeError = "DLOCK_TIME";
 
 /**
- * Lua statements that set `now` to the server's time in µs, or end the script. Some hosted servers refuse TIME in scripts, with an error that does not
- * name the command.
+ * Lua statements that set `now` to the server's time in µs, or return an error. Some hosted servers reject TIME in
+ * scripts with a message that does not name the command.
  */
 export const nowLua: string = `
 local time = redis.pcall('TIME')
