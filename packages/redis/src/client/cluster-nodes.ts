@@ -3,16 +3,16 @@ import { backoff, messageOf, monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { announcedAddressError } from "./errors/lock-error.js";
-import { learnTime } from "./connection-setup.js";
+import { measureClock } from "./connection-setup.js";
 import type { ServerClocks } from "./server-clocks.js";
 
 /** A node's backoff starts over after this long without a failure. */
-const outageMemory = 5_000;
+const backoffResetMs = 5_000;
 
 /** The backoff state of a node that could not be reached or that lost its connection. */
 interface Outage {
   readonly failures: number;
-  readonly until: number;
+  readonly retryAt: number;
   readonly reason: unknown;
 }
 
@@ -40,30 +40,30 @@ export class ClusterNodes {
 
   /** True if a command can be sent to the node immediately. */
   isReady(server: ServerName): boolean {
-    return !this.#connecting.has(server) && this.#outageOf(server) === undefined;
+    return !this.#connecting.has(server) && this.#activeOutage(server) === undefined;
   }
 
   /** Resolves when the connection attempt in progress, if any, has finished. */
-  async settled(server: ServerName): Promise<void> {
+  async whenSettled(server: ServerName): Promise<void> {
     await this.#connecting.get(server);
   }
 
   /** Throws the node's last error while its backoff lasts. */
-  check(server: ServerName): void {
-    const outage = this.#outageOf(server);
+  throwIfDown(server: ServerName): void {
+    const outage = this.#activeOutage(server);
     if (outage === undefined) return;
     const message = `redis cannot be reached at ${server}: ${messageOf(outage.reason)}`;
     throw new LockBackendError(message, { cause: outage.reason, retryable: true, noEffect: true });
   }
 
   /** Starts or lengthens the node's exponential backoff. */
-  failed(reason: unknown, server: ServerName): void {
+  recordFailure(reason: unknown, server: ServerName): void {
     const now = monotonicNow();
-    const { failures, until } = this.#outages.get(server) ?? { failures: 0, until: Number.NEGATIVE_INFINITY };
+    const { failures, retryAt } = this.#outages.get(server) ?? { failures: 0, retryAt: Number.NEGATIVE_INFINITY };
     // Errors during the backoff belong to the failure that started it.
-    if (now < until) return;
-    const inRow = now < until + outageMemory ? failures + 1 : 1;
-    this.#outages.set(server, { failures: inRow, until: now + backoff(inRow), reason });
+    if (now < retryAt) return;
+    const consecutiveFailures = now < retryAt + backoffResetMs ? failures + 1 : 1;
+    this.#outages.set(server, { failures: consecutiveFailures, retryAt: now + backoff(consecutiveFailures), reason });
   }
 
   /** Connects to all primaries. Rejects only if none of them reported its time. */
@@ -81,9 +81,9 @@ export class ClusterNodes {
     return connecting;
   }
 
-  #outageOf(server: ServerName): Outage | undefined {
+  #activeOutage(server: ServerName): Outage | undefined {
     const outage = this.#outages.get(server);
-    return outage && monotonicNow() < outage.until && !this.#isConnected(server) ? outage : undefined;
+    return outage && monotonicNow() < outage.retryAt && !this.#isConnected(server) ? outage : undefined;
   }
 
   async #connect(node: ServerConnection): Promise<unknown> {
@@ -92,7 +92,7 @@ export class ClusterNodes {
     await Promise.resolve();
     try {
       await node.connect();
-      await learnTime(node, this.#clocks.of(node.address));
+      await measureClock(node, this.#clocks.of(node.address));
       return undefined;
     } catch (error) {
       this.#onFailure(error);

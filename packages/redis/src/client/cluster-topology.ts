@@ -67,8 +67,10 @@ export class ClusterTopology {
     const client = this.#client;
     if (!client.isCluster) return true;
     const { slotOwners } = client;
-    const reported = await Promise.all(client.primaries().map(slotOwnersAt));
-    return client.slotOwners === slotOwners && reported.every((each) => each === undefined || each === slotOwners);
+    const reported = await Promise.all(client.primaries().map(fetchSlotOwners));
+    return (
+      client.slotOwners === slotOwners && reported.every((owners) => owners === undefined || owners === slotOwners)
+    );
   }
 }
 
@@ -80,7 +82,7 @@ export function movingSlotsError(cause?: unknown): LockBackendError {
   return new LockBackendError(message, { cause, retryable: true, noEffect: true });
 }
 
-async function slotOwnersAt(node: ServerConnection): Promise<string | undefined> {
+async function fetchSlotOwners(node: ServerConnection): Promise<string | undefined> {
   try {
     await node.connect();
     const ranges = await node.send("CLUSTER", "SLOTS");

@@ -10,8 +10,8 @@ import {
 import type { ConnectionSource, DriverClient, ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isUnknownScript } from "./errors/error-reply.js";
-import { noAnswerError, notConnectedError, toLockError } from "./errors/lock-error.js";
-import { isOutOfDate } from "./errors/tls-error.js";
+import { connectTimeoutError, notConnectedError, toLockError } from "./errors/lock-error.js";
+import { isCertificateDateError } from "./errors/tls-error.js";
 import { wrongServerError } from "./errors/wrong-server.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script } from "./driver/script.js";
@@ -23,7 +23,7 @@ import { KnownScripts } from "./known-scripts.js";
 import { ServerClocks } from "./server-clocks.js";
 
 /** Throttles the reloads of a cluster's slot map that connection failures trigger. */
-const refreshPause = 250;
+const minRefreshIntervalMs = 250;
 
 interface ReadyOptions {
   /** Decides whether to keep waiting after a failed connection attempt. By default the first failure rejects. */
@@ -48,7 +48,7 @@ export class CommandConnections implements Connectable {
   triedAt = 0;
   readonly topology: ClusterTopology;
   /** True if the current connection attempt has already reported a refusal by a specific node. */
-  #hasNamed = false;
+  #hasReportedNode = false;
   readonly #client: DriverClient;
   readonly #database: number;
   readonly #clocks = new ServerClocks();
@@ -64,7 +64,7 @@ export class CommandConnections implements Connectable {
   readonly #listener: ConnectionsListener | undefined;
   #connecting: Promise<void> | undefined;
   #refreshedAt = Number.NEGATIVE_INFINITY;
-  #closed = false;
+  #isClosed = false;
 
   /** `history` is shared by all connections to the same servers. */
   constructor(source: ConnectionSource, history: ConnectionHistory, listener?: ConnectionsListener) {
@@ -85,7 +85,7 @@ export class CommandConnections implements Connectable {
   }
 
   get closed(): boolean {
-    return this.#closed;
+    return this.#isClosed;
   }
 
   /**
@@ -96,19 +96,19 @@ export class CommandConnections implements Connectable {
     deadline: number,
     { toleratesFailure = () => false, background = false }: ReadyOptions = {},
   ): Promise<void> {
-    let reason: unknown;
-    while (!this.#usable) {
-      if (this.#closed) throw new LockBackendError("the provider is closed", { noEffect: true });
+    let lastError: unknown;
+    while (!this.#isUsable) {
+      if (this.#isClosed) throw new LockBackendError("the provider is closed", { noEffect: true });
       this.#connecting ??= this.#backoff.connect(this).finally(() => {
         this.#connecting = undefined;
       });
       const connecting = this.#connecting;
       try {
-        await withDeadline(() => connecting, deadline, noAnswerError, { background });
+        await withDeadline(() => connecting, deadline, connectTimeoutError, { background });
       } catch (error) {
-        if (monotonicNow() >= deadline) throw reason ?? error;
+        if (monotonicNow() >= deadline) throw lastError ?? error;
         if (!isRetryable(error) || !toleratesFailure(error)) throw error;
-        reason = error;
+        lastError = error;
       }
     }
   }
@@ -120,7 +120,7 @@ export class CommandConnections implements Connectable {
 
   /** True if a script for this slot can be sent immediately. */
   isReady(slot: number): boolean {
-    return this.#usable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
+    return this.#isUsable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
   }
 
   /**
@@ -138,9 +138,9 @@ export class CommandConnections implements Connectable {
     deadline: number,
   ): Promise<Reply> {
     await this.ready(deadline);
-    await this.#nodes.settled(this.serverOf(keys.slot));
+    await this.#nodes.whenSettled(this.serverOf(keys.slot));
     // Look the node up again, because the slot may have moved while we waited.
-    this.#nodes.check(this.serverOf(keys.slot));
+    this.#nodes.throwIfDown(this.serverOf(keys.slot));
     return this.#send(script, keys, args);
   }
 
@@ -148,21 +148,21 @@ export class CommandConnections implements Connectable {
     this.checkUsable();
     const call = script.call(keys, args);
     const server = this.serverOf(keys.slot);
-    const mark = this.#scripts.sending(server, script);
-    return this.#client.run(call, mark === undefined).then(
+    const uploadId = this.#scripts.beforeSend(server, script);
+    return this.#client.run(call, uploadId === undefined).then(
       (raw) => script.decode(raw, args),
       (error: unknown) => {
-        if (mark === undefined || !isUnknownScript(error)) throw this.explain(error);
-        this.#scripts.lost(server, script, mark);
+        if (uploadId === undefined || !isUnknownScript(error)) throw this.translateError(error);
+        this.#scripts.invalidate(server, script, uploadId);
         return this.#send(script, keys, args);
       },
     );
   }
 
   /** Maps a driver error to the error that the caller should see, and reloads the slot map if it may be stale. */
-  explain(error: unknown): unknown {
+  translateError(error: unknown): unknown {
     // CLUSTERDOWN can come from a partitioned primary that the other nodes have already replaced.
-    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshSometimes();
+    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshThrottled();
     // This connection has worked before, so a malformed reply means corruption in transit rather than the wrong kind of
     // server.
     return this.#client.isCluster || !isErrorReply(error) ? error : (wrongServerError(error) ?? error);
@@ -173,11 +173,11 @@ export class CommandConnections implements Connectable {
    * run in the wrong database.
    */
   checkUsable(): void {
-    if (!this.#usable) throw notConnectedError();
+    if (!this.#isUsable) throw notConnectedError();
   }
 
-  get #usable(): boolean {
-    return this.#client.connected && this.#connecting === undefined && !this.#closed;
+  get #isUsable(): boolean {
+    return this.#client.connected && this.#connecting === undefined && !this.#isClosed;
   }
 
   serverOf(slot: number): ServerName {
@@ -210,53 +210,53 @@ export class CommandConnections implements Connectable {
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#client.close();
   }
 
   /** A throttled `refresh`. A reload can open a connection, and every claim that waits for a node may trigger one. */
-  refreshSometimes(): void {
+  refreshThrottled(): void {
     const now = monotonicNow();
-    if (now < this.#refreshedAt + refreshPause) return;
+    if (now < this.#refreshedAt + minRefreshIntervalMs) return;
     this.#refreshedAt = now;
     this.refresh();
   }
 
   #nodeFailed(error: unknown, server: ServerName): void {
     this.#diagnosis.failed(error);
-    this.#nodes.failed(error, server);
+    this.#nodes.recordFailure(error, server);
     // Report configuration errors here. The other nodes keep working, and a call to this node may only see "connection
     // closed".
-    const problem = toLockError(error);
-    if (!(problem instanceof LockConfigError || isOutOfDate(error))) return;
-    this.#hasNamed = true;
-    this.#listener?.refused(`${server}: ${problem.message}`, server);
+    const lockError = toLockError(error);
+    if (!(lockError instanceof LockConfigError || isCertificateDateError(error))) return;
+    this.#hasReportedNode = true;
+    this.#listener?.refused(`${server}: ${lockError.message}`, server);
   }
 
   /** Makes one connection attempt, without backoff. Rejects with a `LockError`. */
   async connect(): Promise<void> {
     this.triedAt = monotonicNow();
-    this.#hasNamed = false;
-    this.#diagnosis.forget();
-    this.#clocks.forget();
-    this.#scripts.forget();
+    this.#hasReportedNode = false;
+    this.#diagnosis.reset();
+    this.#clocks.clear();
+    this.#scripts.clear();
     try {
       await this.#client.connect();
       // `close` may have run before the driver opened this connection, and then did not close it.
-      if (this.#closed) throw notConnectedError();
+      if (this.#isClosed) throw notConnectedError();
       const primaries = this.#client.primaries();
       if (this.#client.isCluster) await this.#nodes.connectAll(primaries);
       else for (const server of primaries) await setUpConnection(server, this.#database, this.#clocks.of(""));
     } catch (error) {
       await this.#client.disconnect();
       const reason = await this.#diagnosis.explain(error, this.#history);
-      const refused = [reason, reason.cause].find((one) => one instanceof LockConfigError);
-      if (refused && !this.#hasNamed) this.#listener?.refused(refused.message, "");
+      const configError = [reason, reason.cause].find((candidate) => candidate instanceof LockConfigError);
+      if (configError && !this.#hasReportedNode) this.#listener?.refused(configError.message, "");
       throw reason;
     }
-    const isFirst = !this.#history.connected;
-    this.#history.connected = true;
+    const isFirst = !this.#history.hasConnected;
+    this.#history.hasConnected = true;
     this.#listener?.connected(isFirst);
     this.#listener?.serversChanged();
   }

@@ -3,61 +3,61 @@ import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { type Address, monotonicNow } from "@dlock/core/adapter";
 import { isErrorReply } from "./errors/error-reply.js";
 import { toLockError } from "./errors/lock-error.js";
-import { isOutOfDate, neverInDateError, tlsLockError } from "./errors/tls-error.js";
+import { isCertificateDateError, certificateDateConfigError, tlsLockError } from "./errors/tls-error.js";
 import { wrongServerError } from "./errors/wrong-server.js";
-import type { SocketWatch } from "./sockets/guarded-socket.js";
-import { hangUpReason } from "./sockets/probe.js";
+import type { SocketObserver } from "./sockets/guarded-socket.js";
+import { diagnoseHangUp } from "./sockets/probe.js";
 
 /** Probes open extra connections, so an inconclusive probe is not repeated for this long. */
-const probePause = 10_000;
+const probeCooldownMs = 10_000;
 
 /** Shared by all connections to the same servers. */
 export interface ConnectionHistory {
   /** True after the first successful connect, which proves that the configuration and the certificate were valid. */
-  connected: boolean;
+  hasConnected: boolean;
 }
 
 /**
  * Collects the errors of one connection attempt and picks the error that best explains its failure. The driver itself
  * only reports "connection closed".
  */
-export class ConnectDiagnosis implements SocketWatch {
-  #strongest: unknown;
+export class ConnectDiagnosis implements SocketObserver {
+  #bestError: unknown;
   /** Set when a server closes the connection without a reply. It investigates the cause. */
   #probe: (() => Promise<unknown>) | undefined;
   #nextProbeAt = 0;
 
   /** Starts a new connection attempt. */
-  forget(): void {
-    this.#strongest = undefined;
+  reset(): void {
+    this.#bestError = undefined;
     this.#probe = undefined;
   }
 
   failed(error: unknown): void {
-    if (weightOf(error) >= weightOf(this.#strongest)) this.#strongest = error;
+    if (rankError(error) >= rankError(this.#bestError)) this.#bestError = error;
   }
 
   hungUp(peer: Address, tls: ConnectionOptions | undefined): void {
-    this.#probe = () => hangUpReason(peer, tls);
+    this.#probe = () => diagnoseHangUp(peer, tls);
   }
 
   /** Resolves with the error to show for a connection attempt that failed with `error`. */
-  async explain(error: unknown, { connected }: Readonly<ConnectionHistory>): Promise<LockError> {
+  async explain(error: unknown, { hasConnected }: Readonly<ConnectionHistory>): Promise<LockError> {
     // Transport errors reach us through `failed`. Any other `LockError` is about the server itself and needs no
     // diagnosis.
-    if (error instanceof LockError && error !== this.#strongest) return error;
-    if (connected) return transientFailure(isErrorReply(error) ? error : (this.#strongest ?? error));
-    if (isErrorReply(error)) return unconnected(error);
-    if (weightOf(this.#strongest) > 0) return unconnected(this.#strongest);
+    if (error instanceof LockError && error !== this.#bestError) return error;
+    if (hasConnected) return reconnectError(isErrorReply(error) ? error : (this.#bestError ?? error));
+    if (isErrorReply(error)) return connectError(error);
+    if (rankError(this.#bestError) > 0) return connectError(this.#bestError);
     // Only probe before the first successful connect. A reconnect must be fast, and probing would delay it.
-    return unconnected((await this.#probeOnce()) ?? this.#strongest ?? error);
+    return connectError((await this.#probeOnce()) ?? this.#bestError ?? error);
   }
 
   async #probeOnce(): Promise<unknown> {
     if (monotonicNow() < this.#nextProbeAt) return undefined;
-    const why = await this.#probe?.();
-    if (why === undefined && this.#probe) this.#nextProbeAt = monotonicNow() + probePause;
-    return why;
+    const cause = await this.#probe?.();
+    if (cause === undefined && this.#probe) this.#nextProbeAt = monotonicNow() + probeCooldownMs;
+    return cause;
   }
 }
 
@@ -66,30 +66,30 @@ export class ConnectDiagnosis implements SocketWatch {
  * the server was merely unreachable. The wrong kind of server rejects many commands, but only a few of those replies
  * reveal the mistake.
  */
-function weightOf(error: unknown): number {
-  if (mistakeIn(error) !== undefined) return 2;
+function rankError(error: unknown): number {
+  if (findConfigError(error) !== undefined) return 2;
   return isErrorReply(error) || tlsLockError(error) !== undefined ? 1 : 0;
 }
 
 /** Returns a `LockConfigError` if no connection is possible until the configuration is changed. */
-function mistakeIn(error: unknown): LockConfigError | undefined {
-  const found = error instanceof LockError ? error : (wrongServerError(error) ?? toLockError(error));
-  return found instanceof LockConfigError ? found : undefined;
+function findConfigError(error: unknown): LockConfigError | undefined {
+  const lockError = error instanceof LockError ? error : (wrongServerError(error) ?? toLockError(error));
+  return lockError instanceof LockConfigError ? lockError : undefined;
 }
 
 /**
  * Returns the error for a failed reconnect. The configuration has worked before, so even an apparent configuration
  * error is treated as temporary and retryable.
  */
-function transientFailure(cause: unknown): LockError {
-  const mistake = mistakeIn(cause);
-  if (mistake === undefined) return unconnected(cause, { connected: true });
-  const message = `redis cannot be reached: ${mistake.message}`;
-  return new LockBackendError(message, { cause: mistake, retryable: true, noEffect: true });
+function reconnectError(cause: unknown): LockError {
+  const configError = findConfigError(cause);
+  if (configError === undefined) return connectError(cause, { hasConnected: true });
+  const message = `redis cannot be reached: ${configError.message}`;
+  return new LockBackendError(message, { cause: configError, retryable: true, noEffect: true });
 }
 
-function unconnected(cause: unknown, { connected = false } = {}): LockError {
-  if (isOutOfDate(cause) && !connected) return neverInDateError(cause);
+function connectError(cause: unknown, { hasConnected = false } = {}): LockError {
+  if (isCertificateDateError(cause) && !hasConnected) return certificateDateConfigError(cause);
   const error = wrongServerError(cause) ?? toLockError(cause);
   if (!(error instanceof LockBackendError) || error === cause) return error;
   const { message, retryable } = error;

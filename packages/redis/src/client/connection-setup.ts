@@ -2,7 +2,7 @@ import { LockBackendError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection } from "./driver/driver.js";
 import { selectDatabase } from "./driver/select-database.js";
-import { errorCodeOf, isErrorReply, isNotLetIn, isTransient } from "./errors/error-reply.js";
+import { errorCodeOf, isErrorReply, isAuthFailure, isTransient } from "./errors/error-reply.js";
 import { checkServerMode } from "./errors/wrong-server.js";
 import type { ServerClock } from "@dlock/core/adapter";
 
@@ -15,28 +15,28 @@ export async function setUpConnection(server: ServerConnection, database: number
   const selected = database === 0 ? undefined : selectDatabase((...command) => server.send(...command), database);
   // These checks are skipped for a user who may not run INFO. A replica then rejects the writes, and a cluster node
   // redirects the keys.
-  const infoAbout = (section: string) => server.send("info", section).then(String, () => "");
+  const readInfo = (section: string) => server.send("info", section).then(String, () => "");
   const steps = await Promise.allSettled([
     // This check comes first, because the wrong kind of server also rejects the other commands, with less helpful
     // errors.
-    infoAbout("server").then(checkServerMode),
+    readInfo("server").then(checkServerMode),
     selected,
-    learnTime(server, clock),
-    infoAbout("replication").then(checkRole),
+    measureClock(server, clock),
+    readInfo("replication").then(checkRole),
   ]);
   for (const step of steps) if (step.status === "rejected") throw step.reason;
 }
 
 /** Sends TIME and updates `clock` with the reply. */
-export async function learnTime(server: ServerConnection, clock: ServerClock): Promise<void> {
-  const askedAt = monotonicNow();
-  const [seconds, micros] = (await server.send("time").catch(nameTimeCommand)) as readonly unknown[];
-  clock.learn(Number(seconds) * 1_000_000 + Number(micros), askedAt);
+export async function measureClock(server: ServerConnection, clock: ServerClock): Promise<void> {
+  const sentAt = monotonicNow();
+  const [seconds, micros] = (await server.send("time").catch(explainTimeError)) as readonly unknown[];
+  clock.learn(Number(seconds) * 1_000_000 + Number(micros), sentAt);
 }
 
 /** Adds the command's name to the error, because a proxy may reject TIME with just "unsupported command". */
-function nameTimeCommand(error: unknown): never {
-  const isGenericRefusal = /^(?:ERR)?$/.test(errorCodeOf(error)) && !isTransient(error) && !isNotLetIn(error);
+function explainTimeError(error: unknown): never {
+  const isGenericRefusal = /^(?:ERR)?$/.test(errorCodeOf(error)) && !isTransient(error) && !isAuthFailure(error);
   if (!isGenericRefusal || !isErrorReply(error) || /\btime\b/i.test(error.message)) throw error;
   const message = `redis refuses the command TIME, which dlock needs. If it is behind a proxy, connect to it directly. It said: ${error.message}`;
   throw new LockBackendError(message, { cause: error, retryable: false, noEffect: true });

@@ -7,30 +7,30 @@ import type { ServerName } from "./driver/server-name.js";
  */
 export class KnownScripts {
   /** Each symbol identifies one upload of a script's source. */
-  readonly #marks = new Map<ServerName, Map<ScriptSource, symbol>>();
+  readonly #uploads = new Map<ServerName, Map<ScriptSource, symbol>>();
 
   /**
    * Call this before sending a script. Returns the ID of its last upload, or `undefined` if the caller must send the
    * source now.
    */
-  sending(server: ServerName, script: ScriptSource): symbol | undefined {
-    const marks = this.#marks.get(server) ?? new Map<ScriptSource, symbol>();
-    const mark = marks.get(script);
-    if (mark === undefined) this.#marks.set(server, marks.set(script, Symbol(script.sha)));
-    return mark;
+  beforeSend(server: ServerName, script: ScriptSource): symbol | undefined {
+    const uploads = this.#uploads.get(server) ?? new Map<ScriptSource, symbol>();
+    const uploadId = uploads.get(script);
+    if (uploadId === undefined) this.#uploads.set(server, uploads.set(script, Symbol(script.sha)));
+    return uploadId;
   }
 
   /**
    * Handles a NOSCRIPT error. Several calls may get one at the same time. Comparing upload IDs makes only the first
    * resend the source, and the others are pipelined behind it.
    */
-  lost(server: ServerName, script: ScriptSource, mark: symbol): void {
-    const marks = this.#marks.get(server);
-    if (marks?.get(script) === mark) marks.delete(script);
+  invalidate(server: ServerName, script: ScriptSource, uploadId: symbol): void {
+    const uploads = this.#uploads.get(server);
+    if (uploads?.get(script) === uploadId) uploads.delete(script);
   }
 
   /** Call this on reconnect, because the server may have restarted or been replaced. */
-  forget(): void {
-    this.#marks.clear();
+  clear(): void {
+    this.#uploads.clear();
   }
 }

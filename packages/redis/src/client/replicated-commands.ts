@@ -7,8 +7,8 @@ import type { Script, ScriptCall, ScriptSource } from "./driver/script.js";
 import type { CommandConnections } from "./command-connections.js";
 
 /** How long a call waits for the connection to a cluster node to come back. */
-const searchTimeout = 1_000;
-const searchPause = 10;
+const primaryWaitMs = 1_000;
+const primaryPollMs = 10;
 
 /** How many replicas must acknowledge a write, and how quickly. */
 export interface Replication {
@@ -23,7 +23,7 @@ export interface ReplicatedReply<Reply> {
   /** False if too few replicas acknowledged the write in time. */
   readonly acknowledged: boolean;
   /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
-  readonly refusal?: unknown;
+  readonly waitError?: unknown;
 }
 
 interface Request {
@@ -58,12 +58,12 @@ export class ReplicatedCommands {
     deadline: number,
   ): Promise<ReplicatedReply<Reply>> {
     await this.#connections.ready(deadline);
-    await this.#foundPrimary(keys.slot, deadline);
+    await this.#waitForPrimary(keys.slot, deadline);
     const server = this.#connections.serverOf(keys.slot);
     const { reply, ...replication } = await new Promise<ReplicatedReply<unknown>>((resolve, reject) => {
       const request = { call: script.call(keys, args), resolve, reject };
       const pending = this.#pending.get(server);
-      if (pending === undefined) void this.#serve(server, [request]);
+      if (pending === undefined) void this.#drain(server, [request]);
       else pending.push(request);
     });
     return { reply: script.decode(reply, args), ...replication };
@@ -77,17 +77,17 @@ export class ReplicatedCommands {
    * Waits briefly for the slot's primary to be connected, because a cluster client needs time to rediscover a node. On
    * timeout it resolves anyway.
    */
-  async #foundPrimary(slot: number, deadline: number): Promise<void> {
+  async #waitForPrimary(slot: number, deadline: number): Promise<void> {
     const connections = this.#connections;
-    const end = Math.min(deadline, monotonicNow() + searchTimeout);
-    const isFound = () => !connections.isSharded || connections.primaryAt(connections.serverOf(slot))?.connected;
-    while (!isFound() && monotonicNow() < end) {
-      connections.refreshSometimes();
-      await delay(searchPause, { background: true });
+    const waitUntil = Math.min(deadline, monotonicNow() + primaryWaitMs);
+    const isConnected = () => !connections.isSharded || connections.primaryAt(connections.serverOf(slot))?.connected;
+    while (!isConnected() && monotonicNow() < waitUntil) {
+      connections.refreshThrottled();
+      await delay(primaryPollMs, { background: true });
     }
   }
 
-  async #serve(server: ServerName, pending: Request[]): Promise<void> {
+  async #drain(server: ServerName, pending: Request[]): Promise<void> {
     this.#pending.set(server, pending);
     // Yield once, so that requests made in the same tick join the first batch.
     await Promise.resolve();
@@ -95,7 +95,7 @@ export class ReplicatedCommands {
     this.#pending.delete(server);
   }
 
-  async #send(batch: readonly Request[], server: ServerName, inFull = false): Promise<void> {
+  async #send(batch: readonly Request[], server: ServerName, withSource = false): Promise<void> {
     const { replicas, replicaTimeout } = this.#replication;
     let results: readonly PromiseSettledResult<unknown>[];
     let count: unknown;
@@ -108,29 +108,29 @@ export class ReplicatedCommands {
         const isFirst = !sent.has(call.script);
         sent.add(call.script);
         // The first call uploads the source, and the other calls are pipelined behind it.
-        return primary.run(call, inFull && isFirst);
+        return primary.run(call, withSource && isFirst);
       });
-      const waited = primary.send("wait", replicas, replicaTimeout).catch((error: unknown) => error);
+      const waitReply = primary.send("wait", replicas, replicaTimeout).catch((error: unknown) => error);
       results = await Promise.allSettled(replies);
-      count = await waited;
+      count = await waitReply;
     } catch (error) {
       // `explain` also reloads the slot map, in case the cluster has replaced this node.
-      for (const request of batch) request.reject(this.#connections.explain(error));
+      for (const request of batch) request.reject(this.#connections.translateError(error));
       return;
     }
     const acknowledged = Number(count) >= replicas;
-    const refusal = isErrorReply(count) && !isTransient(count) ? count : undefined;
-    const unknown: Request[] = [];
-    for (const [place, request] of batch.entries()) {
-      const result = results[place];
-      if (result?.status === "fulfilled") request.resolve({ reply: result.value, acknowledged, refusal });
-      else if (isUnknownScript(result?.reason)) unknown.push(request);
-      else request.reject(this.#connections.explain(result?.reason));
+    const waitError = isErrorReply(count) && !isTransient(count) ? count : undefined;
+    const uncached: Request[] = [];
+    for (const [index, request] of batch.entries()) {
+      const result = results[index];
+      if (result?.status === "fulfilled") request.resolve({ reply: result.value, acknowledged, waitError });
+      else if (isUnknownScript(result?.reason)) uncached.push(request);
+      else request.reject(this.#connections.translateError(result?.reason));
     }
     if (results.some((result) => result.status === "rejected" && errorCodeOf(result.reason) === "MOVED")) {
       this.#connections.refresh();
     }
     // A resent script runs after this batch's WAIT, so it needs a WAIT of its own.
-    if (unknown.length > 0) await this.#send(unknown, server, true);
+    if (uncached.length > 0) await this.#send(uncached, server, true);
   }
 }

@@ -20,11 +20,11 @@ export class ServerClocks {
     const clock = this.of(server);
     const offset = clock.known
       ? clock.offset
-      : Math.min(...[...this.#clocks.values()].filter(({ known }) => known).map((one) => one.offset));
+      : Math.min(...[...this.#clocks.values()].filter(({ known }) => known).map((measured) => measured.offset));
     return Math.floor(at * 1_000 + offset).toFixed(0);
   }
 
-  forget(): void {
+  clear(): void {
     this.#clocks.clear();
   }
 }

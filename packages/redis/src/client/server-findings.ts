@@ -10,7 +10,7 @@ export async function diagnoseServers(
   namespace: string,
 ): Promise<readonly Finding[]> {
   try {
-    const diagnose = servers.length === 1 ? ask : askNode;
+    const diagnose = servers.length === 1 ? diagnoseServer : diagnoseNode;
     return (await Promise.all(servers.map((server) => diagnose(server, namespace)))).flat();
   } catch (error) {
     throw toLockError(error);
@@ -35,17 +35,17 @@ export function namedFindings(name: string, findings: readonly Finding[]): reado
 }
 
 /** Reports an unreachable node as a finding, because a cluster counts as connected even if some nodes are down. */
-async function askNode(node: ServerConnection, namespace: string): Promise<readonly Finding[]> {
+async function diagnoseNode(node: ServerConnection, namespace: string): Promise<readonly Finding[]> {
   try {
     await node.connect();
-    return namedFindings(node.address, await ask(node, namespace));
+    return namedFindings(node.address, await diagnoseServer(node, namespace));
   } catch (error) {
     const { message } = toLockError(announcedAddressError(node.address, "the cluster announces", error));
     return [{ check: "reachable", level: "fail", message }];
   }
 }
 
-async function ask(server: ServerConnection, namespace: string): Promise<readonly Finding[]> {
+async function diagnoseServer(server: ServerConnection, namespace: string): Promise<readonly Finding[]> {
   try {
     const info = String(await server.send("info"));
     return [await versionFinding(server, info, namespace), ...findingsIn(info)];

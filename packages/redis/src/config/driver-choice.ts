@@ -1,6 +1,6 @@
 import { checkOneOf } from "@dlock/core/adapter";
 import type { ClientLibrary } from "../client/driver/client-library.js";
-import { installedModule, isIncluded } from "../client/driver/driver-modules.js";
+import { loadInstalledModule, isIncluded } from "../client/driver/driver-modules.js";
 import { driverNames } from "../client/driver/driver-name.js";
 import { ioredisLibrary } from "../client/ioredis/ioredis-library.js";
 import { nodeRedisLibrary } from "../client/node-redis/node-redis-library.js";
@@ -12,10 +12,10 @@ const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary];
  * then ioredis, then node-redis. Throws `LockConfigError` for an unknown name.
  */
 export function libraryFor(name: unknown): ClientLibrary {
-  const wanted = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
+  const requestedName = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
   const found =
-    libraries.find((library) => library.name === wanted) ??
+    libraries.find((library) => library.name === requestedName) ??
     libraries.find(({ packages }) => isIncluded(packages)) ??
-    libraries.find(({ packages }) => installedModule(packages) !== undefined);
+    libraries.find(({ packages }) => loadInstalledModule(packages) !== undefined);
   return found ?? ioredisLibrary;
 }

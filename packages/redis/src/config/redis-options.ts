@@ -1,9 +1,9 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, checkText, type ProviderContext } from "@dlock/core/adapter";
-import type { FormerNames } from "./former-names.js";
+import type { DeprecatedOptions } from "./former-names.js";
 
 /** Options for `redisProvider`. */
-export interface RedisOptions extends FormerNames {
+export interface RedisOptions extends DeprecatedOptions {
   /**
    * The storage format. Default: `dlock`.
    *
@@ -45,10 +45,10 @@ export function settingsOf(options: RedisOptions): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
   const { layout = "dlock", replicas = 0, replicaTimeout = 500, emit = () => {} } = options;
   checkOneOf("layout", layout, ["dlock", "redisson", "redisson-fenced"] as const);
-  const isOwn = layout === "dlock";
-  const { namespace = isOwn ? "dlock:" : "", order = isOwn ? "fifo" : "none" } = options;
+  const isNative = layout === "dlock";
+  const { namespace = isNative ? "dlock:" : "", order = isNative ? "fifo" : "none" } = options;
   checkOneOf("order", order, ["fifo", "none"] as const);
-  if (!isOwn && order === "fifo") {
+  if (!isNative && order === "fifo") {
     throw new LockConfigError("order", order, `"none": the locks of Redisson have no queue`);
   }
   checkInteger("replicas", replicas, 0, 100);
@@ -66,7 +66,7 @@ export function checkNamespace(namespace: unknown, field = "namespace"): string 
   return namespace === "" ? namespace : checkText(field, namespace);
 }
 
-function checkInteger(field: string, value: unknown, least: number, most: number): void {
-  if (Number.isInteger(value) && (value as number) >= least && (value as number) <= most) return;
-  throw new LockConfigError(field, value, `a whole number from ${least} to ${most}`);
+function checkInteger(field: string, value: unknown, min: number, max: number): void {
+  if (Number.isInteger(value) && (value as number) >= min && (value as number) <= max) return;
+  throw new LockConfigError(field, value, `a whole number from ${min} to ${max}`);
 }

@@ -10,13 +10,13 @@ import {
   takePassword,
 } from "@dlock/core/adapter";
 import { requestedTls } from "@dlock/core/tls";
-import { type DeploymentAddress, sourceOf, type User } from "../client/driver/client-library.js";
+import { type DeploymentAddress, createSource, type User } from "../client/driver/client-library.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import { refuseClient } from "../client/driver/redis-client.js";
 import { libraryFor } from "./driver-choice.js";
 import type { RedisServer } from "./redis-server.js";
 
-const accepted =
+const acceptedUrls =
   "redis://[user:password@]host[:port][/db], rediss://…, redis+sentinel://host[:port],…/master[/db], redis+cluster://host[:port],…[/db] or redis+quorum://host[:port],…[/db]";
 const quorumScheme = "redis+quorum";
 const defaultPort = 6_379;
@@ -35,12 +35,12 @@ interface UrlParts {
  * URL.
  */
 export function parseUrl(server: RedisServer): { readonly source: ConnectionSource; readonly query: object } {
-  const { address, driver, query } = deploymentAt(server);
-  return { source: sourceOf(libraryNamed(driver, server), address), query };
+  const { address, driver, query } = parseDeployment(server);
+  return { source: createSource(chooseLibrary(driver, server), address), query };
 }
 
 /** Parses a URL without loading a client library. Throws `LockConfigError` for an invalid URL. */
-export function deploymentAt(server: RedisServer): {
+export function parseDeployment(server: RedisServer): {
   readonly address: DeploymentAddress;
   readonly driver: string | undefined;
   readonly query: object;
@@ -49,13 +49,13 @@ export function deploymentAt(server: RedisServer): {
   const { scheme, user, hosts, path, query } = splitServerUrl(server);
   const { tls: wantsTls, driver, ...options } = query;
   const tls = requestedTls(url, wantsTls, server.tls, scheme === "rediss");
-  return { address: { ...placeOf(), user, tls }, driver, query: options };
+  return { address: { ...parseTopology(), user, tls }, driver, query: options };
 
-  function placeOf(): Omit<DeploymentAddress, "user" | "tls"> {
+  function parseTopology(): Omit<DeploymentAddress, "user" | "tls"> {
     switch (scheme) {
       case "redis":
       case "rediss": {
-        const servers = parseAddresses(hosts, defaultPort, url, accepted);
+        const servers = parseAddresses(hosts, defaultPort, url, acceptedUrls);
         if (servers.length > 1) {
           refuseUrl(url, "one host; redis+sentinel:, redis+cluster: and redis+quorum: take several");
         }
@@ -66,31 +66,31 @@ export function deploymentAt(server: RedisServer): {
         if (primary === undefined) {
           return refuseUrl(url, "the name of the primary after the sentinels: redis+sentinel://host/name");
         }
-        const sentinels = parseAddresses(hosts, sentinelPort, url, accepted);
+        const sentinels = parseAddresses(hosts, sentinelPort, url, acceptedUrls);
         const sentinelUser = sentinelUserOf(server);
         return { kind: "sentinel", hosts: sentinels, primary, sentinelUser, database: database(url, rest) };
       }
       case "redis+cluster":
         return {
           kind: "cluster",
-          hosts: parseAddresses(hosts, defaultPort, url, accepted),
+          hosts: parseAddresses(hosts, defaultPort, url, acceptedUrls),
           database: database(url, path),
         };
       case quorumScheme:
         return refuseUrl(url, "one deployment; several servers of one rank are redisQuorum's");
       default:
-        return refuseUrl(url, accepted);
+        return refuseUrl(url, acceptedUrls);
     }
   }
 }
 
 function sentinelUserOf({ sentinelUsername: username, sentinelPassword: password }: RedisServer): User {
-  const isText = password === undefined || typeof password === "string";
-  return { username, password: isText ? password : secretOf("sentinelPassword", password) };
+  const isLiteral = password === undefined || typeof password === "string";
+  return { username, password: isLiteral ? password : secretOf("sentinelPassword", password) };
 }
 
-function libraryNamed(said: string | undefined, { driver }: RedisServer): ReturnType<typeof libraryFor> {
-  return libraryFor(mergeOptions(said === undefined ? {} : { driver: said }, { driver })["driver"]);
+function chooseLibrary(driverInUrl: string | undefined, { driver }: RedisServer): ReturnType<typeof libraryFor> {
+  return libraryFor(mergeOptions(driverInUrl === undefined ? {} : { driver: driverInUrl }, { driver })["driver"]);
 }
 
 /** One server of a quorum. */
@@ -110,19 +110,19 @@ export function parseQuorumUrl(server: RedisServer): {
 } {
   const { url } = server;
   const { scheme, user, hosts, path, query } = splitServerUrl(server);
-  if (scheme !== quorumScheme) refuseUrl(url, accepted);
+  if (scheme !== quorumScheme) refuseUrl(url, acceptedUrls);
   const { tls: wantsTls, driver, ...options } = query;
   const tls = requestedTls(url, wantsTls, server.tls);
-  const place = { kind: "server", database: database(url, path), user, tls } as const;
+  const shared = { kind: "server", database: database(url, path), user, tls } as const;
   const members = new Map(
-    parseAddresses(hosts, defaultPort, url, accepted).map((address) => [formatAddress(address), address]),
+    parseAddresses(hosts, defaultPort, url, acceptedUrls).map((address) => [formatAddress(address), address]),
   );
   // An even number is accepted, although four servers tolerate no more failures than three.
   if (members.size < 3) refuseUrl(url, "three different servers or more, five for best");
-  const library = libraryNamed(driver, server);
+  const library = chooseLibrary(driver, server);
   const servers = [...members].map(([name, host]) => ({
     name,
-    source: sourceOf(library, { ...place, hosts: [host] }),
+    source: createSource(library, { ...shared, hosts: [host] }),
   }));
   return { servers, query: options };
 }
@@ -134,10 +134,10 @@ export function isQuorumUrl(url: unknown): boolean {
 function splitServerUrl(server: { readonly url: unknown } & Password): UrlParts {
   refuseClient("url", server.url, "redisProvider(client)");
   const { url, password: secret } = takePassword(server.url, server);
-  if (typeof url !== "string") return refuseUrl(url, accepted);
+  if (typeof url !== "string") return refuseUrl(url, acceptedUrls);
   const { address, query } = splitUrl(url);
   const [, scheme, authority = "", path = ""] = /^([a-z][a-z\d+.-]*):\/\/([^/]*)(?:\/(.*))?$/is.exec(address) ?? [];
-  if (scheme === undefined) return refuseUrl(url, accepted);
+  if (scheme === undefined) return refuseUrl(url, acceptedUrls);
   if (path.includes("@")) return refuseUrl(url, "an @ behind the hosts written as %40");
   const at = authority.lastIndexOf("@");
   const [, user = "", password] = /^([^:]*)(?::(.*))?$/s.exec(authority.slice(0, Math.max(at, 0))) ?? [];

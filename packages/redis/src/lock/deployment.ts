@@ -4,10 +4,10 @@ import { ReplicatedCommands } from "../client/replicated-commands.js";
 import { warnOfEviction } from "../client/server-findings.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import type { ServerName } from "../client/driver/server-name.js";
-import { isNotPermitted, wasStoppedMidway } from "../client/errors/error-reply.js";
+import { isNotPermitted, failedMidScript } from "../client/errors/error-reply.js";
 import { type LockKeys, lockKeysOf } from "../client/keys/lock-keys.js";
 import { markOf, newProcessName } from "./names/claim-name.js";
-import { firstLayout, firstLayoutAlone, type Layout, presentLayout } from "../client/keys/layout.js";
+import { legacyLayout, legacyOnlyLayout, type Layout, currentLayout } from "../client/keys/layout.js";
 import { Channel } from "./notifications/channel.js";
 import { inspectScript } from "./scripts/inspect.js";
 import type { ClaimScripts } from "./scripts/claim-scripts.js";
@@ -17,15 +17,15 @@ import { Renewals } from "./renewals.js";
 import { checkNamespace, type Settings } from "../config/redis-options.js";
 
 /** The REFUSED warning is repeated at most this often for each server. */
-const refusalPause = 3_600_000;
+const refusalWarningIntervalMs = 3_600_000;
 
 /** After we meet a process that uses the legacy layout, we expect more of them for this long. */
-const memoryOfFirst = 60_000;
+const legacyPreferenceMs = 60_000;
 
 /** The minimum TTL of the key that tells waiters to poll because this process cannot publish. */
-const shortestSilence = 60_000;
+const minPublishFailureTtlMs = 60_000;
 
-const formerRights =
+const legacyPermissionsMessage =
   "the redis user has only the rights that the first release of dlock needs, so this process keeps its locks as that release does; " +
   "grant those of this release: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
 
@@ -34,7 +34,7 @@ export interface Unacknowledged {
   readonly outcome: "unacknowledged";
   readonly fence: string;
   /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
-  readonly refusal: unknown;
+  readonly waitError: unknown;
 }
 
 /**
@@ -52,7 +52,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    */
   readonly process: string = newProcessName();
   #layout: Layout;
-  #besideFirstUntil = 0;
+  #preferLegacyUntil = 0;
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
   /**
@@ -60,18 +60,18 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * and so its own ACL rule.
    */
   readonly #mayPublish = new Set<string>();
-  readonly #noticed = new Set<string>();
+  readonly #emittedCodes = new Set<string>();
   /** When REFUSED was last emitted for each cluster node. The key is `""` for the deployment as a whole. */
-  readonly #refusals = new Map<string, number>();
+  readonly #refusalWarnedAt = new Map<string, number>();
 
   /** `layout` is the default layout for new claims. */
   constructor(source: ConnectionSource, settings: Settings, layout: Layout, scriptsFor: (sharded: boolean) => Scripts) {
     this.#layout = layout;
     this.settings = { ...settings, namespace: checkNamespace(source.keyPrefix + settings.namespace, "keyPrefix") };
-    const history = { connected: false };
+    const history = { hasConnected: false };
     this.connections = new CommandConnections(source, history, {
       connected: (isFirst) => {
-        this.#refusals.delete("");
+        this.#refusalWarnedAt.delete("");
         // The user's permissions may have changed since the last connection.
         this.#mayPublish.clear();
         if (isFirst) {
@@ -79,7 +79,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
         }
       },
       serversChanged: () => this.#channels.forEach((channel) => channel.serversChanged()),
-      refused: (message, server) => this.#refused(message, server),
+      refused: (message, server) => this.#warnOfRefusal(message, server),
     });
     this.scripts = scriptsFor(this.connections.isSharded);
     this.renewals = new Renewals(this.connections, this.scripts);
@@ -93,24 +93,24 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * version's readers can only share a lock that is held in their own layout.
    */
   get layout(): Layout {
-    return monotonicNow() < this.#besideFirstUntil ? firstLayout : this.#layout;
+    return monotonicNow() < this.#preferLegacyUntil ? legacyLayout : this.#layout;
   }
 
   /** Records that the server redirected a claim to this layout. */
-  wentTo(layout: Layout): void {
-    this.#besideFirstUntil = layout === firstLayout ? monotonicNow() + memoryOfFirst : 0;
+  recordRedirect(layout: Layout): void {
+    this.#preferLegacyUntil = layout === legacyLayout ? monotonicNow() + legacyPreferenceMs : 0;
   }
 
   /** True once the first attempt to subscribe in this layout has finished, even if it failed. */
   hasOpenedChannel(layout: Layout): boolean {
-    return this.#channels.get(layout)?.attempted === true;
+    return this.#channels.get(layout)?.hasAttempted === true;
   }
 
   /** Returns the channel on which our claims receive notifications in this layout. */
   channelIn(layout: Layout): Channel {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
-    const warn = (message: string) => this.notice("NO_CHANNEL", message);
+    const warn = (message: string) => this.warnOnce("NO_CHANNEL", message);
     const channel = new Channel(layout.mark + this.process, this.connections, warn);
     this.#channels.set(layout, channel);
     return channel;
@@ -120,16 +120,16 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * Resolves with true if `error` means that the user only has the permissions that version 0.1.0 needed. In that case
    * all new claims use the legacy layout, and the caller should retry.
    */
-  async lacksNewRights(error: unknown, layout: Layout, lock: string): Promise<boolean> {
-    if (layout !== presentLayout || !isNotPermitted(error) || wasStoppedMidway(error)) return false;
-    if (this.#layout === firstLayoutAlone) return true;
+  async fallBackToLegacy(error: unknown, layout: Layout, lock: string): Promise<boolean> {
+    if (layout !== currentLayout || !isNotPermitted(error) || failedMidScript(error)) return false;
+    if (this.#layout === legacyOnlyLayout) return true;
     try {
-      await this.connections.run(inspectScript, lockKeysOf(lock, firstLayoutAlone), undefined, monotonicNow() + 1_000);
+      await this.connections.run(inspectScript, lockKeysOf(lock, legacyOnlyLayout), undefined, monotonicNow() + 1_000);
     } catch {
       return false;
     }
-    this.#layout = firstLayoutAlone;
-    this.notice("FORMER_RIGHTS", formerRights);
+    this.#layout = legacyOnlyLayout;
+    this.warnOnce("FORMER_RIGHTS", legacyPermissionsMessage);
     return true;
   }
 
@@ -142,8 +142,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     if (this.#replicated === undefined) return this.connections.run(this.scripts.try, keys, args, deadline);
     return this.#replicated
       .run(this.scripts.try, keys, args, deadline)
-      .then(({ reply, acknowledged, refusal }) =>
-        acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", refusal },
+      .then(({ reply, acknowledged, waitError }) =>
+        acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", waitError },
       );
   }
 
@@ -155,11 +155,11 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   testPublishing(keys: LockKeys, claimName: string, ttl: number): void {
     const [mark, script] = [markOf(claimName), this.scripts.testPublishing];
     if (script === undefined || this.#mayPublish.has(mark)) return;
-    const args = { claimName, period: Math.max(ttl, shortestSilence) };
+    const args = { claimName, failureTtlMs: Math.max(ttl, minPublishFailureTtlMs) };
     this.connections.run(script, keys, args, monotonicNow() + 1_000).then(
       (reason) => {
         if (reason === "") this.#mayPublish.add(mark);
-        else this.silent(reason);
+        else this.warnOfPolling(reason);
       },
       // The request that follows fails too, and reports the error.
       () => {},
@@ -167,9 +167,9 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /** Emits a warning, at most once for each code. */
-  notice(code: string, message: string, key?: string): void {
-    if (this.#noticed.has(code)) return;
-    this.#noticed.add(code);
+  warnOnce(code: string, message: string, key?: string): void {
+    if (this.#emittedCodes.has(code)) return;
+    this.#emittedCodes.add(code);
     this.settings.emit({ code, message, key });
   }
 
@@ -177,18 +177,18 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * Warns that waiters must poll. `reason` is the reply of the `test-publishing` script, which another process may have
    * run.
    */
-  silent(reason: string): void {
+  warnOfPolling(reason: string): void {
     const [channels = ""] = reason.split(" ", 1);
-    const said = reason.slice(channels.length + 1);
-    const message = `scripts of a process that takes locks here may not publish, so waiting claims poll: ${said}; if a right is missing, grant it: ACL SETUSER … +publish ${channels}`;
-    this.notice("NO_CHANNEL", message);
+    const serverMessage = reason.slice(channels.length + 1);
+    const message = `scripts of a process that takes locks here may not publish, so waiting claims poll: ${serverMessage}; if a right is missing, grant it: ACL SETUSER … +publish ${channels}`;
+    this.warnOnce("NO_CHANNEL", message);
   }
 
   /** Throttled instead of emitted once, because a server may refuse us again long after it was fixed. */
-  #refused(message: string, server: ServerName): void {
+  #warnOfRefusal(message: string, server: ServerName): void {
     const now = monotonicNow();
-    if (now - (this.#refusals.get(server) ?? Number.NEGATIVE_INFINITY) < refusalPause) return;
-    this.#refusals.set(server, now);
+    if (now - (this.#refusalWarnedAt.get(server) ?? Number.NEGATIVE_INFINITY) < refusalWarningIntervalMs) return;
+    this.#refusalWarnedAt.set(server, now);
     this.settings.emit({ code: "REFUSED", message });
   }
 

@@ -27,7 +27,7 @@ import type { HoldName } from "./scripts/force-release.js";
 import { type Inspection, inspectScript } from "./scripts/inspect.js";
 import type { Script } from "../client/driver/script.js";
 import type { Deployment } from "./deployment.js";
-import { isLockString, lockNames } from "./lock-names.js";
+import { isLockString, scanLockNames } from "./lock-names.js";
 import { holdNamesOf, lockStatusOf } from "./lock-status.js";
 import type { ClaimScripts } from "./scripts/claim-scripts.js";
 import { RedisClaim } from "./redis-claim.js";
@@ -69,7 +69,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     const { connections, settings } = this.deployment;
     try {
       await this.connect();
-      const names = lockNames(connections, settings.namespace, pattern, this.isLock);
+      const names = scanLockNames(connections, settings.namespace, pattern, this.isLock);
       yield* listLocks(names, pattern, (key) => this.inspectListed(key));
     } catch (error) {
       throw toLockError(error);
@@ -129,11 +129,11 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
 
   /** Reads the lock and its queue in the layout in which the lock is held. */
   async #inspect(key: string): Promise<{ readonly layout: Layout; readonly inspection: Inspection }> {
-    const asked = this.deployment.layout;
-    const inspection = await this.run(inspectScript, key, undefined, asked);
+    const requestedLayout = this.deployment.layout;
+    const inspection = await this.run(inspectScript, key, undefined, requestedLayout);
     // `run` may have fallen back to the legacy layout because of missing permissions.
-    const present = this.deployment.layout;
-    const layout = present.neighbour === undefined ? present : asked;
+    const defaultLayout = this.deployment.layout;
+    const layout = defaultLayout.neighbour === undefined ? defaultLayout : requestedLayout;
     const { neighbour } = layout;
     if (neighbour === undefined || !inspection.value.startsWith(neighbour.mark)) return { layout, inspection };
     return { layout: neighbour, inspection: await this.run(inspectScript, key, undefined, neighbour) };
@@ -152,7 +152,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     try {
       return await keepProcessAlive(connections.run(script, keys, args, monotonicNow() + defaultBackendTimeout));
     } catch (error) {
-      if (await this.deployment.lacksNewRights(error, layout, keys.lock)) {
+      if (await this.deployment.fallBackToLegacy(error, layout, keys.lock)) {
         return this.run(script, key, args, this.deployment.layout);
       }
       const failure = scriptError(error, keys, { key });

@@ -1,19 +1,19 @@
 import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Deployment } from "./deployment.js";
-import type { Standing } from "./names/claim-name.js";
+import type { ClaimIdentity } from "./names/claim-name.js";
 import { claimError } from "./script-error.js";
 import type { RenewReply } from "./scripts/renew.js";
 
 /** How far the server's clock may be ahead of our estimate, which is about one round trip. */
-const clockDoubt = 250;
+const clockUncertaintyMs = 250;
 /** Caps a renewal's deadline. A renewal that arrives late pushes the expiry of a long lease back by the same delay. */
-const renewalTimeout = 10_000;
+const maxRenewalTimeoutMs = 10_000;
 
 /** A renewal that shortens the lease. */
 interface Shortening {
   readonly ttl: number;
   /** After this monotonic time, the server ignores the request. */
-  readonly until: number;
+  readonly effectiveUntil: number;
 }
 
 /**
@@ -24,50 +24,51 @@ export class Lease {
   readonly #deployment: Deployment;
   readonly #key: string;
   /** The longest that the lease may last after the latest request, whether or not that request got a reply. */
-  #longest: number;
+  #maxRemainingMs: number;
   /**
    * Tracked individually, because a reply to one request does not rule out that another is still in flight on a broken
    * connection.
    */
-  #unanswered: readonly Shortening[] = [];
+  #unconfirmed: readonly Shortening[] = [];
 
   constructor(deployment: Deployment, { key, ttl }: ClaimRequest) {
     this.#deployment = deployment;
     this.#key = key;
-    this.#longest = ttl;
+    this.#maxRemainingMs = ttl;
   }
 
   /**
    * Resets the lease to `ttl` ms. `isSoleHolder` means that no other claim can hold the lock at the same time. Rejects
    * with the driver's error.
    */
-  async renew({ keys, claimName }: Standing, ttl: number, alone: boolean): Promise<RenewReply> {
+  async renew({ keys, claimName }: ClaimIdentity, ttl: number, isSoleHolder: boolean): Promise<RenewReply> {
     const { connections, renewals } = this.#deployment;
     const now = monotonicNow();
-    const deadline = now + Math.min(Math.max(ttl / 3, 5), renewalTimeout);
+    const deadline = now + Math.min(Math.max(ttl / 3, 5), maxRenewalTimeoutMs);
     await connections.ready(deadline);
     this.#deployment.testPublishing(keys, claimName, ttl);
     // Half the ttl is a compromise. A slow network needs time, but a longer renewal may have to wait this long and must
     // still find the lease alive.
-    const shortenBy = now + Math.min(ttl / 2, renewalTimeout);
-    const shortening = ttl < this.#longest ? { ttl, until: shortenBy + clockDoubt } : undefined;
-    if (shortening) this.#unanswered = [...this.#unanswered.filter(({ until }) => until > now), shortening];
-    else this.#longest = ttl;
-    const ask = () => {
+    const shortenBy = now + Math.min(ttl / 2, maxRenewalTimeoutMs);
+    const shortening = ttl < this.#maxRemainingMs ? { ttl, effectiveUntil: shortenBy + clockUncertaintyMs } : undefined;
+    if (shortening)
+      this.#unconfirmed = [...this.#unconfirmed.filter(({ effectiveUntil }) => effectiveUntil > now), shortening];
+    else this.#maxRemainingMs = ttl;
+    const send = () => {
       const shortenUntil = shortening ? connections.serverTime(keys.slot, shortenBy) : "";
-      return renewals.renew(keys, { claimName, ttl, shortenUntil, alone }, deadline);
+      return renewals.renew(keys, { claimName, ttl, shortenUntil, isSoleHolder }, deadline);
     };
-    const askedAt = monotonicNow();
-    let reply = await ask();
+    const sentAt = monotonicNow();
+    let reply = await send();
     if (reply.outcome === "late") {
       // The server's clock may have been adjusted since we measured it, so measure it again and retry once.
-      connections.clockOf(keys.slot).learn(reply.serverMicros, askedAt);
-      reply = await ask();
+      connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
+      reply = await send();
     }
     if (reply.outcome === "late") throw claimError(this.#key, "got the renewal after its deadline", { noEffect: true });
     if (shortening) {
-      this.#unanswered = this.#unanswered.filter((other) => other !== shortening);
-      this.#longest = ttl;
+      this.#unconfirmed = this.#unconfirmed.filter((pending) => pending !== shortening);
+      this.#maxRemainingMs = ttl;
     }
     return reply;
   }
@@ -76,9 +77,9 @@ export class Lease {
    * Takes the remaining lease time that the server reported. Returns true if it is longer than any of our requests
    * explains, which means that the server's clock was set back. The next renewal then shortens the lease.
    */
-  outlasts(left: number): boolean {
-    if (left <= this.#longest + clockDoubt) return false;
-    this.#longest = left;
+  detectClockSetBack(remainingMs: number): boolean {
+    if (remainingMs <= this.#maxRemainingMs + clockUncertaintyMs) return false;
+    this.#maxRemainingMs = remainingMs;
     return true;
   }
 
@@ -86,8 +87,10 @@ export class Lease {
    * Returns how long an unconfirmed renewal for less than `ttl` can still take effect. The result is 0 or negative if
    * there is none. A renewal sent during that time guarantees nothing, because the shorter one could overwrite it.
    */
-  doubtAbout(ttl: number): number {
-    const ends = this.#unanswered.filter((shorter) => shorter.ttl < ttl).map(({ until }) => until);
-    return Math.max(...ends) - monotonicNow();
+  pendingShorteningMs(ttl: number): number {
+    const deadlines = this.#unconfirmed
+      .filter((shorter) => shorter.ttl < ttl)
+      .map(({ effectiveUntil }) => effectiveUntil);
+    return Math.max(...deadlines) - monotonicNow();
   }
 }

@@ -4,24 +4,24 @@ import type { ServerConnection } from "../client/driver/driver.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
 
 /** The COUNT for SCAN. The server blocks other clients while it examines this many keys. */
-const scanned = 1_000;
+const scanCount = 1_000;
 /** The start of a dlock value in any layout. */
 const mark = /^dlock\d\./;
 const markLength = 7;
 
 /** Scans every primary for locks that match the pattern, and yields their names in batches, without the namespace. */
-export async function* lockNames(
+export async function* scanLockNames(
   connections: CommandConnections,
   namespace: string,
   pattern: string,
   isLock: (server: ServerConnection, name: string) => Promise<boolean>,
 ): AsyncGenerator<readonly string[], void> {
   // Our patterns only know `*`, so escape the other glob characters of Redis.
-  const match = escaped(namespace) + pattern.split("*").map(escaped).join("*");
+  const match = escapeGlob(namespace) + pattern.split("*").map(escapeGlob).join("*");
   for await (const server of connections.topology.everyPrimary()) {
     let cursor = "0";
     do {
-      const reply = await server.send("SCAN", cursor, "MATCH", match, "COUNT", scanned);
+      const reply = await server.send("SCAN", cursor, "MATCH", match, "COUNT", scanCount);
       const [next, names] = reply as [string | number, readonly string[]];
       cursor = String(next);
       const locks = await Promise.all(names.map((name) => isLock(server, name))).catch(explainRedirect);
@@ -45,6 +45,6 @@ function explainRedirect(error: unknown): never {
   throw ["MOVED", "ASK"].includes(errorCodeOf(error)) ? movingSlotsError(error) : error;
 }
 
-function escaped(text: string): string {
+function escapeGlob(text: string): string {
   return text.replaceAll(/[*?[\]\\]/g, "\\$&");
 }

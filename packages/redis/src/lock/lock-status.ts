@@ -12,9 +12,9 @@ export function lockStatusOf(
   { value, pttl, queue, fences, ends }: Inspection,
 ): LockStatus {
   const waiters = queue.map((claim) => ({ owner: labelOf(claim), mode: modeOf(claim) }));
-  const several = hasSeveral(value, mark) ? /^\|([sp])/.exec(value.slice(mark.length)) : null;
-  if (several === null) return { key, holders: value === "" ? [] : [holderOf(value, pttl)], waiters };
-  const mode = several[1] === "s" ? "shared" : "exclusive";
+  const group = isGroupHold(value, mark) ? /^\|([sp])/.exec(value.slice(mark.length)) : null;
+  if (group === null) return { key, holders: value === "" ? [] : [holderOf(value, pttl)], waiters };
+  const mode = group[1] === "s" ? "shared" : "exclusive";
   return { key, holders: holdersOf(mode, fences, ends), waiters };
 }
 
@@ -24,7 +24,7 @@ export function holdNamesOf({ mark }: Layout, { value, fences, ends }: Inspectio
   if (!value.startsWith(mark)) return "foreign";
   // A damaged token becomes `""`, which the script also matches, so such a hold can still be released.
   const fenceIn = (text = "") => /^\d*/.exec(text)?.[0] ?? "";
-  if (hasSeveral(value, mark)) {
+  if (isGroupHold(value, mark)) {
     return [...ends.keys()].map((claimName) => ({ claimName, fence: fenceIn(fences.get(claimName)) }));
   }
   const [claimName = "", fence = ""] = value.split("|");
@@ -32,7 +32,7 @@ export function holdNamesOf({ mark }: Layout, { value, fences, ends }: Inspectio
 }
 
 /** True if the lock is held as a shared lock or a semaphore. */
-function hasSeveral(value: string, mark: string): boolean {
+function isGroupHold(value: string, mark: string): boolean {
   return value.startsWith(`${mark}|`);
 }
 
@@ -42,12 +42,12 @@ function holdersOf(
   ends: ReadonlyMap<string, string>,
 ): HolderStatus[] {
   return [...ends]
-    .map(([claimName, left]) => ({
+    .map(([claimName, remainingMicros]) => ({
       owner: labelOf(claimName),
       mode,
       fencingToken: tokenIn(fences.get(claimName)),
       since: tokenTime(tokenIn(fences.get(claimName))),
-      expiresIn: Number(left) / 1_000,
+      expiresIn: Number(remainingMicros) / 1_000,
     }))
     .filter(({ expiresIn }) => expiresIn > 0);
 }
@@ -59,13 +59,13 @@ function tokenIn(fence = ""): bigint {
 
 function holderOf(value: string, pttl: number): HolderStatus {
   const [claimName = "", fence = ""] = value.split("|");
-  const ours = claimName.startsWith("dlock") && /^\d+$/.test(fence);
+  const isOurs = claimName.startsWith("dlock") && /^\d+$/.test(fence);
   return {
     // Do not expose another library's value, which is its secret proof of ownership.
-    owner: ours ? labelOf(claimName) : "(another library)",
+    owner: isOurs ? labelOf(claimName) : "(another library)",
     mode: "exclusive",
-    fencingToken: ours ? BigInt(fence) : 0n,
-    since: ours ? tokenTime(BigInt(fence)) : undefined,
+    fencingToken: isOurs ? BigInt(fence) : 0n,
+    since: isOurs ? tokenTime(BigInt(fence)) : undefined,
     expiresIn: pttl >= 0 ? pttl : undefined,
   };
 }

@@ -1,11 +1,11 @@
 import type { Guarantees } from "@dlock/core";
 import type { ConnectionSource } from "../client/driver/driver.js";
-import { presentLayout } from "../client/keys/layout.js";
+import { currentLayout } from "../client/keys/layout.js";
 import { type RedisOptions, settingsOf } from "../config/redis-options.js";
 import { Deployment } from "./deployment.js";
 import { LeaseProvider } from "./lease-provider.js";
 import { RedissonProvider } from "./redisson/redisson-provider.js";
-import { ownScripts } from "./scripts/claim-scripts.js";
+import { nativeScripts } from "./scripts/claim-scripts.js";
 
 /** Creates the provider for the configured layout. Throws `LockConfigError` for invalid options. */
 export function openProvider(source: ConnectionSource, options: RedisOptions): LeaseProvider {
@@ -20,6 +20,6 @@ export function openProvider(source: ConnectionSource, options: RedisOptions): L
     modes: ["exclusive", "shared", "semaphore"],
   };
   if (settings.layout !== "dlock") return new RedissonProvider(source, settings, guarantees);
-  const deployment = new Deployment(source, settings, presentLayout, () => ownScripts);
+  const deployment = new Deployment(source, settings, currentLayout, () => nativeScripts);
   return new LeaseProvider(deployment, guarantees, source.driver);
 }

@@ -1,6 +1,6 @@
 import { WakeUp } from "@dlock/core/adapter";
 import type { Deployment } from "./deployment.js";
-import type { Standing } from "./names/claim-name.js";
+import type { ClaimIdentity } from "./names/claim-name.js";
 import { retryDelay } from "./retry-delay.js";
 import type { TryRefusal } from "./scripts/try-reply.js";
 import type { TryArgs } from "./scripts/try.js";
@@ -9,7 +9,7 @@ import type { TryArgs } from "./scripts/try.js";
  * The local state of one claim's queue entry. It schedules the claim's next attempt, which follows either a
  * notification or a delay computed from the last refusal.
  */
-export class QueuePlace {
+export class QueueEntry {
   readonly wakeUp: WakeUp = new WakeUp();
   /**
    * The server time in µs at which the claim first joined the queue, or `undefined` if it has not. Sending it with each
@@ -27,20 +27,20 @@ export class QueuePlace {
   }
 
   /** True if the claim is queued and has not been notified since its last request. */
-  get waitsUncalled(): boolean {
+  get isUnnotified(): boolean {
     return this.ticket !== undefined && !this.wakeUp.called;
   }
 
   /** Call this before each request. */
-  asking({ layout, claimName, keys }: Standing, mode: TryArgs["mode"]): void {
+  beforeRequest({ layout, claimName, keys }: ClaimIdentity, mode: TryArgs["mode"]): void {
     const channel = this.#deployment.channelIn(layout);
     if (mode === "join") channel.join(claimName, keys, this.wakeUp);
-    this.polls = mode === "barge" || channel.isDeafTo(this.#deployment.connections.serverOf(keys.slot));
+    this.polls = mode === "barge" || channel.isUnsubscribedAt(this.#deployment.connections.serverOf(keys.slot));
     this.wakeUp.asking();
   }
 
   /** Call this if the first request acquired the lock, so the claim never entered the queue. */
-  notNeeded({ layout, claimName }: Standing): void {
+  discard({ layout, claimName }: ClaimIdentity): void {
     this.#deployment.channelIn(layout).forget(claimName);
   }
 
@@ -48,28 +48,28 @@ export class QueuePlace {
    * Handles the refusal of a request sent at `sentAt`. `wasUnnotified` is the value that `isUnnotified` had before that
    * request.
    */
-  refused({ layout, keys }: Standing, refusal: TryRefusal, askedAt: number, wasUncalled: boolean): void {
+  handleRefusal({ layout, keys }: ClaimIdentity, refusal: TryRefusal, sentAt: number, wasUnnotified: boolean): void {
     const deployment = this.#deployment;
-    if (wasUncalled && refusal.rejoined) deployment.channelIn(layout).verify();
+    if (wasUnnotified && refusal.rejoined) deployment.channelIn(layout).verify();
     if (refusal.polling && !this.polls) {
-      deployment.channelIn(layout).notCounted(deployment.connections.serverOf(keys.slot), askedAt);
+      deployment.channelIn(layout).handleNotCounted(deployment.connections.serverOf(keys.slot), sentAt);
     }
     if (refusal.rank >= 0) this.ticket = refusal.ticket;
     if (refusal.otherLayout) {
       const message =
         "a lock is held by a version of dlock with another layout: it is excluded, but waits in a queue of its own";
-      deployment.notice("OTHER_LAYOUT", message, this.#key);
+      deployment.warnOnce("OTHER_LAYOUT", message, this.#key);
     } else if (refusal.foreign && refusal.rank >= 0 && deployment.settings.order === "fifo") {
       const message = `another library holds "${this.#key}". It has no place in the queue of dlock, and gets no turn while the queue is in use: give every process of dlock order: "none"`;
-      deployment.notice("OTHER_LIBRARY", message, this.#key);
+      deployment.warnOnce("OTHER_LIBRARY", message, this.#key);
     }
-    if (refusal.silence !== "") deployment.silent(refusal.silence);
+    if (refusal.publishFailure !== "") deployment.warnOfPolling(refusal.publishFailure);
     this.wakeUp.in(retryDelay(refusal));
   }
 
   /** Stops waiting in every layout that the claim has used. */
-  leave(standings: readonly Standing[]): void {
-    for (const { layout, claimName, keys } of standings) this.#deployment.channelIn(layout).leave(claimName, keys);
+  leave(identities: readonly ClaimIdentity[]): void {
+    for (const { layout, claimName, keys } of identities) this.#deployment.channelIn(layout).leave(claimName, keys);
     this.wakeUp.now();
   }
 }

@@ -2,12 +2,12 @@ import { LockConfigError, type LockProvider, type LockStatus } from "@dlock/core
 import { checkFields, type ClaimRequest, type LeaseClaim } from "@dlock/core/adapter";
 import type { DriverName } from "../client/driver/driver-name.js";
 import { isIoredis, isNodeRedis, type RedisClient } from "../client/driver/redis-client.js";
-import { lentSource } from "../client/ioredis/lent-client.js";
+import { ioredisSource } from "../client/ioredis/lent-client.js";
 import { nodeRedisSource } from "../client/node-redis/lent-client.js";
 import { type RedisServer, serverFields } from "../config/redis-server.js";
 import { parseUrl } from "../config/server-url.js";
 import { openProvider } from "./open-provider.js";
-import { withPresentNames } from "../config/former-names.js";
+import { renameDeprecated } from "../config/former-names.js";
 import type { RedisOptions } from "../config/redis-options.js";
 
 /**
@@ -42,10 +42,10 @@ const accepted = '{ url: "redis://…" }, or a client of ioredis or node-redis';
  * const fromClient = await createLocks(redisProvider(new Redis(), { namespace: "shop:" }));
  * ```
  */
-export function redisProvider(where: RedisClient | RedisServer, given: RedisOptions = {}): RedisProvider {
-  const options = withPresentNames(given, given?.emit);
-  if (isNodeRedis(where)) return openProvider(nodeRedisSource(where), options);
-  if (isIoredis(where)) return openProvider(lentSource(where), options);
+export function redisProvider(where: RedisClient | RedisServer, options: RedisOptions = {}): RedisProvider {
+  const resolvedOptions = renameDeprecated(options, options?.emit);
+  if (isNodeRedis(where)) return openProvider(nodeRedisSource(where), resolvedOptions);
+  if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     // Do not show a string, which may be a URL with a password.
     throw new LockConfigError("where", typeof where === "string" ? "a text" : where, accepted);
@@ -53,5 +53,5 @@ export function redisProvider(where: RedisClient | RedisServer, given: RedisOpti
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);
   checkFields("url", query, []);
-  return openProvider(source, options);
+  return openProvider(source, resolvedOptions);
 }

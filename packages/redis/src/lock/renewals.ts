@@ -16,9 +16,9 @@ interface Renewal {
   readonly reject: (error: unknown) => void;
 }
 
-const renewed: RenewReply = { outcome: "held", serverMicros: 0, left: 0 };
+const renewed: RenewReply = { outcome: "held", serverMicros: 0, remainingMs: 0 };
 /** A script blocks all other clients while it runs, so batches are kept small. */
-const mostTogether = 100;
+const maxBatchSize = 100;
 
 /** Sends a provider's lease renewals, and batches those that are due at the same time into one script call. */
 export class Renewals {
@@ -26,7 +26,7 @@ export class Renewals {
   readonly #scripts: ClaimScripts;
   readonly #batch = new Batch<Renewal>((renewals) => {
     void this.#renewAll(renewals);
-  }, mostTogether);
+  }, maxBatchSize);
 
   constructor(connections: CommandConnections, scripts: ClaimScripts) {
     this.#connections = connections;
@@ -36,7 +36,7 @@ export class Renewals {
   /** Resolves with the same reply as the `renew` script. Rejects with the driver's error. */
   renew(keys: LockKeys, args: RenewArgs, deadline: number): Promise<RenewReply> {
     // A cluster rejects a script with keys in several slots, and the batch script can only extend exclusive locks.
-    if (this.#connections.isSharded || !args.alone || args.shortenUntil !== "") {
+    if (this.#connections.isSharded || !args.isSoleHolder || args.shortenUntil !== "") {
       return this.#renewOne(keys, args, deadline);
     }
     return new Promise((resolve, reject) => this.#batch.add({ keys, args, deadline, resolve, reject }));
@@ -47,7 +47,7 @@ export class Renewals {
   }
 
   async #renewAll(renewals: readonly Renewal[]): Promise<void> {
-    const held = await this.#askTogether(renewals);
+    const held = await this.#sendBatch(renewals);
     renewals.forEach(({ keys, args, deadline, resolve, reject }, index) => {
       if (isNativeError(held)) reject(held);
       else resolve(held[index] ? renewed : this.#renewOne(keys, args, deadline));
@@ -58,7 +58,7 @@ export class Renewals {
    * Resolves with true for each lease that was renewed, or with an error if the outcome is unknown. The caller renews
    * the remaining leases individually.
    */
-  async #askTogether(renewals: readonly Renewal[]): Promise<readonly boolean[] | Error> {
+  async #sendBatch(renewals: readonly Renewal[]): Promise<readonly boolean[] | Error> {
     const [first] = renewals;
     if (first === undefined || renewals.length === 1) return [];
     const leases = renewals.map(({ keys, args }) => ({ lock: keys.lock, claimName: args.claimName, ttl: args.ttl }));

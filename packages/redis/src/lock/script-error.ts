@@ -9,7 +9,7 @@ import { noTimeError } from "./scripts/lib/server-time.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
 import { toLockError } from "../client/errors/lock-error.js";
 
-const ownErrors = new RegExp(
+const scriptErrorPattern = new RegExp(
   `^(${otherLimitError}|${otherTypeError}|${brokenCounterError}|${endlessHoldError}) (\\S+)`,
 );
 
@@ -22,17 +22,19 @@ export function scriptError(
   keys: LockKeys,
   { key, limit }: { readonly key: string; readonly limit?: number | undefined },
 ): LockError {
-  const said = isNativeError(error) ? error.message : "";
-  if (said.startsWith(`${noTimeError} `)) return timeError(key, said.slice(noTimeError.length + 1), error);
+  const serverMessage = isNativeError(error) ? error.message : "";
+  if (serverMessage.startsWith(`${noTimeError} `))
+    return timeError(key, serverMessage.slice(noTimeError.length + 1), error);
   // Servers that replicate scripts verbatim, rather than their effects, reject the first write after TIME.
-  if (said.includes("not allowed after non deterministic commands")) return timeError(key, said, error);
-  const [, code, found = ""] = ownErrors.exec(said) ?? [];
-  if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
-  if (code === brokenCounterError) return counterError(key, keys.fence, found, error);
-  if (code === endlessHoldError) return endlessHold(key, keys.lock, error);
-  if (errorCodeOf(error) === "WRONGTYPE") return companionTypeError(key, keys, error);
+  if (serverMessage.includes("not allowed after non deterministic commands"))
+    return timeError(key, serverMessage, error);
+  const [, code, detail = ""] = scriptErrorPattern.exec(serverMessage) ?? [];
+  if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, detail, error);
+  if (code === brokenCounterError) return counterError(key, keys.fence, detail, error);
+  if (code === endlessHoldError) return noExpiryError(key, keys.lock, error);
+  if (errorCodeOf(error) === "WRONGTYPE") return auxiliaryTypeError(key, keys, error);
   if (code !== otherTypeError) return toLockError(error, key);
-  const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${found} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
+  const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${detail} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
 }
 
@@ -45,17 +47,17 @@ export function claimError(
   return new LockBackendError(`redis ${what} about "${key}"`, { key, retryable, noEffect });
 }
 
-function timeError(key: string, said: string, cause: unknown): LockBackendError {
+function timeError(key: string, serverMessage: string, cause: unknown): LockBackendError {
   const message =
     `Cannot use the lock "${key}": redis refuses the command TIME in scripts, and dlock needs it for leases and fencing tokens. ` +
-    `Allow the command, or use another server. The server said: ${said}`;
+    `Allow the command, or use another server. The server said: ${serverMessage}`;
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
 /** The counter is damaged. Only an operator can repair it, because that requires knowing the largest token issued. */
-function counterError(key: string, counter: string, found: string, cause: unknown): LockBackendError {
+function counterError(key: string, counter: string, detail: string, cause: unknown): LockBackendError {
   const name = quoted(counter);
-  const what = found === "string" ? "text that no token can follow" : `a ${found}`;
+  const what = detail === "string" ? "text that no token can follow" : `a ${detail}`;
   // Redisson's counter belongs to a single lock and does not follow the clock.
   const isOurs = counter.startsWith("{");
   const message =
@@ -66,7 +68,7 @@ function counterError(key: string, counter: string, found: string, cause: unknow
 }
 
 /** Only an operator can repair this, because that requires knowing whether the holder is still running. */
-function endlessHold(key: string, lock: string, cause: unknown): LockBackendError {
+function noExpiryError(key: string, lock: string, cause: unknown): LockBackendError {
   const message =
     `no token for "${key}": ${quoted(lock)} in redis is held for more than a year or for ever, as by nobody of ours; nothing was granted, and it stays as it is. ` +
     `To repair it, see that nobody holds the lock, and DEL that key, or forceRelease("${key}")`;
@@ -77,7 +79,7 @@ function endlessHold(key: string, lock: string, cause: unknown): LockBackendErro
  * One of the lock's auxiliary keys has the wrong type. The error lacks `noEffect`, because the script may already have
  * written other keys.
  */
-function companionTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
+function auxiliaryTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
   const names = [queue, holders, fences].map(quoted).join(", ");
   const message = `what is kept for "${key}" in redis is not what dlock put there (WRONGTYPE): one of ${names} has another type, and stays as it is. To repair it, DEL that key while nobody holds the lock`;
   return new LockBackendError(message, { key, cause, retryable: false });

@@ -12,12 +12,12 @@ export class Ballot {
   readonly #stats: ExecutionStats;
   readonly #votes: readonly Promise<ClientExecutionResult>[];
 
-  constructor(clients: readonly Client[], ask: (client: Client) => Promise<ClientExecutionResult>) {
+  constructor(clients: readonly Client[], send: (client: Client) => Promise<ClientExecutionResult>) {
     const membershipSize = clients.length;
     const quorumSize = Math.floor(membershipSize / 2) + 1;
     const stats = { membershipSize, quorumSize, votesFor: new Set<Client>(), votesAgainst: new Map<Client, Error>() };
     this.#stats = stats;
-    this.#votes = clients.map(ask);
+    this.#votes = clients.map(send);
     this.passed = new Promise((resolve) => {
       for (const pending of this.#votes) {
         void pending.then((result) => {
@@ -49,7 +49,7 @@ export class Ballot {
    * Calls `undo` for each server that ran the script or may have run it. A connection error does not prove that it did
    * not.
    */
-  withdraw(undo: (client: Client) => unknown): void {
+  rollBack(undo: (client: Client) => unknown): void {
     for (const pending of this.#votes) {
       void pending.then((result) => {
         if (result.vote === "for" || !(result.error instanceof ResourceLockedError)) undo(result.client);

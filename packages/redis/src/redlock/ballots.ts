@@ -4,7 +4,7 @@ import { Ballot } from "./ballot.js";
 import type { Emitting } from "./emitter.js";
 import { ExecutionError, ResourceLockedError } from "./errors.js";
 import type { Script, Scripts } from "./scripts.js";
-import { pauseOf, type Settings, validityMsOf } from "./settings.js";
+import { nextRetryDelayMs, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
 import { voteOf } from "./vote.js";
 
@@ -15,7 +15,7 @@ interface Agreement {
   /** The votes of each attempt. */
   readonly attempts: readonly Promise<ExecutionStats>[];
   /** The monotonic time until which the lock is guaranteed. */
-  readonly end: number;
+  readonly validUntil: number;
 }
 
 const noMajority = "The operation was unable to achieve a quorum during its retry window.";
@@ -43,25 +43,25 @@ export class Ballots {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
       const value = randomBytes(16).toString("hex");
-      const end = endOf(duration, settings);
-      const ballot = this.#ask(this.#scripts.acquireScript, resources, [value, duration]);
+      const validUntil = validUntilOf(duration, settings);
+      const ballot = this.#vote(this.#scripts.acquireScript, resources, [value, duration]);
       attempts.push(ballot.stats);
-      if ((await ballot.passed) && monotonicNow() < end) return { value, attempts, end };
-      ballot.withdraw((client) => voteOf(client, this.#scripts.releaseScript, resources, [value]));
-      await pauseOrFail(attempts, settings);
+      if ((await ballot.passed) && monotonicNow() < validUntil) return { value, attempts, validUntil };
+      ballot.rollBack((client) => voteOf(client, this.#scripts.releaseScript, resources, [value]));
+      await delayOrFail(attempts, settings);
     }
   }
 
   async extend(resources: readonly string[], value: string, duration: number, settings: Settings): Promise<Agreement> {
-    let end = 0;
-    const attempts = await this.#change(settings, (earlier) => {
-      end = endOf(duration, settings);
-      const ballot = this.#ask(this.#scripts.extendScript, resources, [value, duration]);
-      const tried = [...earlier, ballot.stats];
-      void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, tried)));
+    let validUntil = 0;
+    const attempts = await this.#voteWithRetries(settings, (earlier) => {
+      validUntil = validUntilOf(duration, settings);
+      const ballot = this.#vote(this.#scripts.extendScript, resources, [value, duration]);
+      const allAttempts = [...earlier, ballot.stats];
+      void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, allAttempts)));
       return ballot;
     });
-    return { value, attempts, end };
+    return { value, attempts, validUntil };
   }
 
   /**
@@ -74,23 +74,26 @@ export class Ballots {
   }
 
   release(resources: readonly string[], value: string, settings: Settings): Promise<Agreement["attempts"]> {
-    return this.#change(settings, () => this.#ask(this.#scripts.releaseScript, resources, [value]));
+    return this.#voteWithRetries(settings, () => this.#vote(this.#scripts.releaseScript, resources, [value]));
   }
 
   /** Retries until a majority agrees, but stops early once a majority reports that the lock is no longer ours. */
-  async #change(settings: Settings, ask: (earlier: Agreement["attempts"]) => Ballot): Promise<Agreement["attempts"]> {
+  async #voteWithRetries(
+    settings: Settings,
+    vote: (earlier: Agreement["attempts"]) => Ballot,
+  ): Promise<Agreement["attempts"]> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
-      const ballot = ask(attempts);
+      const ballot = vote(attempts);
       attempts.push(ballot.stats);
       if (await ballot.passed) return attempts;
-      if (!ballot.isLocked) await pauseOrFail(attempts, settings);
+      if (!ballot.isLocked) await delayOrFail(attempts, settings);
       // The deciding reply may have arrived during the delay.
       if (ballot.isLocked) throw new ExecutionError(noMajority, attempts);
     }
   }
 
-  #ask(script: Script, resources: readonly string[], args: readonly (string | number)[]): Ballot {
+  #vote(script: Script, resources: readonly string[], args: readonly (string | number)[]): Ballot {
     return new Ballot([...this.#clients], async (client) => {
       const result = await voteOf(client, script, resources, args);
       if (result.vote === "against") {
@@ -103,13 +106,13 @@ export class Ballots {
 }
 
 /** Returns the monotonic time until which a lock that is requested now is guaranteed. */
-function endOf(duration: number, settings: Settings): number {
+function validUntilOf(duration: number, settings: Settings): number {
   return monotonicNow() + validityMsOf(duration, settings);
 }
 
 /** Waits before the next attempt, or throws `ExecutionError` if the retries are exhausted. */
-async function pauseOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
+async function delayOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
   const { retryCount } = settings;
   if (retryCount !== -1 && attempts.length > retryCount) throw new ExecutionError(noMajority, attempts);
-  await new Promise((resolve) => setTimeout(resolve, pauseOf(settings)));
+  await new Promise((resolve) => setTimeout(resolve, nextRetryDelayMs(settings)));
 }

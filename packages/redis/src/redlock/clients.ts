@@ -19,10 +19,10 @@ export function isPromiseNodeRedis(client: unknown): client is PromiseNodeRedis 
 
 /** True for node-redis up to version 3, and for version 4 in `legacyMode`. */
 export function isCallbackNodeRedis(client: unknown): boolean {
-  const known = client as { command_queue?: unknown; options?: { legacyMode?: boolean } } | undefined;
-  if (known?.command_queue !== undefined) return true;
+  const candidate = client as { command_queue?: unknown; options?: { legacyMode?: boolean } } | undefined;
+  if (candidate?.command_queue !== undefined) return true;
   // Later versions keep a leftover `legacyMode` in their options, but ignore it. They have no `v4`.
-  return known?.options?.legacyMode === true && "v4" in known;
+  return candidate?.options?.legacyMode === true && "v4" in candidate;
 }
 
 /** Resolves with the reply of the script. */

@@ -9,10 +9,10 @@ import type { Settings } from "./settings.js";
 export type RedlockAbortSignal = Signal & { error?: Error };
 
 /** The delay before a failed extension is retried, while the lock is still valid. */
-const pause = 20;
+const retryDelayMs = 20;
 
 /** The lock of one `using` call. It is extended automatically, and aborts its signal if it is lost anyway. */
-export class KeptLock {
+export class AutoExtendedLock {
   readonly signal: RedlockAbortSignal;
   readonly #controller = new AbortController();
   readonly #duration: number;
@@ -23,11 +23,11 @@ export class KeptLock {
     },
     { background: false },
   );
-  readonly #endTimer = new DeadlineTimer(() => this.#lose(this.#failure), { background: false });
+  readonly #expiryTimer = new DeadlineTimer(() => this.#abort(this.#failure), { background: false });
   readonly #removeLossListener: () => void;
   #lock: Lock;
-  #end = 0;
-  #stopped = false;
+  #validUntil = 0;
+  #isStopped = false;
   #failure: Error = new ExecutionError("The lock expired before it was extended.", []);
 
   constructor(lock: Lock, duration: number, settings: Settings, ballots: Pick<Ballots, "onLoss">) {
@@ -35,37 +35,38 @@ export class KeptLock {
     this.#duration = duration;
     this.#settings = settings;
     this.#lock = lock;
-    this.#removeLossListener = ballots.onLoss(lock.value, (error) => this.#lose(error));
-    this.#keep(lock);
+    this.#removeLossListener = ballots.onLoss(lock.value, (error) => this.#abort(error));
+    this.#track(lock);
   }
 
   /** Stops extending, and returns the current lock for the caller to release. */
   stop(): Lock {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#removeLossListener();
     this.#extensionTimer.clear();
-    this.#endTimer.clear();
+    this.#expiryTimer.clear();
     return this.#lock;
   }
 
-  #keep(lock: Lock): void {
+  #track(lock: Lock): void {
     this.#lock = lock;
-    this.#end = monotonicNow() + lock.expiration - Date.now();
-    this.#endTimer.set(this.#end);
-    this.#extensionTimer.set(this.#end - this.#settings.automaticExtensionThreshold);
+    this.#validUntil = monotonicNow() + lock.expiration - Date.now();
+    this.#expiryTimer.set(this.#validUntil);
+    this.#extensionTimer.set(this.#validUntil - this.#settings.automaticExtensionThreshold);
   }
 
   async #extend(): Promise<void> {
     try {
       const extended = await this.#lock.extend(this.#duration);
-      if (!this.#stopped && !this.signal.aborted) this.#keep(extended);
+      if (!this.#isStopped && !this.signal.aborted) this.#track(extended);
     } catch (error) {
       this.#failure = error as Error;
-      if (!this.#stopped && monotonicNow() + pause < this.#end) this.#extensionTimer.set(monotonicNow() + pause);
+      if (!this.#isStopped && monotonicNow() + retryDelayMs < this.#validUntil)
+        this.#extensionTimer.set(monotonicNow() + retryDelayMs);
     }
   }
 
-  #lose(error: Error): void {
+  #abort(error: Error): void {
     this.stop();
     this.signal.error = error;
     this.#controller.abort(error);

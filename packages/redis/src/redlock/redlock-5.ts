@@ -5,18 +5,18 @@ import { type RedisProvider, redisProvider } from "../lock/redis-provider.js";
 import { Ballots } from "./ballots.js";
 import { Emitter } from "./emitter.js";
 import { ExecutionError } from "./errors.js";
-import { KeptLock, type RedlockAbortSignal } from "./kept-lock.js";
+import { AutoExtendedLock, type RedlockAbortSignal } from "./kept-lock.js";
 import { type Callback, Lock } from "./lock.js";
 import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
 import { type Settings, settingsFrom } from "./settings.js";
-import type { Client, ExecutionResult, GivenClient } from "./stats.js";
+import type { Client, ExecutionResult, AnyClient } from "./stats.js";
 import { checkClient } from "./vote.js";
 
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
 /** The redlock 5 API. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
 export abstract class Redlock5 extends Emitter {
-  readonly clients: Set<GivenClient>;
+  readonly clients: Set<AnyClient>;
   readonly settings: Settings;
   readonly scripts: Scripts;
   readonly #ballots: Ballots;
@@ -56,9 +56,13 @@ export abstract class Redlock5 extends Emitter {
   /** Locks all resources for `duration` ms. Rejects with `ExecutionError` when the retries are exhausted. */
   async acquire(resources: string | string[], duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
-    const all = [resources].flat();
-    const { value, attempts, end } = await this.#ballots.acquire(all, duration, this.#settingsWith(settings));
-    const lock = new Lock(this, all, value, attempts, epochOf(end));
+    const resourceList = [resources].flat();
+    const { value, attempts, validUntil } = await this.#ballots.acquire(
+      resourceList,
+      duration,
+      this.#settingsWith(settings),
+    );
+    const lock = new Lock(this, resourceList, value, attempts, toEpochMs(validUntil));
     if (typeof resources === "string") this.#renewedInPlace.add(lock);
     return lock;
   }
@@ -75,14 +79,19 @@ export abstract class Redlock5 extends Emitter {
     if (this.#superseded.has(lock)) this.#warnOfSuperseded(lock);
     if (lock.expiration < Date.now()) throw new ExecutionError("Cannot extend an already-expired lock.", []);
     const { resources, value } = lock;
-    const { attempts, end } = await this.#ballots.extend(resources, value, duration, this.#settingsWith(settings));
+    const { attempts, validUntil } = await this.#ballots.extend(
+      resources,
+      value,
+      duration,
+      this.#settingsWith(settings),
+    );
     if (this.#renewedInPlace.has(lock)) {
       // Do not revive a lock that was released during the extension.
-      return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: epochOf(end) });
+      return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: toEpochMs(validUntil) });
     }
     lock.expiration = 0;
     this.#superseded.add(lock);
-    return new Lock(this, resources, value, attempts, epochOf(end));
+    return new Lock(this, resources, value, attempts, toEpochMs(validUntil));
   }
 
   /**
@@ -99,31 +108,36 @@ export abstract class Redlock5 extends Emitter {
   async using<Result>(
     resources: string[],
     duration: number,
-    given: Partial<Settings> | Routine<Result>,
-    last?: Routine<Result>,
+    settingsOrRoutine: Partial<Settings> | Routine<Result>,
+    lastArgument?: Routine<Result>,
   ): Promise<Result> {
     checkDuration(duration);
-    const routine = last ?? given;
+    const routine = lastArgument ?? settingsOrRoutine;
     if (typeof routine !== "function") throw new Error("INVARIANT: routine is not a function.");
-    const settings = this.#settingsWith(typeof given === "function" ? {} : given);
+    const settings = this.#settingsWith(typeof settingsOrRoutine === "function" ? {} : settingsOrRoutine);
     if (settings.automaticExtensionThreshold > duration - 100) {
       throw new Error(
         "A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.",
       );
     }
-    const kept = new KeptLock(await this.acquire(resources, duration, settings), duration, settings, this.#ballots);
+    const section = new AutoExtendedLock(
+      await this.acquire(resources, duration, settings),
+      duration,
+      settings,
+      this.#ballots,
+    );
     let result: Result;
     try {
-      result = await routine(kept.signal);
+      result = await routine(section.signal);
     } catch (error) {
       // The routine's error matters more than a failed release.
-      await kept
+      await section
         .stop()
         .release()
         .catch(() => {});
       throw error;
     }
-    await kept.stop().release();
+    await section.stop().release();
     return result;
   }
 
@@ -154,8 +168,8 @@ export abstract class Redlock5 extends Emitter {
     return createLocks(this.#providers.length === 1 && first !== undefined ? first : quorum(this.#providers));
   }
 
-  #settingsWith(given: Partial<Settings> | undefined): Settings {
-    return settingsFrom(given, this.settings);
+  #settingsWith(overrides: Partial<Settings> | undefined): Settings {
+    return settingsFrom(overrides, this.settings);
   }
 }
 
@@ -164,6 +178,6 @@ function checkDuration(duration: number): void {
 }
 
 /** Converts a monotonic time to the `Date.now()` scale. */
-function epochOf(end: number): number {
-  return Math.floor(Date.now() + end - monotonicNow());
+function toEpochMs(validUntil: number): number {
+  return Math.floor(Date.now() + validUntil - monotonicNow());
 }

@@ -1,4 +1,4 @@
-import { installedModule } from "../client/driver/driver-modules.js";
+import { loadInstalledModule } from "../client/driver/driver-modules.js";
 import { ExecutionError, LockError } from "./errors.js";
 import { type Callback, Lock } from "./lock.js";
 import { Redlock5 } from "./redlock-5.js";
@@ -46,7 +46,7 @@ export class Redlock extends Redlock5 {
    * came from `lock`, it makes one attempt and rejects with `LockError`.
    */
   override release(lock: Lock, settings?: Partial<Settings> | Callback<void>): Promise<ExecutionResult> {
-    if (typeof settings === "function") return answered(this.#releaseOnce(lock), (error) => settings(error));
+    if (typeof settings === "function") return withCallback(this.#releaseOnce(lock), (error) => settings(error));
     return isOfVersion4(lock) ? this.#releaseOnce(lock) : super.release(lock, settings);
   }
 
@@ -55,14 +55,16 @@ export class Redlock extends Redlock5 {
    * `LockError` for a lock that came from `lock`.
    */
   override extend(lock: Lock, duration: number, settings?: Partial<Settings> | Callback<Lock>): Promise<Lock> {
-    const [own, callback] = typeof settings === "function" ? [undefined, settings] : [settings, undefined];
-    const work = isOfVersion4(lock) ? this.#prolong(lock, duration, own) : super.extend(lock, duration, own);
-    return answered(work, callback);
+    const [overrides, callback] = typeof settings === "function" ? [undefined, settings] : [settings, undefined];
+    const work = isOfVersion4(lock)
+      ? this.#extendInPlace(lock, duration, overrides)
+      : super.extend(lock, duration, overrides);
+    return withCallback(work, callback);
   }
 
   /** Closes `locks` and the clients that were passed to the constructor. */
   override quit(callback?: Callback<void>): Promise<void> {
-    return answered(super.quit(), callback);
+    return withCallback(super.quit(), callback);
   }
 
   /** From redlock 4. Like `acquire`, but rejects with `LockError`. */
@@ -83,7 +85,7 @@ export class Redlock extends Redlock5 {
         ({ resources, value, attempts, expiration }) => new Lock(this, resources, value, attempts.length, expiration),
         this.#asLockError([resource].flat(), options),
       );
-    return answered(work, callback);
+    return withCallback(work, callback);
   }
 
   /** From redlock 4. An alias of `lockWithOptions`. */
@@ -101,7 +103,7 @@ export class Redlock extends Redlock5 {
    * still had it.
    */
   unlock(lock: Lock, callback?: Callback<void>): Promise<void> {
-    return answered(
+    return withCallback(
       this.#releaseOnce(lock).then(() => {}),
       callback,
     );
@@ -109,7 +111,7 @@ export class Redlock extends Redlock5 {
 
   /** From redlock 4. Returns a disposer for `Bluebird.using`. Your application must have bluebird installed. */
   disposer(resource: string | string[], ttl: number, onError: (error: unknown) => void = () => {}): unknown {
-    const bluebird = installedModule({ names: ["bluebird"], newExport: "using" }) as Bluebird | undefined;
+    const bluebird = loadInstalledModule({ names: ["bluebird"], requiredExport: "using" }) as Bluebird | undefined;
     if (bluebird === undefined) {
       throw new Error("disposer() needs bluebird, whose using() takes it: npm install bluebird");
     }
@@ -125,7 +127,7 @@ export class Redlock extends Redlock5 {
   }
 
   /** Resolves with the same object, as redlock 4 does. */
-  async #prolong(lock: Lock, ttl: number, options?: Partial<Settings>): Promise<Lock> {
+  async #extendInPlace(lock: Lock, ttl: number, options?: Partial<Settings>): Promise<Lock> {
     const { resources, value, expiration } = lock;
     if (expiration < Date.now()) {
       const message = `Cannot extend lock on resource "${resources.join()}" because the lock has already expired.`;
@@ -178,7 +180,7 @@ function isOfVersion4({ attempts }: Lock): boolean {
  * Also passes the result to a redlock 4 callback, if there is one. The caller may then ignore the promise without
  * causing an unhandled rejection.
  */
-function answered<Value>(work: Promise<Value>, callback?: Callback<Value>): Promise<Value> {
+function withCallback<Value>(work: Promise<Value>, callback?: Callback<Value>): Promise<Value> {
   if (callback !== undefined) {
     work.then(
       (value) => callback(null, value),

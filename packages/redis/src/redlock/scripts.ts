@@ -6,15 +6,15 @@ export interface Script {
   readonly hash: string;
 }
 
-type Change = string | ((script: string) => string) | undefined;
+type ScriptOverride = string | ((script: string) => string) | undefined;
 
 /** Functions that customize the Lua scripts, under their names in redlock 5 and redlock 4. */
 export interface ScriptSettings {
-  readonly acquireScript?: Change;
-  readonly extendScript?: Change;
-  readonly releaseScript?: Change;
-  readonly lockScript?: Change;
-  readonly unlockScript?: Change;
+  readonly acquireScript?: ScriptOverride;
+  readonly extendScript?: ScriptOverride;
+  readonly releaseScript?: ScriptOverride;
+  readonly lockScript?: ScriptOverride;
+  readonly unlockScript?: ScriptOverride;
 }
 
 /**
@@ -55,27 +55,27 @@ end
 return count`;
 
 /** Returns the scripts with the application's overrides applied. */
-export function scriptsOf(changes: ScriptSettings): Scripts {
+export function scriptsOf(overrides: ScriptSettings): Scripts {
   return {
-    acquireScript: changed(acquire, changes.acquireScript ?? changes.lockScript),
-    extendScript: changed(extend, changes.extendScript),
-    releaseScript: changed(release, changes.releaseScript ?? changes.unlockScript),
+    acquireScript: applyOverride(acquire, overrides.acquireScript ?? overrides.lockScript),
+    extendScript: applyOverride(extend, overrides.extendScript),
+    releaseScript: applyOverride(release, overrides.releaseScript ?? overrides.unlockScript),
   };
 }
 
 /** Returns the scripts under their redlock 4 names, with the application's overrides applied. */
 export function version4ScriptsOf(
-  changes: ScriptSettings,
+  overrides: ScriptSettings,
 ): Record<"lockScript" | "unlockScript" | "extendScript", Script> {
   return {
-    lockScript: changed(lock, changes.lockScript),
-    unlockScript: changed(release, changes.unlockScript),
-    extendScript: changed(extend, changes.extendScript),
+    lockScript: applyOverride(lock, overrides.lockScript),
+    unlockScript: applyOverride(release, overrides.unlockScript),
+    extendScript: applyOverride(extend, overrides.extendScript),
   };
 }
 
 /** Like both redlock versions, ignores an override that is not a function. */
-function changed(script: string, change: Change): Script {
-  const value = typeof change === "function" ? change(script) : script;
+function applyOverride(script: string, override: ScriptOverride): Script {
+  const value = typeof override === "function" ? override(script) : script;
   return { value, hash: createHash("sha1").update(value).digest("hex") };
 }

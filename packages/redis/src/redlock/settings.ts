@@ -12,7 +12,7 @@ export interface Settings {
   readonly automaticExtensionThreshold: number;
 }
 
-type GivenSettings = { readonly [Name in keyof Settings]?: unknown };
+type RawSettings = { readonly [Name in keyof Settings]?: unknown };
 
 const defaults: Settings = {
   driftFactor: 0.01,
@@ -23,11 +23,13 @@ const defaults: Settings = {
 };
 
 /** Applies the overrides to `base`, ignoring any that are not numbers. */
-export function settingsFrom(given: GivenSettings | null | undefined, base: Settings = defaults): Settings {
+export function settingsFrom(overrides: RawSettings | null | undefined, base: Settings = defaults): Settings {
   // Read each setting by name, because a configuration object may have inherited members or getters.
   const names = Object.keys(defaults) as (keyof Settings)[];
-  const own = names.map((name) => [name, given?.[name]] as const).filter(([, value]) => typeof value === "number");
-  return { ...base, ...Object.fromEntries(own) };
+  const numeric = names
+    .map((name) => [name, overrides?.[name]] as const)
+    .filter(([, value]) => typeof value === "number");
+  return { ...base, ...Object.fromEntries(numeric) };
 }
 
 /**
@@ -38,6 +40,6 @@ export function validityMsOf(durationMs: number, { driftFactor }: Pick<Settings,
   return durationMs - Math.round(driftFactor * durationMs) - 2;
 }
 
-export function pauseOf({ retryDelay, retryJitter }: Pick<Settings, "retryDelay" | "retryJitter">): number {
+export function nextRetryDelayMs({ retryDelay, retryJitter }: Pick<Settings, "retryDelay" | "retryJitter">): number {
   return Math.max(0, retryDelay + Math.floor((Math.random() * 2 - 1) * retryJitter));
 }

@@ -8,19 +8,19 @@ export type Client = RedisClient;
  * and this package cannot depend on the ioredis types.
  */
 // oxlint-disable-next-line typescript/no-explicit-any
-export type GivenClient = any;
+export type AnyClient = any;
 
 /** The vote of one server. */
 export type ClientExecutionResult =
-  | { readonly client: GivenClient; readonly vote: "for"; readonly value: number }
-  | { readonly client: GivenClient; readonly vote: "against"; readonly error: Error };
+  | { readonly client: AnyClient; readonly vote: "for"; readonly value: number }
+  | { readonly client: AnyClient; readonly vote: "against"; readonly error: Error };
 
 /** The votes of one attempt. */
 export interface ExecutionStats {
   readonly membershipSize: number;
   readonly quorumSize: number;
-  readonly votesFor: Set<GivenClient>;
-  readonly votesAgainst: Map<GivenClient, Error>;
+  readonly votesFor: Set<AnyClient>;
+  readonly votesAgainst: Map<AnyClient, Error>;
 }
 
 /** The votes of each attempt of a call. Each promise resolves when all servers have voted. */

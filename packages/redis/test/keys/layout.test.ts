@@ -4,7 +4,7 @@ import { soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { hashSlotCount, hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { hashTagOf } from "../../src/client/keys/hash-tag.js";
-import { firstLayout, firstLayoutAlone } from "../../src/client/keys/layout.js";
+import { legacyLayout, legacyOnlyLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { opener } from "../side.js";
 
@@ -27,14 +27,14 @@ describe("keys", () => {
     const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", fence: "{30a}:dlock:fence" };
     const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, silence, neighbour: first };
     expect(lockKeysOf(lock)).toEqual(present);
-    expect(lockKeysOf(lock, firstLayout)).toEqual({
+    expect(lockKeysOf(lock, legacyLayout)).toEqual({
       ...present,
       ...first,
       holders: "{30a}:dlock:holders:1:dlock:stock:42",
       fences: "{30a}:dlock:fences:1:dlock:stock:42",
       neighbour: { queue, fence },
     });
-    expect(lockKeysOf(lock, firstLayoutAlone)).toMatchObject({ silence: "{30a}:dlock:silence", neighbour: first });
+    expect(lockKeysOf(lock, legacyOnlyLayout)).toMatchObject({ silence: "{30a}:dlock:silence", neighbour: first });
     const names = ["a", "{a}", "}{", "{}", "{}{a}", "a{b}c", "{{a}}", "dlock:é", "dlock:🔒{x"].map(
       (name) => lockKeysOf(name).fence,
     );

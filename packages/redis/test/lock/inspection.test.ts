@@ -2,7 +2,7 @@ import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
 import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
+import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { lockStatusOf } from "../../src/lock/lock-status.js";
 import { scriptsIn, start } from "../own-server.js";
@@ -100,16 +100,16 @@ test("of several holds, one that is over is not shown, and one with a spoiled to
 
 test("a lease in its last millisecond has an end, and a reader whose time is over just now is not shown", () => {
   const seen = { pttl: 0, queue: [], fences: new Map(), ends: new Map([["dlock2.a", "0"]]) };
-  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
+  expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
     { expiresIn: 0 },
   ]);
-  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.|s" }).holders).toEqual([]);
+  expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.|s" }).holders).toEqual([]);
 });
 
 test("readers of the first release are shown, also while a claim meets them, and are ended by force", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
-  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, firstLayout);
+  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, legacyLayout);
   await client.set(lock, "dlock1.|s", "PX", 60_000);
   await client.zadd(holders, (Date.now() + 60_000) * 1_000, "dlock1.a:s.b:old");
   await client.hset(fences, "dlock1.a:s.b:old", "12");

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { retryDelay } from "../../src/lock/retry-delay.js";
 
 test("waiters ask one after the other once a lease has ended, as those before them may have died", () => {
-  const refusal = { pttl: 1_000, polling: false, silence: "", foreign: false, unconfirmed: false };
+  const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false };
   const delays = [0, 1, 2, 3].map((rank) => retryDelay({ ...refusal, rank } as Parameters<typeof retryDelay>[0]));
   expect(delays).toEqual([1_001, 1_251, 1_501, 1_751]);
   // However many there are.
@@ -16,8 +16,8 @@ test.each([
   ["the lock is free", { pttl: -2, rank: 3 }, 20, 40],
   ["it polls", { polling: true, rank: 4 }, 100, 200],
   ["it polls, far back in the queue", { polling: true, rank: 500 }, 1_000, 2_000],
-  ["nobody notifies the first one", { silence: "why", rank: 0 }, 20, 40],
-  ["it has no place", { rank: -1, silence: "why" }, 50, 100],
+  ["nobody notifies the first one", { publishFailure: "why", rank: 0 }, 20, 40],
+  ["it has no place", { rank: -1, publishFailure: "why" }, 50, 100],
   ["it is the first behind another library", { foreign: true, rank: 0 }, 20, 40],
   ["it is the second behind another library", { foreign: true, rank: 1 }, 1_251, 1_251],
   ["a grant is not confirmed", { unconfirmed: true, rank: 3 }, 1_001, 1_001],
@@ -25,7 +25,7 @@ test.each([
   ["the lease ends now", { pttl: 0, rank: 0 }, 1, 1],
   ["the lock has no end", { pttl: -1, rank: 0 }, 2_500, 5_000],
 ])("a claim asks again in time where %s", (_, said, least, most) => {
-  const refusal = { pttl: 1_000, polling: false, silence: "", foreign: false, unconfirmed: false, ...said };
+  const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false, ...said };
   const [random, clock] = [vi.spyOn(Math, "random"), vi.spyOn(performance, "now")];
   onTestFinished(() => void vi.restoreAllMocks());
   // Polls that others have planned are over by then.

@@ -2,7 +2,7 @@ import type { Claim } from "@dlock/core/adapter";
 import { SpoiledLink, startRedis } from "@dlock/testbed";
 import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
+import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { scriptsIn, start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
@@ -12,8 +12,8 @@ afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 const { client } = redis;
 
-const queueOf = (key: string, layout = presentLayout) => lockKeysOf(`dlock:${key}`, layout).queue;
-const queue = (key: string, layout = presentLayout) => client.zrange(queueOf(key, layout), "0", "-1");
+const queueOf = (key: string, layout = currentLayout) => lockKeysOf(`dlock:${key}`, layout).queue;
+const queue = (key: string, layout = currentLayout) => client.zrange(queueOf(key, layout), "0", "-1");
 const refused = async (claim: Claim) => expect(await claim.tryAcquire(soon())).toBeUndefined();
 const turnOf = (claim: Claim) => claim.waitTurn!(new AbortController().signal);
 /** Without a reason, a claim asks again after 2 500 ms at the earliest. */
@@ -154,7 +154,7 @@ test("waiters hear once that a holder may not publish, and what to grant", async
   await own.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
   const [mute, other] = [open(own.url.replace("//", "//mute:secret@")), open(own.url)];
   await win(mute.claim("key", { ttl: 600_000 }));
-  expect(await own.client.pttl(lockKeysOf("dlock:key").silence)).toBeGreaterThan(500_000);
+  expect(await own.client.pttl(lockKeysOf("dlock:key").publishFailure)).toBeGreaterThan(500_000);
   for (const waiter of [other.claim("key"), other.claim("key")]) await refused(waiter);
   const message = expect.stringMatching(/ poll: (?:ERR|NOPERM|@user_script).*\+publish &dlock2\.\*$/);
   expect([mute.notices, other.notices]).toMatchObject([[{ code: "NO_CHANNEL", message }], [{ message }]]);
@@ -188,10 +188,10 @@ describe("beside a process of the first release", () => {
     await refused(waiter);
     await client.set(`dlock:${key}`, theirs, "PX", 20_000);
     await refused(waiter);
-    expect([await queue(key), await queue(key, firstLayout)]).toEqual([[], [expect.stringMatching(/^dlock1\./)]]);
+    expect([await queue(key), await queue(key, legacyLayout)]).toEqual([[], [expect.stringMatching(/^dlock1\./)]]);
     // A late request may still take a place in the layout that it has left.
     expect(await scriptsIn(redis, () => waiter.release())).toBe(2);
-    expect(await queue(key, firstLayout)).toEqual([]);
+    expect(await queue(key, legacyLayout)).toEqual([]);
   });
 
   test("claims begin in its layout for a minute, or until they meet the present one", async () => {

@@ -19,7 +19,7 @@ test("where scripts count no subscriber although clients do, as behind some prox
     subscribed() {
       seen.subscribed++;
       // A claim asks, and its script counts nobody.
-      setTimeout(() => subscription.notCounted(monotonicNow()), 5);
+      setTimeout(() => subscription.handleNotCounted(monotonicNow()), 5);
     },
     refused: () => void seen.refused++,
   });

@@ -4,7 +4,7 @@ import { redisProvider } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
 import { name, soon, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { firstLayout } from "../../src/client/keys/layout.js";
+import { legacyLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { decodeTry } from "../../src/lock/scripts/try-reply.js";
 
@@ -32,7 +32,7 @@ describe("a server", () => {
       await one.release();
       return token!;
     };
-    return { claim, take, keys: lockKeysOf(`dlock:${key}`), firstKeys: lockKeysOf(`dlock:${key}`, firstLayout) };
+    return { claim, take, keys: lockKeysOf(`dlock:${key}`), firstKeys: lockKeysOf(`dlock:${key}`, legacyLayout) };
   }
 
   test("gives a proposed token once, and larger ones after it", async () => {

@@ -8,7 +8,7 @@ import type { createClient, createCluster, createSentinel } from "redis";
 import { afterAll, describe, onTestFinished, test, vi } from "vitest";
 import { scriptCommand } from "../../src/client/ioredis/script-command.js";
 import { selectedDatabase } from "../../src/client/ioredis/selected-database.js";
-import { startNodesOf } from "../../src/client/ioredis/start-nodes.js";
+import { resolveSeedNodes } from "../../src/client/ioredis/start-nodes.js";
 import type { NodeRedisClient } from "../../src/client/node-redis/node-redis-client.js";
 import { ServerConnector } from "../../src/client/sockets/server-connector.js";
 import { Script } from "../../src/client/driver/script.js";
@@ -116,7 +116,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     onTestFinished(() => cluster.disconnect());
     const received = async () => Number((await redis.info("stats"))["total_connections_received"]);
     const before = await received();
-    const found = (await startNodesOf(cluster)).map(({ options: { port, password } }) => `${port} ${password}`);
+    const found = (await resolveSeedNodes(cluster)).map(({ options: { port, password } }) => `${port} ${password}`);
     const fact = "a cluster that connects shows a client for each start-up node by the event +node";
     rests("client/ioredis/start-nodes.ts", fact, found.join() === `${redis.port} own,1 other`);
     rests(

@@ -6,7 +6,7 @@ import { name, requestFor, soon, until, win } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { deploymentAt } from "../../src/config/server-url.js";
+import { parseDeployment } from "../../src/config/server-url.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -15,7 +15,7 @@ const open = opener((close) => onTestFinished(close));
 const emit = () => {};
 
 /** Returns the deployment that a URL names. */
-const told = (url: string, beside: object = {}) => deploymentAt({ url, ...beside }).address;
+const told = (url: string, beside: object = {}) => parseDeployment({ url, ...beside }).address;
 
 describe("URLs", () => {
   test("name a server, a user, a database and TLS", () => {

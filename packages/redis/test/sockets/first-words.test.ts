@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { FirstWords } from "../../src/client/sockets/first-words.js";
+import { FirstReply } from "../../src/client/sockets/first-words.js";
 
 function refusalAfter(said: string): string | undefined {
-  const first = new FirstWords();
-  first.heard(Buffer.from(said));
+  const first = new FirstReply();
+  first.record(Buffer.from(said));
   return first.refusal?.message;
 }
 

@@ -9,7 +9,7 @@ import { Redis as Valkey } from "iovalkey";
 import { createClient } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { SilenceTimer } from "../../src/client/sockets/silence-timer.js";
+import { ReplyTimer } from "../../src/client/sockets/silence-timer.js";
 import { start } from "../own-server.js";
 import { opener } from "../side.js";
 
@@ -74,20 +74,20 @@ async function keepAliveSeconds(port: number): Promise<number[]> {
 test("after a long time without questions, the first answer is waited for a second only", async () => {
   vi.useFakeTimers();
   const silent = vi.fn();
-  const server = new SilenceTimer(3_000, silent);
+  const server = new ReplyTimer(3_000, silent);
   const ask = async (ms: number) => {
-    server.asked();
+    server.recordSend();
     await vi.advanceTimersByTimeAsync(ms);
   };
   await ask(2_900);
   expect(silent).not.toHaveBeenCalled();
-  server.answered();
+  server.recordReply();
   await vi.advanceTimersByTimeAsync(60_000);
   await ask(900);
-  server.answered();
+  server.recordReply();
   await ask(2_900);
   expect(silent).not.toHaveBeenCalled();
-  server.answered();
+  server.recordReply();
   await vi.advanceTimersByTimeAsync(60_000);
   await ask(1_100);
   expect(silent).toHaveBeenCalledOnce();

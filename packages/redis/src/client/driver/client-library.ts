@@ -44,22 +44,22 @@ export interface User {
 }
 
 /** Creates the connection source for a deployment. Throws `LockConfigError` if the library is missing or too old. */
-export function sourceOf(
+export function createSource(
   library: ClientLibrary,
   { kind, hosts, primary: name = "", database, user, sentinelUser = {}, tls }: DeploymentAddress,
 ): ConnectionSource {
   const openerFor = library.load();
   const opener = openerFor({ ...user, tls });
-  const all = hosts.map(nameOf).join();
-  const address = `${user.username ?? ""}@${kind === "sentinel" ? `${name} of ${all}` : all}`;
-  const place = { driver: library.name, keyPrefix: "", database, address };
-  if (kind === "cluster") return clusterSource(place, async () => hosts, opener);
+  const hostNames = hosts.map(nameOf).join();
+  const address = `${user.username ?? ""}@${kind === "sentinel" ? `${name} of ${hostNames}` : hostNames}`;
+  const info = { driver: library.name, keyPrefix: "", database, address };
+  if (kind === "cluster") return clusterSource(info, async () => hosts, opener);
   if (kind === "sentinel") {
-    const toSentinel = openerFor({ ...sentinelUser, tls });
-    return sentinelSource(place, { name, sentinels: hosts, toSentinel }, opener);
+    const sentinelOpener = openerFor({ ...sentinelUser, tls });
+    return sentinelSource(info, { name, sentinels: hosts, sentinelOpener }, opener);
   }
   const [server = { host: "localhost", port: 6_379 }] = hosts;
-  return serverSource(place, (watch) => opener(server, watch));
+  return serverSource(info, (observer) => opener(server, observer));
 }
 
 /** Returns the error for a missing client library. `install` is the npm package that provides it. */

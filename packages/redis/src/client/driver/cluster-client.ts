@@ -1,23 +1,23 @@
 import type { Connection } from "./connection.js";
-import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
+import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
 import { addressOf, type ServerName } from "./server-name.js";
 import { addressOfNode, isSlotList, slotOwnersOf, type SlotRange } from "./slot-list.js";
 import { isErrorReply } from "../errors/error-reply.js";
 import { notConnectedError } from "../errors/lock-error.js";
 import { hashSlotCount } from "../keys/hash-slot.js";
 import type { ScriptCall } from "./script.js";
-import { silenceTimeout } from "../sockets/silence-timer.js";
+import { replyTimeoutMs } from "../sockets/silence-timer.js";
 
-const mostRedirects = 5;
+const maxRedirects = 5;
 
-const noSlots =
+const noSlotsMessage =
   "the node is part of a cluster that has no slots yet; form the cluster (redis-cli --cluster create), or name a node that has joined one";
 
 /**
  * Creates a connection to a node. `announced` is true if the address came from the cluster rather than from the
  * application.
  */
-export type ConnectionTo = (server: ServerName, announced: boolean) => Connection;
+export type CreateConnection = (server: ServerName, announced: boolean) => Connection;
 
 /**
  * A Redis Cluster client with one connection per primary. We do not use the drivers' own cluster clients, because we
@@ -25,25 +25,29 @@ export type ConnectionTo = (server: ServerName, announced: boolean) => Connectio
  */
 export class ClusterClient implements DriverClient {
   readonly isCluster = true;
-  readonly #connectionTo: ConnectionTo;
-  readonly #startNodes: () => Promise<readonly ServerName[]>;
-  readonly #watch: DriverWatch;
+  readonly #createConnection: CreateConnection;
+  readonly #seedNodes: () => Promise<readonly ServerName[]>;
+  readonly #observer: DriverObserver;
   /** The primaries, plus any node that we know only from a redirect, until the next slot map arrives. */
   readonly #nodes = new Map<ServerName, Connection>();
   /** Nodes that `#keepConnected` reconnects automatically. */
-  readonly #kept = new Set<Connection>();
+  readonly #maintained = new Set<Connection>();
   /** The owner of each slot. Empty before `connect` and after `close`. */
   #slots: readonly ServerName[] = [];
   #slotOwners = "";
-  #refreshing = false;
+  #isRefreshing = false;
   /** Incremented by `close`, so that a `connect` in progress can tell that it is obsolete. */
-  #ends = 0;
+  #generation = 0;
 
   /** `seedNodes` provides the first slot map, and is the fallback when no known node replies. */
-  constructor(startNodes: () => Promise<readonly ServerName[]>, connectionTo: ConnectionTo, watch: DriverWatch) {
-    this.#startNodes = startNodes;
-    this.#connectionTo = connectionTo;
-    this.#watch = watch;
+  constructor(
+    seedNodes: () => Promise<readonly ServerName[]>,
+    createConnection: CreateConnection,
+    observer: DriverObserver,
+  ) {
+    this.#seedNodes = seedNodes;
+    this.#createConnection = createConnection;
+    this.#observer = observer;
   }
 
   get connected(): boolean {
@@ -60,24 +64,24 @@ export class ClusterClient implements DriverClient {
     // Try connected nodes first, in random order. With a fixed order, a partitioned node could serve us its stale map
     // forever.
     const ranks = [...this.#nodes.values()].map((node) => ({ node, rank: Number(!node.connected) + Math.random() }));
-    const known = ranks.toSorted((one, other) => one.rank - other.rank).map(({ node }) => node);
-    const ends = this.#ends;
-    const asked = new Set<ServerName>();
-    let reason: unknown;
-    for (const namesOf of [async () => known.map(({ address }) => address), this.#startNodes]) {
-      for (const server of await namesOf()) {
-        if (asked.has(server)) continue;
-        asked.add(server);
+    const known = ranks.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
+    const generation = this.#generation;
+    const tried = new Set<ServerName>();
+    let lastError: unknown;
+    for (const listServers of [async () => known.map(({ address }) => address), this.#seedNodes]) {
+      for (const server of await listServers()) {
+        if (tried.has(server)) continue;
+        tried.add(server);
         try {
-          await this.#learnFrom(server, ends);
+          await this.#loadSlotsFrom(server, generation);
           return;
         } catch (error) {
-          if (this.#ends !== ends) throw error;
-          reason = error;
+          if (this.#generation !== generation) throw error;
+          lastError = error;
         }
       }
     }
-    throw reason;
+    throw lastError;
   }
 
   async disconnect(): Promise<void> {
@@ -86,30 +90,30 @@ export class ClusterClient implements DriverClient {
 
   close(): void {
     const nodes = [...this.#nodes.values()];
-    this.#ends += 1;
+    this.#generation += 1;
     this.#nodes.clear();
     this.#slots = [];
     for (const node of nodes) node.end();
   }
 
-  async run(call: ScriptCall, inFull: boolean): Promise<unknown> {
+  async run(call: ScriptCall, withSource: boolean): Promise<unknown> {
     let server = this.serverOf(call.slot);
-    for (let [redirects, asking] = [0, false]; ; redirects++) {
+    for (let [redirects, isAskRedirect] = [0, false]; ; redirects++) {
       const known = this.#nodes.get(server);
-      const node = known?.connected ? known : await this.#reach(server);
+      const node = known?.connected ? known : await this.#connectTo(server);
       try {
         // ASKING lets a node serve a slot that it is importing, for the next command only. We can ignore its error,
         // because that command then fails too.
-        if (asking) node.send("ASKING").catch(() => {});
-        return await node.run(call, inFull);
+        if (isAskRedirect) node.send("ASKING").catch(() => {});
+        return await node.run(call, withSource);
       } catch (error) {
-        const said = isErrorReply(error) ? error.message : "";
-        if (said.startsWith("CLUSTERDOWN")) this.refresh();
-        const [, kind, target] = /^(MOVED|ASK) \d+ (\S+)$/.exec(said) ?? [];
-        if (target === undefined || redirects === mostRedirects) throw error;
+        const message = isErrorReply(error) ? error.message : "";
+        if (message.startsWith("CLUSTERDOWN")) this.refresh();
+        const [, kind, target] = /^(MOVED|ASK) \d+ (\S+)$/.exec(message) ?? [];
+        if (target === undefined || redirects === maxRedirects) throw error;
         server = /^:\d+$/.test(target) ? `${node.address.replace(/:\d+$/, "")}${target}` : target;
-        asking = kind === "ASK";
-        if (!asking) this.refresh();
+        isAskRedirect = kind === "ASK";
+        if (!isAskRedirect) this.refresh();
       }
     }
   }
@@ -123,28 +127,28 @@ export class ClusterClient implements DriverClient {
   }
 
   refresh(): void {
-    if (this.#refreshing || this.#slots.length === 0) return;
-    this.#refreshing = true;
+    if (this.#isRefreshing || this.#slots.length === 0) return;
+    this.#isRefreshing = true;
     // `#observer` has already received each error.
     void this.connect()
       .catch(() => {})
       .finally(() => {
-        this.#refreshing = false;
+        this.#isRefreshing = false;
       });
   }
 
-  async #learnFrom(server: ServerName, ends: number): Promise<void> {
-    const node = this.#nodes.get(server) ?? this.#connectionTo(server, false);
+  async #loadSlotsFrom(server: ServerName, generation: number): Promise<void> {
+    const node = this.#nodes.get(server) ?? this.#createConnection(server, false);
     try {
       await node.connect();
       const ranges = await node.send("CLUSTER", "SLOTS");
       if (!isSlotList(ranges)) throw new Error("CLUSTER SLOTS was answered by what is no list of slots");
       // A node that was removed from the cluster reports no slots.
-      if (!ranges.some(([, , primary]) => primary)) throw new Error(noSlots);
-      if (this.#ends !== ends) throw new Error("the connection was closed");
-      this.#learn(ranges, server);
+      if (!ranges.some(([, , primary]) => primary)) throw new Error(noSlotsMessage);
+      if (this.#generation !== generation) throw new Error("the connection was closed");
+      this.#applySlots(ranges, server);
     } catch (error) {
-      this.#watch.nodeFailed(error, server);
+      this.#observer.nodeFailed(error, server);
       throw error;
     } finally {
       if (this.#nodes.get(server) !== node) node.end();
@@ -152,11 +156,11 @@ export class ClusterClient implements DriverClient {
   }
 
   /** Applies the slot map that `server` returned, and opens and closes connections to match it. */
-  #learn(ranges: readonly SlotRange[], server: ServerName): void {
-    const own = addressOf(server);
+  #applySlots(ranges: readonly SlotRange[], server: ServerName): void {
+    const responder = addressOf(server);
     const slots = Array.from<ServerName>({ length: hashSlotCount }).fill("");
     for (const [first, last, primary] of ranges) {
-      if (primary !== undefined) slots.fill(addressOfNode(primary, own).join(":"), first, last + 1);
+      if (primary !== undefined) slots.fill(addressOfNode(primary, responder).join(":"), first, last + 1);
     }
     const servers = new Set(slots.filter((server) => server !== ""));
     for (const [server, node] of this.#nodes) {
@@ -166,40 +170,40 @@ export class ClusterClient implements DriverClient {
         node.end();
       } else {
         // We know this node only from a redirect, and the redirected command may still be in flight.
-        setTimeout(() => node.end(), silenceTimeout).unref();
+        setTimeout(() => node.end(), replyTimeoutMs).unref();
       }
     }
     this.#slots = slots;
     this.#slotOwners = slotOwnersOf(ranges);
-    for (const server of servers) void this.#keep(this.#nodeOf(server));
-    this.#watch.serversChanged();
+    for (const server of servers) void this.#keepConnected(this.#getOrCreateNode(server));
+    this.#observer.serversChanged();
   }
 
   /**
    * Connects to a node, and reconnects whenever the connection closes. It stops after a failed attempt, and the next
    * command for the node restarts it.
    */
-  async #keep(node: Connection): Promise<void> {
-    if (this.#kept.has(node)) return;
-    this.#kept.add(node);
-    const isPresent = () => this.#nodes.get(node.address) === node;
-    while (isPresent()) {
+  async #keepConnected(node: Connection): Promise<void> {
+    if (this.#maintained.has(node)) return;
+    this.#maintained.add(node);
+    const isCurrent = () => this.#nodes.get(node.address) === node;
+    while (isCurrent()) {
       const ended = node.ended();
-      this.#watch.nodeFound(node);
+      this.#observer.nodeFound(node);
       try {
         await node.connect();
       } catch (error) {
-        this.#watch.nodeFailed(error, node.address);
+        this.#observer.nodeFailed(error, node.address);
         break;
       }
       await ended;
-      if (isPresent()) this.refresh();
+      if (isCurrent()) this.refresh();
     }
-    this.#kept.delete(node);
+    this.#maintained.delete(node);
   }
 
-  #nodeOf(server: ServerName): Connection {
-    const node = this.#nodes.get(server) ?? this.#connectionTo(server, true);
+  #getOrCreateNode(server: ServerName): Connection {
+    const node = this.#nodes.get(server) ?? this.#createConnection(server, true);
     this.#nodes.set(server, node);
     return node;
   }
@@ -208,11 +212,11 @@ export class ClusterClient implements DriverClient {
    * Connects to a node that is disconnected or that we know only from a redirect. It makes one attempt of at most 3
    * seconds. If that fails, the error has `noEffect`, because the command has not been sent.
    */
-  async #reach(server: ServerName): Promise<Connection> {
+  async #connectTo(server: ServerName): Promise<Connection> {
     if (server === "" || this.#nodes.has(server)) this.refresh();
     if (server === "" || this.#slots.length === 0) throw notConnectedError();
-    const node = this.#nodeOf(server);
-    void this.#keep(node);
+    const node = this.#getOrCreateNode(server);
+    void this.#keepConnected(node);
     // The connection is closed as soon as the cluster replaces this primary. `#keepConnected` reports any error.
     await Promise.race([node.connect(), node.ended()]).catch(() => {});
     if (!node.connected) throw notConnectedError();

@@ -1,6 +1,6 @@
 import type { Address } from "@dlock/core/adapter";
 import { announcedAddressError } from "../errors/lock-error.js";
-import type { SocketWatch } from "../sockets/guarded-socket.js";
+import type { SocketObserver } from "../sockets/guarded-socket.js";
 import { ClusterClient } from "./cluster-client.js";
 import { Connection } from "./connection.js";
 import type { ConnectionSource } from "./driver.js";
@@ -10,9 +10,9 @@ import { addressOf, nameOf, type ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
 /** Returns a function that opens connections to the server at this address. */
-export type Opener = (address: Address, watch: SocketWatch) => OpenConnection;
+export type Opener = (address: Address, observer: SocketObserver) => OpenConnection;
 
-type Place = Pick<ConnectionSource, "driver" | "keyPrefix" | "database" | "address">;
+type SourceInfo = Pick<ConnectionSource, "driver" | "keyPrefix" | "database" | "address">;
 
 /**
  * Translates the addresses that servers announce into addresses that the application can reach, for example through
@@ -22,31 +22,36 @@ export type AddressMap =
   | Readonly<Record<ServerName, Address>>
   | ((announced: ServerName) => Address | null | undefined);
 
-function reachedAt(announced: Address, map: AddressMap | undefined): Address {
+function mapAddress(announced: Address, map: AddressMap | undefined): Address {
   const name = nameOf(announced);
   return (typeof map === "function" ? map(name) : map?.[name]) ?? announced;
 }
 
 /** Creates the connection source for a standalone server. */
-export function serverSource(place: Place, opener: (watch: SocketWatch) => OpenConnection): ConnectionSource {
-  return { ...place, open: (watch) => new ServerClient(place.address, opener(watch), watch) };
+export function serverSource(info: SourceInfo, opener: (observer: SocketObserver) => OpenConnection): ConnectionSource {
+  return { ...info, open: (observer) => new ServerClient(info.address, opener(observer), observer) };
 }
 
 /** Creates the connection source for a cluster. */
 export function clusterSource(
-  place: Place,
-  startNodes: () => Promise<readonly Address[]>,
+  info: SourceInfo,
+  seedNodes: () => Promise<readonly Address[]>,
   opener: Opener,
   map?: AddressMap,
 ): ConnectionSource {
   return {
-    ...place,
-    open(watch) {
-      const connectionTo = (server: ServerName, announced: boolean) => {
+    ...info,
+    open(observer) {
+      const createConnection = (server: ServerName, announced: boolean) => {
         const address = addressOf(server);
-        return new Connection(server, opener(announced ? reachedAt(address, map) : address, watch), {}, place.database);
+        return new Connection(
+          server,
+          opener(announced ? mapAddress(address, map) : address, observer),
+          {},
+          info.database,
+        );
       };
-      return new ClusterClient(async () => (await startNodes()).map(nameOf), connectionTo, watch);
+      return new ClusterClient(async () => (await seedNodes()).map(nameOf), createConnection, observer);
     },
   };
 }
@@ -55,33 +60,33 @@ export function clusterSource(
 export interface SentinelGroup {
   readonly name: string;
   readonly sentinels: readonly Address[];
-  readonly toSentinel: Opener;
+  readonly sentinelOpener: Opener;
 }
 
 /** Creates the connection source for a primary that is discovered through Sentinel. */
 export function sentinelSource(
-  place: Place,
-  { name, sentinels, toSentinel }: SentinelGroup,
+  info: SourceInfo,
+  { name, sentinels, sentinelOpener }: SentinelGroup,
   opener: Opener,
   map?: AddressMap,
 ): ConnectionSource {
   return {
-    ...place,
-    open(watch) {
+    ...info,
+    open(observer) {
       const group = new Sentinels(name, sentinels, (sentinel) => {
-        return new Connection(nameOf(sentinel), toSentinel(reachedAt(sentinel, map), watch));
+        return new Connection(nameOf(sentinel), sentinelOpener(mapAddress(sentinel, map), observer));
       });
       const openPrimary: OpenConnection = async (events) => {
-        const primary = reachedAt(await group.findPrimary(), map);
-        const found = await opener(primary, watch)(events);
-        const connecting = found.connect.bind(found);
-        found.connect = () =>
-          connecting().catch((error: unknown) => {
+        const primary = mapAddress(await group.findPrimary(), map);
+        const connection = await opener(primary, observer)(events);
+        const connect = connection.connect.bind(connection);
+        connection.connect = () =>
+          connect().catch((error: unknown) => {
             throw announcedAddressError(nameOf(primary), "the sentinels name", error);
           });
-        return found;
+        return connection;
       };
-      return new ServerClient(place.address, openPrimary, watch, () => group.distrust());
+      return new ServerClient(info.address, openPrimary, observer, () => group.rotate());
     },
   };
 }

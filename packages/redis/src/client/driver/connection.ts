@@ -16,8 +16,8 @@ export class Connection implements ServerConnection, Subscriber {
   #current: SingleConnection | undefined;
   #connecting: Promise<void> | undefined;
   /** Incremented by `end`, so that events of an earlier driver connection can be ignored. */
-  #ends = 0;
-  #atEnd: (() => void)[] = [];
+  #generation = 0;
+  #endListeners: (() => void)[] = [];
 
   /**
    * `database` is only for cluster nodes. It is selected as part of `connect`, before any other command can be sent.
@@ -46,9 +46,9 @@ export class Connection implements ServerConnection, Subscriber {
     return current?.isReady ? current.send(command, args) : Promise.reject(notConnectedError());
   }
 
-  run(call: ScriptCall, inFull: boolean): Promise<unknown> {
+  run(call: ScriptCall, withSource: boolean): Promise<unknown> {
     const current = this.#current;
-    return current?.isReady ? current.run(call, inFull) : Promise.reject(notConnectedError());
+    return current?.isReady ? current.run(call, withSource) : Promise.reject(notConnectedError());
   }
 
   subscriber(listener: ConnectionListener): Subscriber {
@@ -56,7 +56,7 @@ export class Connection implements ServerConnection, Subscriber {
   }
 
   ended(): Promise<void> {
-    return new Promise((resolve) => this.#atEnd.push(resolve));
+    return new Promise((resolve) => this.#endListeners.push(resolve));
   }
 
   subscribe(channel: string, sharded = false): Promise<unknown> {
@@ -77,48 +77,48 @@ export class Connection implements ServerConnection, Subscriber {
   end(): void {
     const current = this.#current;
     this.#current = undefined;
-    this.#ends += 1;
+    this.#generation += 1;
     if (current === undefined) return;
     current.end();
-    const listeners = this.#atEnd;
-    this.#atEnd = [];
+    const listeners = this.#endListeners;
+    this.#endListeners = [];
     for (const ended of listeners) ended();
   }
 
   async #connect(): Promise<void> {
     this.end();
-    const ends = this.#ends;
-    const isPresent = () => this.#ends === ends;
+    const generation = this.#generation;
+    const isCurrent = () => this.#generation === generation;
     let isOpen = false;
-    let isOver = false;
+    let hasEnded = false;
     const connection = await this.#open({
       message: (text, channel) => this.#listener.message?.(text, channel),
       failed: (error) => {
         // The driver also reports an error when we close the connection, which would hide the real cause.
-        if (isPresent()) this.#listener.failed?.(error);
+        if (isCurrent()) this.#listener.failed?.(error);
       },
       ended: () => {
-        isOver = true;
+        hasEnded = true;
         // While the connection is still opening, `connect` rejects with the cause and cleans up.
-        if (isPresent() && isOpen) this.end();
+        if (isCurrent() && isOpen) this.end();
       },
       demoted: () => {
-        if (!isPresent()) return;
+        if (!isCurrent()) return;
         this.#listener.demoted?.();
         this.end();
       },
     });
     try {
-      if (isPresent()) {
+      if (isCurrent()) {
         this.#current = connection;
         await connection.connect();
         const select = (command: string, database: number) => connection.send(command, [database]);
         if (this.#database !== 0) await selectDatabase(select, this.#database, true);
       }
-      if (!isPresent() || isOver) throw new Error("the connection was closed");
+      if (!isCurrent() || hasEnded) throw new Error("the connection was closed");
       isOpen = true;
     } catch (error) {
-      if (isPresent()) this.end();
+      if (isCurrent()) this.end();
       throw error;
     }
   }

@@ -7,7 +7,7 @@ export interface DriverPackages {
    * A function that only supported versions export. The application may have an older version installed, and with pnpm
    * we may even resolve the version that another package depends on.
    */
-  readonly newExport: string;
+  readonly requiredExport: string;
 }
 
 export const driverModules: DriverModules = new DriverModules();
@@ -18,9 +18,9 @@ export function isIncluded({ names }: DriverPackages): boolean {
 }
 
 /** Loads the first of these packages that is installed in a supported version, or returns `undefined`. */
-export function installedModule({ names, newExport }: DriverPackages): unknown {
+export function loadInstalledModule({ names, requiredExport }: DriverPackages): unknown {
   for (const module of modulesOf(names)) {
-    if (typeof (module as Readonly<Record<string, unknown>>)[newExport] === "function") return module;
+    if (typeof (module as Readonly<Record<string, unknown>>)[requiredExport] === "function") return module;
   }
   return undefined;
 }

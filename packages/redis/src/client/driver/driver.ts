@@ -1,5 +1,5 @@
 import type { ScriptCall } from "./script.js";
-import type { SocketWatch } from "../sockets/guarded-socket.js";
+import type { SocketObserver } from "../sockets/guarded-socket.js";
 import type { DriverName } from "./driver-name.js";
 import type { ServerName } from "./server-name.js";
 import type { ConnectionEvents } from "./single-connection.js";
@@ -20,7 +20,7 @@ export interface ServerConnection {
    * Runs a script. With `withSource` it uses EVAL, which also caches the script on the server. Otherwise it uses
    * EVALSHA.
    */
-  run(call: ScriptCall, inFull: boolean): Promise<unknown>;
+  run(call: ScriptCall, withSource: boolean): Promise<unknown>;
   /** Creates a second, unopened connection to the same server for Pub/Sub. */
   subscriber(listener: ConnectionListener): Subscriber;
 }
@@ -66,7 +66,7 @@ export interface DriverClient extends Pick<ServerConnection, "connect" | "run"> 
 }
 
 /** Receives the connection events of a deployment. Its methods must not throw. */
-export interface DriverWatch extends SocketWatch {
+export interface DriverObserver extends SocketObserver {
   nodeFailed(error: unknown, server: ServerName): void;
   /** The client is about to connect or reconnect to a cluster node. */
   nodeFound(node: ServerConnection): void;
@@ -87,5 +87,5 @@ export interface ConnectionSource {
   /** Identifies the deployment. All sources for the same deployment have the same address. */
   readonly address: string;
   /** Returns a client that is not connected yet. */
-  open(watch: DriverWatch): DriverClient;
+  open(observer: DriverObserver): DriverClient;
 }

@@ -1,10 +1,10 @@
 import { LockConfigError } from "@dlock/core";
-import { isErrorReply, isNotLetIn, isNotPermitted, isTransient } from "../errors/error-reply.js";
-import { withoutArguments } from "../errors/lock-error.js";
+import { isErrorReply, isAuthFailure, isNotPermitted, isTransient } from "../errors/error-reply.js";
+import { redactCommand } from "../errors/lock-error.js";
 import { wrongServerError } from "../errors/wrong-server.js";
 
 /** The error reply of a cluster that only supports database 0. */
-const onlyOne = "ERR SELECT is not allowed in cluster mode";
+const singleDatabaseReply = "ERR SELECT is not allowed in cluster mode";
 
 /**
  * Sends SELECT. Rejects with `LockConfigError` if the database does not exist or the user may not select it.
@@ -18,23 +18,27 @@ export async function selectDatabase(
   try {
     await send("SELECT", database);
   } catch (error) {
-    const hasOne = isCluster && isErrorReply(error) && error.message.startsWith(onlyOne);
+    const hasSingleDatabase = isCluster && isErrorReply(error) && error.message.startsWith(singleDatabaseReply);
     // These errors are not about the database: the connection broke, the server is busy, authentication failed, or it
     // is the wrong kind of server.
-    if (!hasOne && (!isErrorReply(error) || isTransient(error) || isNotLetIn(error) || wrongServerError(error))) {
+    if (
+      !hasSingleDatabase &&
+      (!isErrorReply(error) || isTransient(error) || isAuthFailure(error) || wrongServerError(error))
+    ) {
       throw error;
     }
-    throw refusalOf(database, error, hasOne);
+    throw selectError(database, error, hasSingleDatabase);
   }
 }
 
-function refusalOf(database: number, error: Error, hasOne: boolean): LockConfigError {
-  const accepted = `${acceptedAfter(error, hasOne)}; the server said: ${error.message}`;
-  return new LockConfigError("database", database, accepted, undefined, withoutArguments(error));
+function selectError(database: number, error: Error, hasSingleDatabase: boolean): LockConfigError {
+  const accepted = `${describeAccepted(error, hasSingleDatabase)}; the server said: ${error.message}`;
+  return new LockConfigError("database", database, accepted, undefined, redactCommand(error));
 }
 
-function acceptedAfter(error: unknown, hasOne: boolean): string {
-  if (hasOne) return "0, as only clusters of Valkey 9 and later have more (their setting `cluster-databases`)";
+function describeAccepted(error: unknown, hasSingleDatabase: boolean): string {
+  if (hasSingleDatabase)
+    return "0, as only clusters of Valkey 9 and later have more (their setting `cluster-databases`)";
   return isNotPermitted(error)
     ? "0, or a user with the right to SELECT (ACL SETUSER … +select)"
     : "a database that the server has (its setting `databases`) and lets this user select";

@@ -1,69 +1,71 @@
 import { type Address, monotonicNow } from "@dlock/core/adapter";
-import { isErrorReply, isNotLetIn } from "../errors/error-reply.js";
-import { notLetInError } from "../errors/lock-error.js";
+import { isErrorReply, isAuthFailure } from "../errors/error-reply.js";
+import { authError } from "../errors/lock-error.js";
 import type { Connection } from "./connection.js";
 import { nameOf } from "./server-name.js";
 
 /** An unresponsive sentinel is queried last for this long, because a dead one takes seconds to time out. */
-const silentPause = 10_000;
-const mostSentinels = 100;
+const unresponsivePenaltyMs = 10_000;
+const maxSentinels = 100;
 
 /** Discovers the current primary through the sentinels that monitor it. */
 export class Sentinels {
   readonly #name: string;
-  readonly #connectionTo: (sentinel: Address) => Connection;
+  readonly #createConnection: (sentinel: Address) => Connection;
   /** In the order in which they are queried. */
-  #inOrder: readonly Address[];
+  #sentinels: readonly Address[];
   /** Keyed by the sentinel's address. */
-  readonly #silentUntil = new Map<string, number>();
+  readonly #unresponsiveUntil = new Map<string, number>();
 
-  constructor(name: string, given: readonly Address[], connectionTo: (sentinel: Address) => Connection) {
+  constructor(name: string, seeds: readonly Address[], createConnection: (sentinel: Address) => Connection) {
     this.#name = name;
-    this.#inOrder = given;
-    this.#connectionTo = connectionTo;
+    this.#sentinels = seeds;
+    this.#createConnection = createConnection;
   }
 
   /** Queries the sentinels in turn for the primary's address. If all of them fail, rejects with the last error. */
   async findPrimary(): Promise<Address> {
-    let reason: unknown;
-    for (const sentinel of this.#inOrder) {
-      const connection = this.#connectionTo(sentinel);
+    let lastError: unknown;
+    for (const sentinel of this.#sentinels) {
+      const connection = this.#createConnection(sentinel);
       try {
         await connection.connect();
-        this.#silentUntil.delete(nameOf(sentinel));
-        const others = connection.send("SENTINEL", "sentinels", this.#name).catch((error: unknown) => error);
+        this.#unresponsiveUntil.delete(nameOf(sentinel));
+        const peersReply = connection.send("SENTINEL", "sentinels", this.#name).catch((error: unknown) => error);
         const primary = await connection.send("SENTINEL", "get-master-addr-by-name", this.#name);
         // For an unknown primary this reply is just null, but the error from SENTINEL SENTINELS explains the problem.
-        if (!Array.isArray(primary)) throw await others;
-        this.#begin(sentinel, await others);
+        if (!Array.isArray(primary)) throw await peersReply;
+        this.#prefer(sentinel, await peersReply);
         return { host: String(primary[0]), port: Number(primary[1]) };
       } catch (error) {
-        if (!isErrorReply(error)) this.#silentUntil.set(nameOf(sentinel), monotonicNow() + silentPause);
-        reason = isNotLetIn(error) ? notLetInError(error, "sentinelPassword") : error;
+        if (!isErrorReply(error)) this.#unresponsiveUntil.set(nameOf(sentinel), monotonicNow() + unresponsivePenaltyMs);
+        lastError = isAuthFailure(error) ? authError(error, "sentinelPassword") : error;
       } finally {
         connection.end();
       }
     }
-    throw reason;
+    throw lastError;
   }
 
   /** Moves the first sentinel to the back. It may be partitioned from the others and still report a former primary. */
-  distrust(): void {
-    const [first, ...others] = this.#inOrder;
-    if (first) this.#order([...others, first]);
+  rotate(): void {
+    const [first, ...others] = this.#sentinels;
+    if (first) this.#setOrder([...others, first]);
   }
 
   /** Moves this sentinel to the front, and appends the new sentinels that it reported. */
-  #begin(sentinel: Address, others: unknown): void {
-    const place = this.#inOrder.indexOf(sentinel);
-    const known = new Set(this.#inOrder.map(nameOf));
-    const told = addressesIn(others).filter((one) => !known.has(nameOf(one)));
-    this.#order([...this.#inOrder.slice(place), ...this.#inOrder.slice(0, place), ...told].slice(0, mostSentinels));
+  #prefer(sentinel: Address, peersReply: unknown): void {
+    const index = this.#sentinels.indexOf(sentinel);
+    const known = new Set(this.#sentinels.map(nameOf));
+    const discovered = parseSentinels(peersReply).filter((address) => !known.has(nameOf(address)));
+    this.#setOrder(
+      [...this.#sentinels.slice(index), ...this.#sentinels.slice(0, index), ...discovered].slice(0, maxSentinels),
+    );
   }
 
-  #order(sentinels: readonly Address[]): void {
-    const isSilent = (one: Address) => (this.#silentUntil.get(nameOf(one)) ?? 0) > monotonicNow();
-    this.#inOrder = sentinels.toSorted((one, other) => Number(isSilent(one)) - Number(isSilent(other)));
+  #setOrder(sentinels: readonly Address[]): void {
+    const isUnresponsive = (a: Address) => (this.#unresponsiveUntil.get(nameOf(a)) ?? 0) > monotonicNow();
+    this.#sentinels = sentinels.toSorted((a, b) => Number(isUnresponsive(a)) - Number(isUnresponsive(b)));
   }
 }
 
@@ -71,9 +73,9 @@ export class Sentinels {
  * Extracts the addresses from the reply to SENTINEL SENTINELS, which has an array of alternating field names and values
  * for each sentinel.
  */
-function addressesIn(answer: unknown): Address[] {
-  if (!Array.isArray(answer)) return [];
-  return answer.flatMap((fields: unknown) => {
+function parseSentinels(reply: unknown): Address[] {
+  if (!Array.isArray(reply)) return [];
+  return reply.flatMap((fields: unknown) => {
     if (!Array.isArray(fields)) return [];
     const valueOf = (name: string) => String(fields[fields.indexOf(name) + 1]);
     const [host, port] = [valueOf("ip"), Number(valueOf("port"))];

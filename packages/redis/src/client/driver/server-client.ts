@@ -1,5 +1,5 @@
 import { Connection } from "./connection.js";
-import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
+import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
 import type { ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
@@ -7,17 +7,22 @@ import type { OpenConnection } from "./single-connection.js";
 export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
   readonly slotOwners = "";
-  readonly #watch: DriverWatch;
-  readonly #distrust: () => void;
+  readonly #observer: DriverObserver;
+  readonly #onSuspectPrimary: () => void;
 
   /**
    * `onSuspectPrimary` is called when the server may no longer be the primary, so that the next `open` can query a
    * different sentinel.
    */
-  constructor(address: string, open: OpenConnection, watch: DriverWatch, distrust: () => void = () => {}) {
-    super(address, open, { failed: (error) => watch.failed(error), demoted: distrust });
-    this.#watch = watch;
-    this.#distrust = distrust;
+  constructor(
+    address: string,
+    open: OpenConnection,
+    observer: DriverObserver,
+    onSuspectPrimary: () => void = () => {},
+  ) {
+    super(address, open, { failed: (error) => observer.failed(error), demoted: onSuspectPrimary });
+    this.#observer = observer;
+    this.#onSuspectPrimary = onSuspectPrimary;
   }
 
   override async connect(): Promise<void> {
@@ -25,13 +30,13 @@ export class ServerClient extends Connection implements DriverClient {
       await super.connect();
     } catch (error) {
       // The connection only reports its own errors, but finding the primary or reading the password can fail too.
-      this.#watch.failed(error);
+      this.#observer.failed(error);
       throw error;
     }
   }
 
   async disconnect(): Promise<void> {
-    this.#distrust();
+    this.#onSuspectPrimary();
     this.end();
   }
 

@@ -9,7 +9,7 @@ export interface SingleConnection {
   /** Closes the connection, even while it is still connecting. */
   end(): void;
   send(command: string, args: readonly (string | number)[]): Promise<unknown>;
-  run(call: ScriptCall, inFull: boolean): Promise<unknown>;
+  run(call: ScriptCall, withSource: boolean): Promise<unknown>;
   subscribe(channel: string, sharded: boolean): Promise<unknown>;
   unsubscribe(channel: string, sharded: boolean): Promise<unknown>;
 }

@@ -3,11 +3,11 @@ import { hashSlotCount } from "../keys/hash-slot.js";
 /**
  * Redis Cluster is designed for at most this many nodes. We open a connection to each, so a larger reply is rejected.
  */
-const mostNodes = 1_000;
+const maxNodes = 1_000;
 
 /** True for a well-formed reply to CLUSTER SLOTS. */
-export function isSlotList(answer: unknown): answer is readonly SlotRange[] {
-  return Array.isArray(answer) && answer.every(isRange) && nodesIn(answer as readonly SlotRange[]).size <= mostNodes;
+export function isSlotList(reply: unknown): reply is readonly SlotRange[] {
+  return Array.isArray(reply) && reply.every(isRange) && nodesIn(reply as readonly SlotRange[]).size <= maxNodes;
 }
 
 /** A range of slots and the nodes that serve it, primary first. */
@@ -25,9 +25,9 @@ export type SlotRange = readonly [
  */
 export function addressOfNode(
   [host, port]: readonly [host: string | null, port: number, id?: string],
-  own: { readonly host?: string | undefined; readonly port?: number | undefined },
+  responder: { readonly host?: string | undefined; readonly port?: number | undefined },
 ): readonly [host: string, port: number] {
-  return host === "" ? [own.host ?? "", own.port ?? port] : [host ?? own.host ?? "", port];
+  return host === "" ? [responder.host ?? "", responder.port ?? port] : [host ?? responder.host ?? "", port];
 }
 
 /**
@@ -56,6 +56,6 @@ function isNode(node: unknown): boolean {
   return (host === null || typeof host === "string") && isIndex(port, 65_535);
 }
 
-function isIndex(value: unknown, most: number): boolean {
-  return Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most;
+function isIndex(value: unknown, max: number): boolean {
+  return Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;
 }

@@ -1,11 +1,11 @@
 import { isNativeError } from "node:util/types";
 
 /** The prefix that Redis before version 7 puts in front of a command's error inside a script. */
-const wrapped = /^(?:ERR Error running script \(call to f_\w+\): )?(?:@user_script: ?\d+: )+-?(?=[A-Z]+ )/;
+const scriptErrorPrefix = /^(?:ERR Error running script \(call to f_\w+\): )?(?:@user_script: ?\d+: )+-?(?=[A-Z]+ )/;
 /** Matches an error that was raised inside a script. Redis 7 and later append the line number instead of a prefix. */
-const inScript = /^ERR Error running script |, on @user_script:\d+\.$/;
+const scriptErrorPattern = /^ERR Error running script |, on @user_script:\d+\.$/;
 /** An ACL failure inside a script does not start with the code NOPERM. */
-const notPermitted =
+const scriptAclFailure =
   /^(?:ERR )?(?:Error running script .*?|@user_script: ?\d+: )?(?:ACL failure in script: |The user executing the script can't )/;
 
 /** Codes of error replies after which the same command may succeed later. */
@@ -26,13 +26,13 @@ const transientCodes = [
   "MISCONF",
 ];
 
-const full = "ERR max number of clients";
+const maxClientsReply = "ERR max number of clients";
 
 /** Error replies of proxies (Envoy, twemproxy) that got no reply from the server. */
-const notPassedOn =
+const proxyErrorPattern =
   /^(?:upstream (?:failure|protocol error)|no upstream host|ERR Connection (?:refused|reset|timed out))/;
 
-const notLetIn = ["WRONGPASS", "NOAUTH", "ERR invalid password"];
+const authFailurePrefixes = ["WRONGPASS", "NOAUTH", "ERR invalid password"];
 
 /** True for an error reply from the server, as opposed to a connection error. */
 export function isErrorReply(error: unknown): error is Error {
@@ -41,7 +41,7 @@ export function isErrorReply(error: unknown): error is Error {
 }
 
 /** Returns the `code` of a Node.js system error, or `""`. */
-export function codeOf(error: unknown): string {
+export function systemCodeOf(error: unknown): string {
   return isNativeError(error) && "code" in error ? String(error.code) : "";
 }
 
@@ -51,22 +51,22 @@ export function codeOf(error: unknown): string {
  */
 export function errorCodeOf(error: unknown): string {
   if (!isErrorReply(error)) return "";
-  if (notPermitted.test(error.message)) return "NOPERM";
-  return /^[A-Z]+/.exec(error.message.replace(wrapped, ""))?.[0] ?? "";
+  if (scriptAclFailure.test(error.message)) return "NOPERM";
+  return /^[A-Z]+/.exec(error.message.replace(scriptErrorPrefix, ""))?.[0] ?? "";
 }
 
 /** True if a script failed partway through, so its earlier commands have taken effect. */
-export function wasStoppedMidway(error: unknown): boolean {
-  return isErrorReply(error) && inScript.test(error.message);
+export function failedMidScript(error: unknown): boolean {
+  return isErrorReply(error) && scriptErrorPattern.test(error.message);
 }
 
-export function isNotLetIn(error: unknown): boolean {
-  return isErrorReply(error) && notLetIn.some((start) => error.message.startsWith(start));
+export function isAuthFailure(error: unknown): boolean {
+  return isErrorReply(error) && authFailurePrefixes.some((prefix) => error.message.startsWith(prefix));
 }
 
 /** True if the server rejects every new connection, because it has too many clients or is in protected mode. */
-export function letsNobodyIn(error: Error): boolean {
-  return error.message.startsWith(full) || errorCodeOf(error) === "DENIED";
+export function refusesAllClients(error: Error): boolean {
+  return error.message.startsWith(maxClientsReply) || errorCodeOf(error) === "DENIED";
 }
 
 /** True if we sent a password to a server that has none configured. */
@@ -90,12 +90,12 @@ export function isUnknownScript(error: unknown): boolean {
 }
 
 /** True if a proxy generated the error. The server may still have run the command. */
-export function isAnswerOfProxy(error: unknown): boolean {
-  return isErrorReply(error) && notPassedOn.test(error.message);
+export function isProxyError(error: unknown): boolean {
+  return isErrorReply(error) && proxyErrorPattern.test(error.message);
 }
 
 /** True if a retry may succeed. That covers broken connections, timeouts and some error replies. */
 export function isTransient(error: unknown): boolean {
-  if (!isErrorReply(error) || isAnswerOfProxy(error)) return true;
-  return transientCodes.includes(errorCodeOf(error)) || error.message.startsWith(full);
+  if (!isErrorReply(error) || isProxyError(error)) return true;
+  return transientCodes.includes(errorCodeOf(error)) || error.message.startsWith(maxClientsReply);
 }

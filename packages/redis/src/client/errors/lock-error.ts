@@ -1,16 +1,16 @@
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import {
-  isAnswerOfProxy,
+  isProxyError,
   isErrorReply,
-  isNotLetIn,
+  isAuthFailure,
   isNotPermitted,
   isTransient,
-  wasStoppedMidway,
+  failedMidScript,
 } from "./error-reply.js";
 import { tlsLockError } from "./tls-error.js";
 
-const neededRights =
+const permissionsAdvice =
   "the rights that a user needs are listed in the README of @dlock/redis, for its keys ~dlock:* ~{*}?dlock:* &dlock2.*";
 
 /** Converts a driver error to a `LockError`. */
@@ -19,26 +19,26 @@ export function toLockError(error: unknown, key?: string): LockError {
   const tlsError = tlsLockError(error, key);
   if (tlsError) return tlsError;
   const about = key === undefined ? "" : ` about "${key}"`;
-  const said = saidBy(error);
-  if (isNotLetIn(error)) return notLetInError(error, "password", key);
+  const serverMessage = shortMessageOf(error);
+  if (isAuthFailure(error)) return authError(error, "password", key);
   // Redis does not roll back a failed script. Its earlier writes remain, unless the error (such as OOM or READONLY)
   // prevented all writes.
-  const halfDone = wasStoppedMidway(error) && !isTransient(error);
-  const noEffect = isErrorReply(error) && !halfDone && !isAnswerOfProxy(error);
-  const remedy = isNotPermitted(error) ? `; ${neededRights}` : "";
-  return new LockBackendError(`redis failed${about}: ${said}${remedy}`, {
+  const isPartlyApplied = failedMidScript(error) && !isTransient(error);
+  const noEffect = isErrorReply(error) && !isPartlyApplied && !isProxyError(error);
+  const remedy = isNotPermitted(error) ? `; ${permissionsAdvice}` : "";
+  return new LockBackendError(`redis failed${about}: ${serverMessage}${remedy}`, {
     key,
-    cause: withoutArguments(error),
+    cause: redactCommand(error),
     retryable: isTransient(error),
     noEffect,
   });
 }
 
 /** Returns the error for a failed login. `field` is the option that holds the password. */
-export function notLetInError(error: unknown, field: "password" | "sentinelPassword", key?: string): LockConfigError {
-  const accepted = `the password of a user whom the server lets in; it said: ${saidBy(error)}`;
+export function authError(error: unknown, field: "password" | "sentinelPassword", key?: string): LockConfigError {
+  const accepted = `the password of a user whom the server lets in; it said: ${shortMessageOf(error)}`;
   // `null` stands in for the password, which must not appear in the error.
-  return new LockConfigError(field, null, accepted, key, withoutArguments(error));
+  return new LockConfigError(field, null, accepted, key, redactCommand(error));
 }
 
 /** Returns the error for a command that was not sent because there is no connection. */
@@ -47,7 +47,7 @@ export function notConnectedError(): LockBackendError {
 }
 
 /** Returns the error for a call whose deadline passed while it waited for a connection. */
-export function noAnswerError(): LockBackendError {
+export function connectTimeoutError(): LockBackendError {
   return new LockBackendError("redis did not answer in time", { retryable: true, noEffect: true });
 }
 
@@ -57,11 +57,11 @@ export function noAnswerError(): LockBackendError {
  */
 export function announcedAddressError(
   address: string,
-  told: "the cluster announces" | "the sentinels name",
+  announcedBy: "the cluster announces" | "the sentinels name",
   reason: unknown,
 ): unknown {
   if (reason instanceof LockError || isErrorReply(reason) || tlsLockError(reason)) return reason;
-  const message = `redis cannot be reached: ${address}, which ${told}, does not answer this process: ${messageOf(reason)}`;
+  const message = `redis cannot be reached: ${address}, which ${announcedBy}, does not answer this process: ${messageOf(reason)}`;
   return new LockBackendError(message, { cause: reason, retryable: true, noEffect: true });
 }
 
@@ -69,22 +69,22 @@ export function announcedAddressError(
  * Returns the error's message. NOAUTH is shortened, because the rest varies with the command and is advice for driver
  * authors.
  */
-function saidBy(error: unknown): string {
-  const said = messageOf(error);
-  return isErrorReply(error) && said.startsWith("NOAUTH") ? "NOAUTH Authentication required." : said;
+function shortMessageOf(error: unknown): string {
+  const serverMessage = messageOf(error);
+  return isErrorReply(error) && serverMessage.startsWith("NOAUTH") ? "NOAUTH Authentication required." : serverMessage;
 }
 
 /**
  * Strips command arguments from a driver error and its causes, in place. The driver attaches the failed command to its
  * errors, and a handshake command contains the password.
  */
-export function withoutArguments(error: unknown): unknown {
+export function redactCommand(error: unknown): unknown {
   if (typeof error !== "object" || error === null) return error;
   if ("command" in error) {
     const { name } = error.command as { readonly name?: unknown };
     error.command = { name };
   }
-  if ("lastNodeError" in error) withoutArguments(error.lastNodeError);
-  if ("cause" in error) withoutArguments(error.cause);
+  if ("lastNodeError" in error) redactCommand(error.lastNodeError);
+  if ("cause" in error) redactCommand(error.cause);
   return error;
 }

@@ -4,8 +4,8 @@ import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
 /** Explains a failed TLS handshake. Returns `undefined` if `error` is not a TLS error. */
 export function tlsLockError(error: unknown, key?: string): LockError | undefined {
-  if (isOutOfDate(error)) {
-    const message = `redis cannot be reached: its certificate is not valid now; ${inTime(error)}`;
+  if (isCertificateDateError(error)) {
+    const message = `redis cannot be reached: its certificate is not valid now; ${dateAdvice(error)}`;
     return new LockBackendError(message, { key, cause: error, retryable: true, noEffect: true });
   }
   const failure = tlsFailure(error);
@@ -13,14 +13,14 @@ export function tlsLockError(error: unknown, key?: string): LockError | undefine
   return new LockConfigError(
     "tls",
     failure.seen,
-    `${wanted(failure)}; the handshake ended with: ${failure.said}`,
+    `${adviceFor(failure)}; the handshake ended with: ${failure.said}`,
     key,
     error,
   );
 }
 
 /** True if the certificate has expired or is not valid yet. That is a temporary problem on the server's side. */
-export function isOutOfDate(error: unknown): error is Error {
+export function isCertificateDateError(error: unknown): error is Error {
   return tlsFailure(error)?.kind === "date";
 }
 
@@ -28,22 +28,22 @@ export function isOutOfDate(error: unknown): error is Error {
  * Returns the error for an invalid certificate date on the first connect. It is not retryable, because this server has
  * never shown us a valid certificate.
  */
-export function neverInDateError(error: Error): LockConfigError {
+export function certificateDateConfigError(error: Error): LockConfigError {
   return new LockConfigError(
     "tls",
     "a certificate that is not valid now",
-    `one that is: ${inTime(error)}`,
+    `one that is: ${dateAdvice(error)}`,
     undefined,
     error,
   );
 }
 
-function inTime(error: Error): string {
+function dateAdvice(error: Error): string {
   return `renew it, or set the clock right; the handshake ended with: ${tlsFailure(error)?.said}`;
 }
 
 /** Returns the error for a TLS connection to a plaintext port. */
-export function clearTextPortError(): LockConfigError {
+export function plaintextPortError(): LockConfigError {
   return new LockConfigError(
     "tls",
     "a port without TLS",
@@ -63,12 +63,12 @@ export function tlsPortError(): LockConfigError {
 /** Returns the error for options that `node:tls` rejects. */
 export function tlsOptionsError(error: unknown): LockConfigError {
   // Node quotes the value after "Received", and it may be a secret.
-  const [said = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
-  return new LockConfigError("tls", "…", `options that node:tls takes; it said: ${said.replace(/ ?\(.*\)/s, "")}`);
+  const [reason = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
+  return new LockConfigError("tls", "…", `options that node:tls takes; it said: ${reason.replace(/ ?\(.*\)/s, "")}`);
 }
 
-function wanted({ kind, wanted: usual }: TlsFailure): string {
+function adviceFor({ kind, wanted: advice }: TlsFailure): string {
   return kind === "host"
-    ? usual.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)")
-    : usual;
+    ? advice.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)")
+    : advice;
 }

@@ -1,5 +1,5 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
-import { silenceTimeout } from "../sockets/silence-timer.js";
+import { replyTimeoutMs } from "../sockets/silence-timer.js";
 
 /**
  * The ioredis options that we force on every connection. By default ioredis queues commands and resends them after a
@@ -19,7 +19,7 @@ export const safeOptions: object = {
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,
   enableAutoPipelining: false,
-  connectTimeout: silenceTimeout,
+  connectTimeout: replyTimeoutMs,
   // After an event loop stall, these timeouts fire even if the reply has arrived. `guardSocket` has its own reply
   // timeout instead. The explicit `undefined` overrides the options of the application's client.
   socketTimeout: undefined,

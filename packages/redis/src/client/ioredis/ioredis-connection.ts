@@ -1,10 +1,10 @@
 import type { Redis, RedisOptions as DriverOptions } from "ioredis";
 import { currentTls } from "@dlock/core/tls";
 import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
-import { codeOf, isErrorReply, isNotLetIn, isReadOnly, letsNobodyIn } from "../errors/error-reply.js";
+import { systemCodeOf, isErrorReply, isAuthFailure, isReadOnly, refusesAllClients } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
 import { guardedConnector } from "../sockets/guarded-connector.js";
-import type { SocketWatch } from "../sockets/guarded-socket.js";
+import type { SocketObserver } from "../sockets/guarded-socket.js";
 import { safeOptions } from "./driver-options.js";
 import { scriptCommand } from "./script-command.js";
 
@@ -17,30 +17,31 @@ export type ClientOptions = { readonly [Name in keyof DriverOptions]?: DriverOpt
 export function ioredisOpener(
   newClient: (options: object) => Redis,
   options: () => ClientOptions | Promise<ClientOptions>,
-  { hungUp }: Pick<SocketWatch, "hungUp">,
+  { hungUp }: Pick<SocketObserver, "hungUp">,
 ): OpenConnection {
   return async (events) => {
     const { tls, ...current } = await options();
     // Always set `tls`, or `duplicate` would inherit it from the template client.
-    const like = { ...current, tls: typeof tls === "object" ? await currentTls(tls) : tls };
-    return new IoredisConnection(newClient, like, events, hungUp);
+    const resolvedOptions = { ...current, tls: typeof tls === "object" ? await currentTls(tls) : tls };
+    return new IoredisConnection(newClient, resolvedOptions, events, hungUp);
   };
 }
 
 class IoredisConnection implements SingleConnection {
   readonly #client: Redis;
   /** The real cause of a connection failure. ioredis itself only rejects with "Connection is closed". */
-  #reason: unknown;
+  #failure: unknown;
 
   constructor(
     newClient: (options: object) => Redis,
     options: ClientOptions,
     events: ConnectionEvents,
-    hungUp: SocketWatch["hungUp"],
+    hungUp: SocketObserver["hungUp"],
   ) {
     const failed = (error: unknown): void => {
       // A server that refuses a connection may also reset it, and the refusal is the more useful error.
-      if (this.#reason === undefined || /^(?:ECONNRESET|EPIPE)$/.test(codeOf(this.#reason))) this.#reason = error;
+      if (this.#failure === undefined || /^(?:ECONNRESET|EPIPE)$/.test(systemCodeOf(this.#failure)))
+        this.#failure = error;
       events.failed(error);
     };
     this.#client = newClient({
@@ -77,9 +78,9 @@ class IoredisConnection implements SingleConnection {
       // would look ready. A PING covers both cases.
       if (username || password || disableClientInfo) await this.#ping();
     } catch (error) {
-      throw this.#reason ?? error;
+      throw this.#failure ?? error;
     }
-    if (isNotLetIn(this.#reason)) throw this.#reason;
+    if (isAuthFailure(this.#failure)) throw this.#failure;
   }
 
   /** Disconnecting an already closed client would keep the process alive for two seconds. */
@@ -88,22 +89,22 @@ class IoredisConnection implements SingleConnection {
   }
 
   send(command: string, args: readonly (string | number)[]): Promise<unknown> {
-    return this.#explained(this.#client.call(command, ...args));
+    return this.#withCause(this.#client.call(command, ...args));
   }
 
-  run(call: ScriptCall, inFull: boolean): Promise<unknown> {
+  run(call: ScriptCall, withSource: boolean): Promise<unknown> {
     const { script, keys, argv } = call;
-    return inFull
+    return withSource
       ? this.#client.eval(script.lua, keys.length, ...keys, ...argv)
       : (this.#client.sendCommand(scriptCommand(call)) as Promise<unknown>);
   }
 
   subscribe(channel: string, sharded: boolean): Promise<unknown> {
-    return this.#explained(sharded ? this.#client.ssubscribe(channel) : this.#client.subscribe(channel));
+    return this.#withCause(sharded ? this.#client.ssubscribe(channel) : this.#client.subscribe(channel));
   }
 
   unsubscribe(channel: string, sharded: boolean): Promise<unknown> {
-    return this.#explained(sharded ? this.#client.sunsubscribe(channel) : this.#client.unsubscribe(channel));
+    return this.#withCause(sharded ? this.#client.sunsubscribe(channel) : this.#client.unsubscribe(channel));
   }
 
   /**
@@ -112,16 +113,16 @@ class IoredisConnection implements SingleConnection {
    */
   async #ping(): Promise<void> {
     await this.send("ping", []).catch((error: unknown) => {
-      if (!isErrorReply(error) || letsNobodyIn(error)) throw error;
+      if (!isErrorReply(error) || refusesAllClients(error)) throw error;
     });
   }
 
   /** Replaces the driver's generic "Connection is closed" with the real cause. */
-  async #explained(answer: Promise<unknown>): Promise<unknown> {
+  async #withCause(reply: Promise<unknown>): Promise<unknown> {
     try {
-      return await answer;
+      return await reply;
     } catch (error) {
-      throw isErrorReply(error) ? error : (this.#reason ?? error);
+      throw isErrorReply(error) ? error : (this.#failure ?? error);
     }
   }
 }

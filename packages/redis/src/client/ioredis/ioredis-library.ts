@@ -1,16 +1,16 @@
 import type * as Ioredis from "ioredis";
 import { type ClientLibrary, notInstalledError } from "../driver/client-library.js";
-import { installedModule } from "../driver/driver-modules.js";
+import { loadInstalledModule } from "../driver/driver-modules.js";
 import { ioredisOpener } from "./ioredis-connection.js";
 
 export const ioredisLibrary: ClientLibrary = {
   name: "ioredis",
-  packages: { names: ["ioredis"], newExport: "Redis" },
+  packages: { names: ["ioredis"], requiredExport: "Redis" },
   load() {
-    const ioredis = installedModule(this.packages) as typeof Ioredis | undefined;
+    const ioredis = loadInstalledModule(this.packages) as typeof Ioredis | undefined;
     if (ioredis === undefined) throw notInstalledError("ioredis", "ioredis");
     return ({ username, password, tls }) =>
-      (address, watch) => {
+      (address, observer) => {
         const options = async () => ({
           ...address,
           // Older ioredis versions resolve only IPv4 addresses by default.
@@ -19,7 +19,7 @@ export const ioredisLibrary: ClientLibrary = {
           password: typeof password === "function" ? await password() : password,
           tls,
         });
-        return ioredisOpener((like) => new ioredis.Redis(like), options, watch);
+        return ioredisOpener((clientOptions) => new ioredis.Redis(clientOptions), options, observer);
       };
   },
 };

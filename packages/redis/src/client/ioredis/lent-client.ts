@@ -7,59 +7,60 @@ import type { IoredisClient } from "../driver/redis-client.js";
 import { nameOf } from "../driver/server-name.js";
 import { type ClientOptions, ioredisOpener } from "./ioredis-connection.js";
 import { selectedDatabase } from "./selected-database.js";
-import { Nowhere, startNodesOf } from "./start-nodes.js";
+import { NullConnector, resolveSeedNodes } from "./start-nodes.js";
 
 /**
  * Creates a connection source with the settings of the application's ioredis client. No command is ever sent through
  * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
-export function lentSource(client: IoredisClient): ConnectionSource {
+export function ioredisSource(client: IoredisClient): ConnectionSource {
   const options = client.options as DriverOptions & ClusterOptions;
   // `instanceof` would fail for a client from another copy of ioredis.
-  if ("isCluster" in client && client.isCluster === true) return lentCluster(client as unknown as Cluster);
+  if ("isCluster" in client && client.isCluster === true) return sourceFromClusterClient(client as unknown as Cluster);
   // Only ioredis 4 and older have this option, and they queue commands differently.
-  if ("dropBufferSupport" in options) throw refused("is of one of these versions");
-  if (options.monitor === true) throw refused("does not monitor");
+  if ("dropBufferSupport" in options) throw unsupportedClientError("is of one of these versions");
+  if (options.monitor === true) throw unsupportedClientError("does not monitor");
   const { role = "master" } = options;
-  if (options.readOnly === true || role !== "master") throw refused("talks to the primary, not to a replica");
-  return lentServer(client as unknown as Redis);
+  if (options.readOnly === true || role !== "master")
+    throw unsupportedClientError("talks to the primary, not to a replica");
+  return sourceFromServerClient(client as unknown as Redis);
 }
 
-function lentServer(client: Redis): ConnectionSource {
+function sourceFromServerClient(client: Redis): ConnectionSource {
   const { sentinels, path, host = "localhost", port = 6_379, name = "", username, Connector } = client.options;
   // Read the options on every connect, because the application may have rotated its credentials.
   const openerWith =
     (options: () => ClientOptions): Opener =>
-    (address, watch) =>
+    (address, observer) =>
       ioredisOpener(
-        (like) => client.duplicate(like),
+        (overrides) => client.duplicate(overrides),
         () => ({ ...options(), ...address }),
-        watch,
+        observer,
       );
-  const place = {
+  const info = {
     driver: "ioredis",
-    keyPrefix: textOf(client.options.keyPrefix),
+    keyPrefix: decodeKeyPrefix(client.options.keyPrefix),
     database: selectedDatabase(client),
   } as const;
-  const at = username ?? "";
+  const user = username ?? "";
   if (!sentinels || Connector) {
     const opener = openerWith(() => client.options);
-    return serverSource({ ...place, address: `${at}@${path ?? `${host}:${port}`}` }, (watch) =>
-      opener({ host, port }, watch),
+    return serverSource({ ...info, address: `${user}@${path ?? `${host}:${port}`}` }, (observer) =>
+      opener({ host, port }, observer),
     );
   }
-  const hosts = sentinels.map(({ host: sentinel = "localhost", port: own = 26_379 }) => ({
+  const hosts = sentinels.map(({ host: sentinel = "localhost", port: sentinelPort = 26_379 }) => ({
     host: sentinel,
-    port: Number(own),
+    port: Number(sentinelPort),
   }));
   // We do the Sentinel discovery ourselves. Without `sentinels`, ioredis connects directly to the given address.
-  const alone = { sentinels: undefined, path: undefined };
-  const toPrimary = openerWith(({ enableTLSForSentinelMode, tls } = client.options) => ({
-    ...alone,
+  const direct = { sentinels: undefined, path: undefined };
+  const primaryOpener = openerWith(({ enableTLSForSentinelMode, tls } = client.options) => ({
+    ...direct,
     tls: enableTLSForSentinelMode ? tls : undefined,
   }));
-  const toSentinel = openerWith(({ sentinelUsername, sentinelPassword, sentinelTLS } = client.options) => ({
-    ...alone,
+  const sentinelOpener = openerWith(({ sentinelUsername, sentinelPassword, sentinelTLS } = client.options) => ({
+    ...direct,
     username: sentinelUsername,
     password: sentinelPassword,
     tls: sentinelTLS,
@@ -67,52 +68,57 @@ function lentServer(client: Redis): ConnectionSource {
     // Each sentinel may use a different address family.
     family: 0,
   }));
-  const address = `${at}@${name} of ${hosts.map(nameOf).join()}`;
+  const address = `${user}@${name} of ${hosts.map(nameOf).join()}`;
   return sentinelSource(
-    { ...place, address },
-    { name, sentinels: hosts, toSentinel },
-    toPrimary,
+    { ...info, address },
+    { name, sentinels: hosts, sentinelOpener },
+    primaryOpener,
     client.options.natMap,
   );
 }
 
-function lentCluster(client: Cluster): ConnectionSource {
+function sourceFromClusterClient(client: Cluster): ConnectionSource {
   const { keyPrefix, redisOptions, natMap } = client.options;
-  const place = {
+  const info = {
     driver: "ioredis",
-    keyPrefix: textOf(keyPrefix || redisOptions?.keyPrefix),
+    keyPrefix: decodeKeyPrefix(keyPrefix || redisOptions?.keyPrefix),
     database: Number(redisOptions?.db ?? 0),
     address: "",
   } as const;
-  let found: readonly Redis[] = [];
+  let lastSeedNodes: readonly Redis[] = [];
   // This runs on every connect, because credentials and DNS records may have changed.
-  const startNodes = async () => {
-    const nodes = startNodesOf(client);
-    found = found.length === 0 ? await nodes : await nodes.catch(() => found);
-    return found;
+  const seedNodes = async () => {
+    const nodes = resolveSeedNodes(client);
+    lastSeedNodes = lastSeedNodes.length === 0 ? await nodes : await nodes.catch(() => lastSeedNodes);
+    return lastSeedNodes;
   };
-  const opener: Opener = (address, watch) => async (events) => {
-    const nodes = await startNodes();
-    const own = nodes.find((node) => nameOf(addressOf(node)) === nameOf(address));
-    const [model = own] = nodes;
-    if (model === undefined) throw new Error("the cluster has no node to begin with");
+  const opener: Opener = (address, observer) => async (events) => {
+    const nodes = await seedNodes();
+    const seedNode = nodes.find((node) => nameOf(addressOf(node)) === nameOf(address));
+    const [template = seedNode] = nodes;
+    if (template === undefined) throw new Error("the cluster has no node to begin with");
     // Without these, `duplicate` would inherit the credentials of the template node.
-    const none = { username: undefined, password: undefined };
-    const options = { ...none, ...client.options.redisOptions, ...ownOptions(own), ...address };
+    const noCredentials = { username: undefined, password: undefined };
+    const options = { ...noCredentials, ...client.options.redisOptions, ...nodeOptionsOf(seedNode), ...address };
     return ioredisOpener(
-      (like) => model.duplicate(like),
+      (overrides) => template.duplicate(overrides),
       () => options,
-      watch,
+      observer,
     )(events);
   };
-  return clusterSource(place, async () => (await startNodes()).map(addressOf), opener, natMap);
+  return clusterSource(info, async () => (await seedNodes()).map(addressOf), opener, natMap);
 }
 
 /** Returns the options that were set for this seed node alone. They override `redisOptions`. */
-function ownOptions(node: Redis | undefined): ClientOptions {
+function nodeOptionsOf(node: Redis | undefined): ClientOptions {
   const { username, password, tls, Connector } = node?.options ?? {};
-  const own = { username, password, tls, Connector: (Connector as unknown) === Nowhere ? undefined : Connector };
-  return Object.fromEntries(Object.entries(own).filter(([, value]) => value != null));
+  const options = {
+    username,
+    password,
+    tls,
+    Connector: (Connector as unknown) === NullConnector ? undefined : Connector,
+  };
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value != null));
 }
 
 function addressOf({ options: { host = "localhost", port = 6_379 } }: Redis): Address {
@@ -120,13 +126,13 @@ function addressOf({ options: { host = "localhost", port = 6_379 } }: Redis): Ad
 }
 
 /** ioredis also allows a Buffer as `keyPrefix`. We accept it if it is valid UTF-8. */
-function textOf(keyPrefix: unknown = ""): string {
+function decodeKeyPrefix(keyPrefix: unknown = ""): string {
   const text = keyPrefix instanceof Uint8Array ? Buffer.from(keyPrefix).toString() : keyPrefix;
-  const same = text === keyPrefix || Buffer.from(String(text)).equals(keyPrefix as Uint8Array);
-  if (typeof text === "string" && same) return text;
+  const isLossless = text === keyPrefix || Buffer.from(String(text)).equals(keyPrefix as Uint8Array);
+  if (typeof text === "string" && isLossless) return text;
   throw new LockConfigError("keyPrefix", keyPrefix, "text");
 }
 
-function refused(why: string): LockConfigError {
-  return new LockConfigError("client", "a client of ioredis", `a client of ioredis 5 or 6 that ${why}`);
+function unsupportedClientError(requirement: string): LockConfigError {
+  return new LockConfigError("client", "a client of ioredis", `a client of ioredis 5 or 6 that ${requirement}`);
 }

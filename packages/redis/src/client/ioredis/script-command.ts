@@ -31,7 +31,7 @@ class ScriptCommand {
 
   constructor({ script: { sha }, keys, argv }: ScriptCall) {
     this.args = [sha];
-    this.#text = `*${3 + keys.length + argv.length}\r\n${startOf(sha, keys)}${argv.map(encode).join("")}`;
+    this.#text = `*${3 + keys.length + argv.length}\r\n${encodePrefix(sha, keys)}${argv.map(encode).join("")}`;
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.reject = reject;
@@ -47,14 +47,18 @@ class ScriptCommand {
 }
 
 /** Caches the previous command's prefix, because a quorum sends the same script and keys to each server. */
-let latest = { sha: "", keys: [] as readonly string[], text: "" };
+let cachedPrefix = { sha: "", keys: [] as readonly string[], text: "" };
 
 /** Encodes everything in the command that precedes ARGV. */
-function startOf(sha: string, keys: readonly string[]): string {
-  if (sha !== latest.sha || keys.length !== latest.keys.length || keys.some((key, at) => key !== latest.keys[at])) {
-    latest = { sha, keys, text: ["evalsha", sha, keys.length, ...keys].map(encode).join("") };
+function encodePrefix(sha: string, keys: readonly string[]): string {
+  if (
+    sha !== cachedPrefix.sha ||
+    keys.length !== cachedPrefix.keys.length ||
+    keys.some((key, index) => key !== cachedPrefix.keys[index])
+  ) {
+    cachedPrefix = { sha, keys, text: ["evalsha", sha, keys.length, ...keys].map(encode).join("") };
   }
-  return latest.text;
+  return cachedPrefix.text;
 }
 
 /** Encodes one argument as a RESP bulk string. */

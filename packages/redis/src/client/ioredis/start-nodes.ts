@@ -1,7 +1,7 @@
 import type { Cluster, Redis } from "ioredis";
 
 /** An ioredis connector that never connects. */
-export class Nowhere {
+export class NullConnector {
   async connect(): Promise<never> {
     throw new Error("this client is only looked at");
   }
@@ -13,13 +13,13 @@ export class Nowhere {
  * Options for a copy of the cluster client that opens no connection. The shared credentials are cleared, so that only
  * each node's own options remain.
  */
-const lookedAt = {
+const inspectOnlyOptions = {
   lazyConnect: true,
   clusterRetryStrategy: () => null,
   clusterNodeRetryStrategy: null,
   enableReadyCheck: false,
   shardedSubscribers: false,
-  redisOptions: { username: undefined, password: undefined, tls: undefined, Connector: Nowhere },
+  redisOptions: { username: undefined, password: undefined, tls: undefined, Connector: NullConnector },
 } as unknown as object;
 
 /**
@@ -29,9 +29,9 @@ const lookedAt = {
  * This relies on undocumented behaviour: a `Cluster` creates these clients before it has a connection. Verified with
  * ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
-export function startNodesOf(cluster: Cluster): Promise<readonly Redis[]> {
+export function resolveSeedNodes(cluster: Cluster): Promise<readonly Redis[]> {
   // ioredis creates the clients during `connect` and emits "+node" for each.
-  const copy = cluster.duplicate([], lookedAt);
+  const copy = cluster.duplicate([], inspectOnlyOptions);
   const nodes: Redis[] = [];
   return new Promise((resolve, reject) => {
     copy.on("error", () => {});

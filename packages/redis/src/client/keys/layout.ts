@@ -29,8 +29,8 @@ function layout(number: number, separator: string, neighbour: () => Layout | und
 }
 
 /** The layout of this release. Its auxiliary keys contain a NUL, so they cannot collide with a lock name. */
-export const presentLayout: Layout = layout(2, "\0", () => firstLayout);
+export const currentLayout: Layout = layout(2, "\0", () => legacyLayout);
 /** The layout of version 0.1.0. */
-export const firstLayout: Layout = layout(1, ":", () => presentLayout);
+export const legacyLayout: Layout = layout(1, ":", () => currentLayout);
 /** The layout of version 0.1.0, for a Redis user whose ACL does not cover the keys of the current layout. */
-export const firstLayoutAlone: Layout = layout(1, ":", () => undefined);
+export const legacyOnlyLayout: Layout = layout(1, ":", () => undefined);

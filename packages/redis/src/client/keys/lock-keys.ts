@@ -1,6 +1,6 @@
 import { hashSlotOf } from "./hash-slot.js";
 import { hashTagOf } from "./hash-tag.js";
-import { type Layout, presentLayout } from "./layout.js";
+import { type Layout, currentLayout } from "./layout.js";
 
 /** The Redis keys of one lock. They are all in the hash slot of `lock`, even if that name contains braces. */
 export interface LockKeys {
@@ -16,41 +16,41 @@ export interface LockKeys {
   /** For shared locks and semaphores: a hash with each holder's fencing token. */
   readonly fences: string;
   /** Exists while a process that cannot PUBLISH takes locks in this slot. Its value is the server's error. */
-  readonly silence: string;
+  readonly publishFailure: string;
   /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `fence`. */
   readonly neighbour: { readonly queue: string; readonly fence: string };
 }
 
 /** Caches the keys of recently used locks, because nearly all are used again. A full cache is discarded. */
-const known = new Map<Layout, Map<string, LockKeys>>();
-const mostKnown = 1_000;
+const cache = new Map<Layout, Map<string, LockKeys>>();
+const maxCachedLocks = 1_000;
 
 /** Returns the keys of a lock. `lock` is namespace + name. */
-export function lockKeysOf(lock: string, layout: Layout = presentLayout): LockKeys {
-  const found = known.get(layout)?.get(lock);
-  if (found !== undefined) return found;
+export function lockKeysOf(lock: string, layout: Layout = currentLayout): LockKeys {
+  const cached = cache.get(layout)?.get(lock);
+  if (cached !== undefined) return cached;
   const keys = makeKeys(lock, layout);
-  const others = known.get(layout);
-  if (others === undefined || others.size === mostKnown) known.set(layout, new Map([[lock, keys]]));
-  else others.set(lock, keys);
+  const layoutCache = cache.get(layout);
+  if (layoutCache === undefined || layoutCache.size === maxCachedLocks) cache.set(layout, new Map([[lock, keys]]));
+  else layoutCache.set(lock, keys);
   return keys;
 }
 
 function makeKeys(lock: string, layout: Layout): LockKeys {
   const slot = hashSlotOf(lock);
   const tag = hashTagOf(slot);
-  const sharedIn = ({ nameOf, counterOf }: Layout) => ({
+  const queueAndCounterIn = ({ nameOf, counterOf }: Layout) => ({
     queue: nameOf(tag, "queue", lock),
     fence: counterOf?.(lock) ?? nameOf(tag, "fence"),
   });
   return {
     slot,
     lock,
-    ...sharedIn(layout),
+    ...queueAndCounterIn(layout),
     holders: layout.nameOf(tag, "holders", lock),
     fences: layout.nameOf(tag, "fences", lock),
-    silence: (layout.neighbour === undefined ? layout : presentLayout).nameOf(tag, "silence"),
-    neighbour: sharedIn(layout.neighbour ?? layout),
+    publishFailure: (layout.neighbour === undefined ? layout : currentLayout).nameOf(tag, "silence"),
+    neighbour: queueAndCounterIn(layout.neighbour ?? layout),
   };
 }
 

@@ -13,7 +13,7 @@ interface StreamingCredentials {
 }
 
 /** A credentials provider for one client. `end` disposes of that client's subscriptions. */
-export interface OwnCredentials extends StreamingCredentials {
+export interface DisposableCredentials extends StreamingCredentials {
   end?(): void;
 }
 
@@ -21,21 +21,21 @@ export interface OwnCredentials extends StreamingCredentials {
  * Wraps a credentials provider so that we can dispose of one client's subscriptions. Before version 6.3, node-redis
  * leaks the subscription when the server closes the connection, which keeps the process alive.
  */
-export function ownCredentials(provider: StreamingCredentials | undefined): OwnCredentials | undefined {
+export function disposableCredentials(provider: StreamingCredentials | undefined): DisposableCredentials | undefined {
   if (provider?.subscribe === undefined) return provider;
   const subscriptions = new Set<Subscription>();
   return Object.assign(Object.create(provider) as StreamingCredentials, {
     async subscribe(listener: object) {
       const [credentials, subscription] = (await provider.subscribe?.(listener)) ?? [];
-      const own: Subscription = {
+      const tracked: Subscription = {
         dispose() {
-          if (!subscriptions.has(own)) return;
-          subscriptions.delete(own);
+          if (!subscriptions.has(tracked)) return;
+          subscriptions.delete(tracked);
           subscription?.dispose();
         },
       };
-      subscriptions.add(own);
-      return [credentials, own] as const;
+      subscriptions.add(tracked);
+      return [credentials, tracked] as const;
     },
     // Call the original provider, because the wrapper does not inherit its private fields.
     onReAuthenticationError: (error: unknown) => provider.onReAuthenticationError?.(error),

@@ -1,4 +1,4 @@
-import { FirstWords } from "../sockets/first-words.js";
+import { FirstReply } from "../sockets/first-words.js";
 import { ReplyValidator } from "../sockets/reply-validator.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
@@ -13,25 +13,25 @@ import type { NodeRedisClient } from "./node-redis-client.js";
  * This hooks into an undocumented decoder. Verified with node-redis 6.0 to 6.4. Version 5 has no such hook, so its
  * replies are not validated.
  */
-export function guardAnswers(client: NodeRedisClient, spoiled: () => void): FirstWords {
-  const first = new FirstWords();
+export function guardReplies(client: NodeRedisClient, onInvalidReply: () => void): FirstReply {
+  const firstReply = new FirstReply();
   const decoder = client._getQueue?.().decoder;
-  if (decoder === undefined) return first;
+  if (decoder === undefined) return firstReply;
   const read = decoder.write.bind(decoder);
-  const answers = new ReplyValidator();
-  let reason: Error | undefined;
+  const validator = new ReplyValidator();
+  let failure: Error | undefined;
   decoder.write = (received) => {
-    if (reason !== undefined) throw reason;
-    first.heard(received);
+    if (failure !== undefined) throw failure;
+    firstReply.record(received);
     try {
-      answers.check(received);
+      validator.check(received);
     } catch (error) {
-      reason = error as Error;
+      failure = error as Error;
       // Defer the callback, so that the driver sees the error before the connection closes.
-      queueMicrotask(spoiled);
+      queueMicrotask(onInvalidReply);
       throw error;
     }
     return read(received);
   };
-  return first;
+  return firstReply;
 }

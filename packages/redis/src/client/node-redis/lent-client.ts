@@ -32,50 +32,51 @@ interface GroupOptions {
  * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
 export function nodeRedisSource(client: object): ConnectionSource {
-  if (!("destroy" in client)) throw refused("of version 5 or later");
-  if ("totalClients" in client) throw refused("made by createClient, not a pool: dlock opens its own connections");
-  if ("options" in client) return lentServer(client as NodeRedisClient);
+  if (!("destroy" in client)) throw unsupportedClientError("of version 5 or later");
+  if ("totalClients" in client)
+    throw unsupportedClientError("made by createClient, not a pool: dlock opens its own connections");
+  if ("options" in client) return sourceFromServerClient(client as NodeRedisClient);
   const { rootNodes, defaults = {}, sentinelRootNodes, nodeClientOptions = {}, ...options } = optionsOf(client);
   const { keyPrefix = "", name = "", sentinelClientOptions = {}, nodeAddressMap } = options;
   loadNodeRedis();
   const openerWith =
-    (given: ClientOptions): Opener =>
-    ({ host, port }, watch) =>
-      nodeRedisOpener(newClient, () => ({ ...given, socket: { ...given.socket, host, port } }), watch);
-  const place = { driver: "node-redis", keyPrefix } as const;
+    (nodeOptions: ClientOptions): Opener =>
+    ({ host, port }, observer) =>
+      nodeRedisOpener(newClient, () => ({ ...nodeOptions, socket: { ...nodeOptions.socket, host, port } }), observer);
+  const info = { driver: "node-redis", keyPrefix } as const;
   if (rootNodes) {
     const hosts = rootNodes.map(hostOf);
     const address = hosts.map(nameOf).join();
     return clusterSource(
       // Ignore any database in `defaults`. Every dlock release keeps these locks in database 0.
-      { ...place, database: 0, address },
+      { ...info, database: 0, address },
       async () => hosts,
       openerWith(defaults),
       nodeAddressMap,
     );
   }
-  if (!sentinelRootNodes) throw refused("for a server, a cluster or Sentinel");
+  if (!sentinelRootNodes) throw unsupportedClientError("for a server, a cluster or Sentinel");
   const { database = 0, username = "" } = nodeClientOptions;
   const address = `${username}@${name} of ${sentinelRootNodes.map(nameOf).join()}`;
-  const group = { name, sentinels: sentinelRootNodes, toSentinel: openerWith(sentinelClientOptions) };
-  return sentinelSource({ ...place, database, address }, group, openerWith(nodeClientOptions), nodeAddressMap);
+  const group = { name, sentinels: sentinelRootNodes, sentinelOpener: openerWith(sentinelClientOptions) };
+  return sentinelSource({ ...info, database, address }, group, openerWith(nodeClientOptions), nodeAddressMap);
 }
 
-function lentServer(client: NodeRedisClient): ConnectionSource {
+function sourceFromServerClient(client: NodeRedisClient): ConnectionSource {
   const { options = {} } = client;
-  if (options.readonly) throw refused("that talks to the primary, not to a replica");
+  if (options.readonly) throw unsupportedClientError("that talks to the primary, not to a replica");
   const { host = "localhost", port = 6_379, path = `${host}:${port}` } = options.socket ?? {};
-  const place = {
+  const info = {
     driver: "node-redis",
     keyPrefix: options.keyPrefix ?? "",
     database: options.database ?? 0,
     address: `${options.username ?? ""}@${path}`,
   } as const;
-  return serverSource(place, (watch) =>
+  return serverSource(info, (observer) =>
     nodeRedisOpener(
-      (like) => client.duplicate(like),
+      (overrides) => client.duplicate(overrides),
       () => options,
-      watch,
+      observer,
     ),
   );
 }
@@ -93,7 +94,7 @@ function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number])
  */
 function optionsOf(client: object): GroupOptions {
   if (!("duplicate" in client)) {
-    throw refused(
+    throw unsupportedClientError(
       "of version 6 or later, or a URL, redis+sentinel://…: an older client for Sentinel does not show its options",
     );
   }
@@ -102,12 +103,12 @@ function optionsOf(client: object): GroupOptions {
       Object.assign(this, options);
     }
   }
-  const like = Object.create(Object.create(client, { constructor: { value: Options } })) as {
+  const decoy = Object.create(Object.create(client, { constructor: { value: Options } })) as {
     duplicate(): GroupOptions;
   };
-  return like.duplicate();
+  return decoy.duplicate();
 }
 
-function refused(wanted: string): LockConfigError {
-  return new LockConfigError("client", "a client of node-redis", `one ${wanted}`);
+function unsupportedClientError(requirement: string): LockConfigError {
+  return new LockConfigError("client", "a client of node-redis", `one ${requirement}`);
 }

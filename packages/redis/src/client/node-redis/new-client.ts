@@ -1,9 +1,12 @@
 import { notInstalledError } from "../driver/client-library.js";
-import { type DriverPackages, installedModule } from "../driver/driver-modules.js";
+import { type DriverPackages, loadInstalledModule } from "../driver/driver-modules.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
 /** `@redis/client` is the core of node-redis, and `redis` bundles it with extra modules. */
-export const nodeRedisPackages: DriverPackages = { names: ["@redis/client", "redis"], newExport: "createSentinel" };
+export const nodeRedisPackages: DriverPackages = {
+  names: ["@redis/client", "redis"],
+  requiredExport: "createSentinel",
+};
 
 /**
  * A client that is only duplicated and never connected. `createClient` generates a new class each time, which takes
@@ -25,7 +28,7 @@ export function newClient(options: object): NodeRedisClient {
 }
 
 function newTemplate(): NodeRedisClient {
-  const module = installedModule(nodeRedisPackages) as { createClient(): NodeRedisClient } | undefined;
+  const module = loadInstalledModule(nodeRedisPackages) as { createClient(): NodeRedisClient } | undefined;
   if (module === undefined) throw notInstalledError("node-redis", "redis");
   return module.createClient();
 }

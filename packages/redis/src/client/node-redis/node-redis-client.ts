@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
-import { silenceTimeout } from "../sockets/silence-timer.js";
-import { type OwnCredentials, ownCredentials } from "./credentials-subscription.js";
+import { replyTimeoutMs } from "../sockets/silence-timer.js";
+import { type DisposableCredentials, disposableCredentials } from "./credentials-subscription.js";
 import { withTcpSocket } from "./tcp-socket.js";
 
 /** The node-redis client options that we use. */
@@ -20,7 +20,7 @@ export interface ClientOptions {
    */
   readonly connectionName?: string | undefined;
   readonly readonly?: boolean | undefined;
-  readonly credentialsProvider?: OwnCredentials | undefined;
+  readonly credentialsProvider?: DisposableCredentials | undefined;
 }
 
 interface SocketOptions extends ConnectionOptions {
@@ -55,7 +55,7 @@ export function safeOptions(options: ClientOptions): object {
   const { socket = {} } = options;
   return {
     ...options,
-    credentialsProvider: ownCredentials(options.credentialsProvider),
+    credentialsProvider: disposableCredentials(options.credentialsProvider),
     // node-redis has already parsed the URL into the other options.
     url: undefined,
     name: undefined,
@@ -64,7 +64,7 @@ export function safeOptions(options: ClientOptions): object {
       ...socket,
       ...(socket.tls ? tlsOptionsFor(socket.host, socket) : {}),
       reconnectStrategy: false,
-      connectTimeout: silenceTimeout,
+      connectTimeout: replyTimeoutMs,
       socketTimeout: undefined,
       keepAlive: true,
       keepAliveInitialDelay: tcpKeepAliveDelay,

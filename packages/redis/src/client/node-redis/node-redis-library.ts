@@ -9,13 +9,13 @@ export const nodeRedisLibrary: ClientLibrary = {
   load() {
     loadNodeRedis();
     return ({ username, password, tls }) =>
-      ({ host, port }, watch) => {
+      ({ host, port }, observer) => {
         const options = async () => ({
           username,
           password: typeof password === "function" ? await password() : password,
           socket: { ...(tls && { ...(await currentTls(tls)), tls: true }), host, port },
         });
-        return nodeRedisOpener(newClient, options, watch);
+        return nodeRedisOpener(newClient, options, observer);
       };
   },
 };

@@ -1,12 +1,12 @@
 import type { Socket } from "node:net";
 import { nextTick } from "node:process";
-import type { SilenceTimer } from "./silence-timer.js";
+import type { ReplyTimer } from "./silence-timer.js";
 
 /** Larger batches would make the server and this process take turns idling instead of working in parallel. */
-const mostTogether = 8;
+const maxBatchSize = 8;
 
 // Capture it at load time. Fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
-const afterStep = nextTick;
+const afterTick = nextTick;
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -18,18 +18,18 @@ type Method = (...args: unknown[]) => unknown;
  * This relies on undocumented behaviour: the driver writes each command as one string. Verified with ioredis 5.4.1 to
  * 6.2.0 and iovalkey 0.4.0.
  */
-export function batchWrites(stream: Socket, server: SilenceTimer): void {
+export function batchWrites(stream: Socket, timer: ReplyTimer): void {
   const write = stream.write.bind(stream) as Method;
   const end = stream.end.bind(stream) as Method;
   let commands = "";
   let count = 0;
   const flush = (): void => {
     if (count === 0) return;
-    server.asked(count);
-    const together = commands;
+    timer.recordSend(count);
+    const batch = commands;
     commands = "";
     count = 0;
-    write(together);
+    write(batch);
   };
   Object.assign(stream, {
     write(chunk: unknown, ...options: unknown[]) {
@@ -39,8 +39,8 @@ export function batchWrites(stream: Socket, server: SilenceTimer): void {
       }
       commands += chunk;
       count += 1;
-      if (server.unanswered === 0 || count === mostTogether) flush();
-      else if (count === 1) afterStep(flush);
+      if (timer.pendingReplies === 0 || count === maxBatchSize) flush();
+      else if (count === 1) afterTick(flush);
       return true;
     },
     end(...args: unknown[]) {

@@ -12,7 +12,7 @@
  * Other code is not affected, because `process.nextTick` is replaced only during this synchronous call, which reads
  * from our own connection.
  */
-export function catchNowAndInTicks(read: () => void, failed: (error: unknown) => void): void {
+export function catchNowAndInTicks(read: () => void, onError: (error: unknown) => void): void {
   // `nextTick` does not use `this`, and it is restored below.
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
@@ -21,14 +21,14 @@ export function catchNowAndInTicks(read: () => void, failed: (error: unknown) =>
       try {
         callback(...args);
       } catch (error) {
-        failed(error);
+        onError(error);
       }
     });
   process.nextTick = catching;
   try {
     read();
   } catch (error) {
-    failed(error);
+    onError(error);
   } finally {
     process.nextTick = nextTick;
   }

@@ -2,32 +2,33 @@ import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
 import type { Address } from "@dlock/core/adapter";
 import { askInClear, probe, speaksTls } from "@dlock/core/tls";
 import { tlsLockError, tlsPortError } from "../errors/tls-error.js";
-import { FirstWords } from "./first-words.js";
+import { FirstReply } from "./first-words.js";
 import { refusingProxyError } from "./proxy-probe.js";
 
-const timeout = 500;
+const probeTimeoutMs = 500;
 /** If a handshake takes longer than this, we check whether the server speaks TLS at all. */
-const slowHandshake = 500;
+const slowHandshakeMs = 500;
 /** How long after the handshake we wait for the server to demand a client certificate. */
-const certificateDemand = 250;
+const certificateRequestWaitMs = 250;
 
 /**
  * Investigates why a server closes connections: it requires TLS, requires a client certificate, refuses all clients, or
  * is a proxy that rejects a command. `tls` has the options of the closed connection. Resolves with the error, or with
  * `undefined` if none of these applies. Never rejects.
  */
-export async function hangUpReason(peer: Address, tls: ConnectionOptions | undefined): Promise<unknown> {
+export async function diagnoseHangUp(peer: Address, tls: ConnectionOptions | undefined): Promise<unknown> {
   return (
-    (await (tls === undefined ? plainFailure(peer) : handshakeFailure(peer, tls))) ?? refusingProxyError(peer, tls)
+    (await (tls === undefined ? diagnosePlaintext(peer) : diagnoseHandshake(peer, tls))) ??
+    refusingProxyError(peer, tls)
   );
 }
 
-async function plainFailure(peer: Address): Promise<unknown> {
-  const secure = speaksTls(peer, timeout);
+async function diagnosePlaintext(peer: Address): Promise<unknown> {
+  const secure = speaksTls(peer, probeTimeoutMs);
   // A plaintext Redis ignores a TLS handshake but replies to PING immediately, so this check avoids waiting for the
   // timeout.
-  const plain = speaksClearText(peer).then((clear) => !clear && secure);
-  const refusal = refusalAt(peer);
+  const plain = speaksPlaintext(peer).then((isPlaintext) => !isPlaintext && secure);
+  const refusal = readRefusal(peer);
   return (await Promise.race([secure, plain])) ? tlsPortError() : refusal;
 }
 
@@ -35,33 +36,33 @@ async function plainFailure(peer: Address): Promise<unknown> {
  * Calls `onPlaintext` if a slow handshake turns out to be with a plaintext server. Such a server mistakes the handshake
  * for the start of a long command and waits for the rest. Call the returned function when the handshake finishes.
  */
-export function detectClearText(peer: Address, found: () => void): () => void {
-  let done = false;
-  const look = async (): Promise<void> => {
-    if ((await speaksClearText(peer)) && !done) found();
+export function detectPlaintext(peer: Address, onPlaintext: () => void): () => void {
+  let isDone = false;
+  const check = async (): Promise<void> => {
+    if ((await speaksPlaintext(peer)) && !isDone) onPlaintext();
   };
   const timer = setTimeout(() => {
-    void look();
-  }, slowHandshake).unref();
+    void check();
+  }, slowHandshakeMs).unref();
   return () => {
-    done = true;
+    isDone = true;
     clearTimeout(timer);
   };
 }
 
-async function speaksClearText(peer: Address): Promise<boolean> {
-  return /^[+-]/.test(String(await askInClear(peer, "PING\r\n", { timeout })));
+async function speaksPlaintext(peer: Address): Promise<boolean> {
+  return /^[+-]/.test(String(await askInClear(peer, "PING\r\n", { timeout: probeTimeoutMs })));
 }
 
 /**
  * Resolves with the error reply of a server that refuses all clients. It sends nothing, because writing to a closed
  * connection can discard that reply.
  */
-async function refusalAt(peer: Address): Promise<Error | undefined> {
-  const said = await askInClear(peer, "", { timeout });
-  const first = new FirstWords();
-  if (said !== undefined) first.heard(said);
-  return first.refusal;
+async function readRefusal(peer: Address): Promise<Error | undefined> {
+  const reply = await askInClear(peer, "", { timeout: probeTimeoutMs });
+  const firstReply = new FirstReply();
+  if (reply !== undefined) firstReply.record(reply);
+  return firstReply.refusal;
 }
 
 /**
@@ -69,9 +70,9 @@ async function refusalAt(peer: Address): Promise<Error | undefined> {
  * client that immediately sends a command may only see a connection reset. The server's certificate is not verified,
  * because the probe sends no secret.
  */
-async function handshakeFailure(peer: Address, tls: ConnectionOptions): Promise<unknown> {
+async function diagnoseHandshake(peer: Address, tls: ConnectionOptions): Promise<unknown> {
   const socket = connectSecurely({ ...tls, ...peer, rejectUnauthorized: false });
-  socket.once("secureConnect", () => setTimeout(() => socket.destroy(), certificateDemand).unref());
-  const outcome = await probe(socket, "data", timeout);
+  socket.once("secureConnect", () => setTimeout(() => socket.destroy(), certificateRequestWaitMs).unref());
+  const outcome = await probe(socket, "data", probeTimeoutMs);
   return tlsLockError(outcome) === undefined ? undefined : outcome;
 }

@@ -1,13 +1,13 @@
-import { ForeignAnswer } from "../errors/wrong-server.js";
+import { ProtocolError } from "../errors/wrong-server.js";
 
-const lineEnd = 10;
+const lineFeed = 10;
 /** Our keys have up to 1 kB, and a reply to `inspect` can contain a few thousand of them. */
-const mostBytes = 64 * 2 ** 20;
+const maxReplyBytes = 64 * 2 ** 20;
 /** Includes the elements of nested arrays. The driver preallocates as many elements as a reply declares. */
-const mostElements = 2 ** 18;
-const deepest = 10;
+const maxReplyElements = 2 ** 18;
+const maxDepth = 10;
 /** Simple strings and errors have no length prefix, so they need their own limit. */
-const longestLine = 2 ** 16;
+const maxLineBytes = 2 ** 16;
 
 /**
  * The valid content of a line for each RESP type byte. The driver trusts the type byte, and skips as many bytes as that
@@ -31,9 +31,9 @@ const linePatterns: Readonly<Record<string, RegExp>> = {
   "%": /^\d{1,9}$/,
 };
 /** The type bytes of length-prefixed strings. */
-const textKinds = "$!=";
+const bulkTypes = "$!=";
 /** The type bytes of arrays, sets, pushes and maps. */
-const listKinds = "*~>%";
+const aggregateTypes = "*~>%";
 
 /**
  * A streaming RESP validator that checks one connection's replies before the driver parses them. The driver trusts
@@ -42,41 +42,41 @@ const listKinds = "*~>%";
 export class ReplyValidator {
   #partialLine = "";
   /** The bytes of the current bulk string that are still to come, including its CRLF. */
-  #textLeft = 0;
+  #bulkBytesLeft = 0;
   /** The number of elements still to come in each open array, outermost first. */
   readonly #elementsLeft: number[] = [];
   #bytes = 0;
   #elements = 0;
-  readonly #answered: () => void;
+  readonly #onReply: () => void;
 
   /** `onReply` is called for each complete reply. */
-  constructor(answered: () => void = () => {}) {
-    this.#answered = answered;
+  constructor(onReply: () => void = () => {}) {
+    this.#onReply = onReply;
   }
 
   /** Throws unless the chunk continues a stream of valid replies. After an error, no part of the chunk may be used. */
-  check(received: Buffer): void {
-    for (let at = 0; at < received.length;) {
-      if (this.#textLeft > 0) {
-        const passed = Math.min(this.#textLeft, received.length - at);
-        this.#textLeft -= passed;
-        at += passed;
-        if (this.#textLeft === 0) this.#completeElement();
+  check(chunk: Buffer): void {
+    for (let offset = 0; offset < chunk.length;) {
+      if (this.#bulkBytesLeft > 0) {
+        const skipped = Math.min(this.#bulkBytesLeft, chunk.length - offset);
+        this.#bulkBytesLeft -= skipped;
+        offset += skipped;
+        if (this.#bulkBytesLeft === 0) this.#completeElement();
         continue;
       }
       if (this.#partialLine === "" && this.#elementsLeft.length === 0) {
-        const after = endOfShortAnswer(received, at);
-        if (after > at) {
-          at = after;
-          this.#answered();
+        const after = endOfShortReply(chunk, offset);
+        if (after > offset) {
+          offset = after;
+          this.#onReply();
           continue;
         }
       }
-      const end = received.indexOf(lineEnd, at);
-      const next = end < 0 ? received.length : end + 1;
-      if (this.#partialLine.length + next - at > longestLine) throw new ForeignAnswer("a line without end");
-      this.#partialLine += received.toString("latin1", at, next);
-      at = next;
+      const end = chunk.indexOf(lineFeed, offset);
+      const next = end < 0 ? chunk.length : end + 1;
+      if (this.#partialLine.length + next - offset > maxLineBytes) throw new ProtocolError("a line without end");
+      this.#partialLine += chunk.toString("latin1", offset, next);
+      offset = next;
       // Reject an invalid type byte immediately, because a server that is not Redis may never finish the line.
       if (end >= 0 || !(this.#partialLine.charAt(0) in linePatterns)) this.#readLine(this.#partialLine);
     }
@@ -85,20 +85,20 @@ export class ReplyValidator {
   #readLine(line: string): void {
     this.#partialLine = "";
     const kind = line.charAt(0);
-    const said = line.slice(1, -2);
-    if (!line.endsWith("\r\n") || linePatterns[kind]?.test(said) !== true) {
-      throw new ForeignAnswer(JSON.stringify(line.length > 40 ? `${line.slice(0, 40)}…` : line));
+    const content = line.slice(1, -2);
+    if (!line.endsWith("\r\n") || linePatterns[kind]?.test(content) !== true) {
+      throw new ProtocolError(JSON.stringify(line.length > 40 ? `${line.slice(0, 40)}…` : line));
     }
     this.#count(line.length, 0);
-    const length = Number(said);
-    if (textKinds.includes(kind) && length >= 0) {
+    const length = Number(content);
+    if (bulkTypes.includes(kind) && length >= 0) {
       this.#count(length, 0);
-      this.#textLeft = length + 2;
-    } else if (listKinds.includes(kind) && length > 0) {
+      this.#bulkBytesLeft = length + 2;
+    } else if (aggregateTypes.includes(kind) && length > 0) {
       const elements = kind === "%" ? 2 * length : length;
       this.#count(0, elements);
       this.#elementsLeft.push(elements);
-      if (this.#elementsLeft.length > deepest) throw new ForeignAnswer(`lists in more than ${deepest} others`);
+      if (this.#elementsLeft.length > maxDepth) throw new ProtocolError(`lists in more than ${maxDepth} others`);
     } else {
       this.#completeElement();
     }
@@ -107,8 +107,8 @@ export class ReplyValidator {
   #count(bytes: number, elements: number): void {
     this.#bytes += bytes;
     this.#elements += elements;
-    if (this.#bytes > mostBytes) throw new Error(`the answer has more than ${mostBytes} bytes`);
-    if (this.#elements > mostElements) throw new Error(`the answer has more than ${mostElements} elements`);
+    if (this.#bytes > maxReplyBytes) throw new Error(`the answer has more than ${maxReplyBytes} bytes`);
+    if (this.#elements > maxReplyElements) throw new Error(`the answer has more than ${maxReplyElements} elements`);
   }
 
   /** Counts a finished element, and closes every array that it completes. */
@@ -121,7 +121,7 @@ export class ReplyValidator {
     }
     this.#bytes = 0;
     this.#elements = 0;
-    this.#answered();
+    this.#onReply();
   }
 }
 
@@ -131,20 +131,20 @@ const [colon, dollar, zero, nine, carriageReturn] = [0x3a, 0x24, 0x30, 0x39, 0x0
  * The fast path for nearly all replies. If a complete integer or short bulk string starts at `offset`, returns the
  * offset after it. Otherwise returns `offset`.
  */
-function endOfShortAnswer(received: Buffer, at: number): number {
-  const kind = received[at];
-  if (kind !== colon && kind !== dollar) return at;
+function endOfShortReply(chunk: Buffer, offset: number): number {
+  const kind = chunk[offset];
+  if (kind !== colon && kind !== dollar) return offset;
   let number = 0;
-  let end = at + 1;
-  for (let digit = received[end] ?? 0; digit >= zero && digit <= nine; digit = received[end] ?? 0) {
+  let end = offset + 1;
+  for (let digit = chunk[end] ?? 0; digit >= zero && digit <= nine; digit = chunk[end] ?? 0) {
     number = 10 * number + digit - zero;
     end += 1;
   }
-  const digits = end - at - 1;
+  const digits = end - offset - 1;
   const isShort = digits > 0 && digits <= (kind === colon ? 20 : 4);
-  const isTerminated = received[end] === carriageReturn && received[end + 1] === lineEnd;
-  if (!isShort || !isTerminated) return at;
+  const isTerminated = chunk[end] === carriageReturn && chunk[end + 1] === lineFeed;
+  if (!isShort || !isTerminated) return offset;
   if (kind === colon) return end + 2;
   const after = end + 2 + number + 2;
-  return after <= received.length ? after : at;
+  return after <= chunk.length ? after : offset;
 }

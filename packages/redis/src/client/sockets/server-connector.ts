@@ -3,7 +3,7 @@ import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
 import { tlsOptionsFor } from "@dlock/core/tls";
 import type { RedisOptions as DriverOptions } from "ioredis";
 import { tlsOptionsError } from "../errors/tls-error.js";
-import { connectPlainly } from "./plain-socket.js";
+import { connectPlaintext } from "./plain-socket.js";
 
 /** The options that ioredis passes to a connector. It has already expanded the name of a TLS profile into options. */
 export type ConnectorOptions = Omit<DriverOptions, "tls"> & { readonly tls?: ConnectionOptions };
@@ -16,7 +16,7 @@ export class ServerConnector {
   /** Read by the driver. */
   firstError: Error | undefined;
   readonly #options: ConnectorOptions;
-  #connecting = false;
+  #isConnecting = false;
   #stream: Socket | undefined;
 
   constructor(options: ConnectorOptions) {
@@ -29,9 +29,9 @@ export class ServerConnector {
   }
 
   async connect(): Promise<Socket> {
-    this.#connecting = true;
+    this.#isConnecting = true;
     await Promise.resolve();
-    if (!this.#connecting) throw new Error("Connection is closed.");
+    if (!this.#isConnecting) throw new Error("Connection is closed.");
     this.#stream = this.#open();
     this.#stream.once("error", (error) => {
       this.firstError = error;
@@ -40,7 +40,7 @@ export class ServerConnector {
   }
 
   disconnect(): void {
-    this.#connecting = false;
+    this.#isConnecting = false;
     const stream = this.#stream;
     if (stream === undefined) return;
     const timer = setTimeout(() => stream.destroy(), this.#options.disconnectTimeout ?? 2_000);
@@ -50,10 +50,10 @@ export class ServerConnector {
 
   #open(): Socket {
     const { path, host = "localhost", port = 6_379, family, tls } = this.#options;
-    const where = path ? { path } : { host, port, ...(family == null ? {} : { family }) };
-    if (!tls) return connectPlainly(where);
+    const address = path ? { path } : { host, port, ...(family == null ? {} : { family }) };
+    if (!tls) return connectPlaintext(address);
     try {
-      return connectSecurely({ ...where, ...tlsOptionsFor(path ? undefined : host, tls) });
+      return connectSecurely({ ...address, ...tlsOptionsFor(path ? undefined : host, tls) });
     } catch (error) {
       throw tlsOptionsError(error);
     }

@@ -4,7 +4,7 @@ import type { Layout } from "../../client/keys/layout.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 
 /** A claim's name and keys in one layout. */
-export interface Standing {
+export interface ClaimIdentity {
   readonly layout: Layout;
   readonly keys: LockKeys;
   readonly claimName: string;
@@ -22,9 +22,9 @@ export function newProcessName(): string {
  * Random bits are fetched for this many names at a time. Fetching them one name at a time would cost more than the rest
  * of a claim.
  */
-const stock = 256;
+const poolSize = 256;
 
-const bits = new Uint32Array(2 * stock);
+const bits = new Uint32Array(2 * poolSize);
 let used = bits.length;
 
 /** Returns 64 random bits, as 13 digits in base 36. */
@@ -42,9 +42,9 @@ function randomName(): string {
 }
 
 /** Caches the encoded label, because consecutive claims nearly always have the same owner. */
-let latest = { owner: "", label: "" };
+let cachedLabel = { owner: "", label: "" };
 
-function encoded(owner: string): string {
+function encodeLabel(owner: string): string {
   return encodeURIComponent(Buffer.from(owner).toString()).replaceAll("~", "%7E");
 }
 
@@ -56,9 +56,9 @@ export function newClaimName(
   process: string,
   { owner, mode, limit }: Pick<ClaimRequest, "owner" | "mode" | "limit">,
 ): string {
-  if (owner !== latest.owner) latest = { owner, label: encoded(owner) };
+  if (owner !== cachedLabel.owner) cachedLabel = { owner, label: encodeLabel(owner) };
   const kind = mode === "shared" ? "s." : limit > 1 ? `p${limit}.` : "";
-  return `${process}:${kind}${randomName()}:${latest.label}`;
+  return `${process}:${kind}${randomName()}:${cachedLabel.label}`;
 }
 
 /** Returns the layout mark at the start of a claim name. */

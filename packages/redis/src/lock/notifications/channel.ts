@@ -8,13 +8,13 @@ import type { LockKeys } from "../../client/keys/lock-keys.js";
 import { releaseScript } from "../scripts/release.js";
 import { Subscription } from "./subscription.js";
 
-const watchPause = 2_000;
+const healthCheckIntervalMs = 2_000;
 /** How long a claim waits for the subscription before it falls back to polling. */
-const openTimeout = 1_000;
+const openTimeoutMs = 1_000;
 /** We remember this many of the latest claims that left the queue, because they may still be granted the lock. */
-const mostAbandoned = 1_000;
+const maxAbandoned = 1_000;
 /** The length of a message without the claim name and key: the largest delay, two spaces and a tilde. */
-const framing = "2147483647".length + 3;
+const framingLength = "2147483647".length + 3;
 
 /**
  * This process's Pub/Sub channel, on which scripts notify its claims of a grant. We subscribe when the first claim has
@@ -35,10 +35,10 @@ export class Channel {
   /** The claims that left the queue, by claim name. */
   readonly #abandoned = new Map<string, LockKeys>();
   /** No message for one of our claims can be longer than this, so longer ones are dropped unparsed. */
-  #longest = 0;
+  #maxMessageLength = 0;
   #opening: Promise<void> | undefined;
-  #attempted = false;
-  #watching = false;
+  #hasAttempted = false;
+  #isMonitoring = false;
 
   /** `warn` is called whenever a persistent problem prevents notifications. */
   constructor(name: string, connections: CommandConnections, warn: (message: string) => void) {
@@ -48,14 +48,14 @@ export class Channel {
   }
 
   /** True once the first attempt to subscribe has finished, even if it failed. */
-  get attempted(): boolean {
-    return this.#attempted;
+  get hasAttempted(): boolean {
+    return this.#hasAttempted;
   }
 
   /** True if we are not subscribed on this server, so claims for its locks must poll. */
-  isDeafTo(server: ServerName): boolean {
-    for (const [name, { hears }] of this.#subscriptions) {
-      if ((server === "" || server === name) && !hears) return true;
+  isUnsubscribedAt(server: ServerName): boolean {
+    for (const [name, { isSubscribed }] of this.#subscriptions) {
+      if ((server === "" || server === name) && !isSubscribed) return true;
     }
     return false;
   }
@@ -63,8 +63,8 @@ export class Channel {
   /** Routes the claim's notifications to `wakeUp`. Call this before the request that joins the queue. */
   join(claimName: string, { lock }: LockKeys, wakeUp: WakeUp): void {
     this.#waiting.set(claimName, wakeUp);
-    if (!this.#watching) void this.#watch();
-    this.#longest = Math.max(this.#longest, framing + claimName.length + lock.length);
+    if (!this.#isMonitoring) void this.#monitor();
+    this.#maxMessageLength = Math.max(this.#maxMessageLength, framingLength + claimName.length + lock.length);
   }
 
   /** Unregisters a claim that got the lock with its first request and so never entered the queue. */
@@ -81,13 +81,13 @@ export class Channel {
     this.#waiting.delete(claimName);
     this.#abandoned.set(claimName, keys);
     const [oldest] = this.#abandoned.keys();
-    if (oldest !== undefined && this.#abandoned.size > mostAbandoned) this.#abandoned.delete(oldest);
+    if (oldest !== undefined && this.#abandoned.size > maxAbandoned) this.#abandoned.delete(oldest);
   }
 
   /** Resolves when the first attempt to subscribe has finished, or at `deadline`. Never rejects. */
-  open(until: number): Promise<void> {
+  open(deadline: number): Promise<void> {
     this.#opening ??= this.#open();
-    return settledBy(this.#opening, until);
+    return settledBy(this.#opening, deadline);
   }
 
   /** Updates the subscriptions after the set of primaries may have changed. */
@@ -104,9 +104,9 @@ export class Channel {
   }
 
   /** Handles a request, sent at `sentAt`, for which the server counted no subscriber on this channel. */
-  notCounted(server: ServerName, askedAt: number): void {
+  handleNotCounted(server: ServerName, sentAt: number): void {
     for (const [name, subscription] of this.#subscriptions) {
-      if (server === "" || server === name) subscription.notCounted(askedAt);
+      if (server === "" || server === name) subscription.handleNotCounted(sentAt);
     }
   }
 
@@ -118,26 +118,26 @@ export class Channel {
   async #open(): Promise<void> {
     this.#subscribeToPrimaries();
     const firstAttempts = Promise.all([...this.#subscriptions.values()].map(({ firstAttempt }) => firstAttempt));
-    await settledBy(firstAttempts, monotonicNow() + openTimeout);
-    this.#attempted = true;
+    await settledBy(firstAttempts, monotonicNow() + openTimeoutMs);
+    this.#hasAttempted = true;
   }
 
   /** Checks the subscriptions periodically for as long as any claim is waiting. */
-  async #watch(): Promise<void> {
-    this.#watching = true;
+  async #monitor(): Promise<void> {
+    this.#isMonitoring = true;
     while (this.#waiting.size > 0 && !this.#connections.closed) {
-      await delay(watchPause, { background: true });
+      await delay(healthCheckIntervalMs, { background: true });
       for (const subscription of this.#subscriptions.values()) void subscription.checkAlive();
     }
-    this.#watching = false;
+    this.#isMonitoring = false;
   }
 
-  #refused(reason: unknown): void {
+  #warnOfPolling(reason: unknown): void {
     const channels = this.name.replace(/\..*/, ".*");
-    const rights = isNotPermitted(reason)
+    const advice = isNotPermitted(reason)
       ? `; grant them: ACL SETUSER … +subscribe +publish, and &${channels} unless the user has all channels`
       : "";
-    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${rights}`;
+    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${advice}`;
     this.#warn(message);
   }
 
@@ -170,25 +170,25 @@ export class Channel {
         this.#connections.ready(Number.POSITIVE_INFINITY, { toleratesFailure: () => true, background: true }),
       // Look up the node each time, because a cluster client may have replaced its connection.
       countSubscribers: async () => {
-        const present = this.#connections.primaryAt(name) ?? node;
-        return Number(await present.send("publish", this.name, ""));
+        const primary = this.#connections.primaryAt(name) ?? node;
+        return Number(await primary.send("publish", this.name, ""));
       },
-      refused: (reason) => this.#refused(reason),
+      refused: (reason) => this.#warnOfPolling(reason),
     });
   }
 
   /** A message has the form `delay claim lock-key`. */
   #receive(message: string): void {
-    if (message.length > this.#longest) return;
+    if (message.length > this.#maxMessageLength) return;
     const [, delay = "", claimName] = /^(\d{1,10}) (\S+?)~? /.exec(message) ?? [];
     if (claimName === undefined) return;
     const wakeUp = this.#waiting.get(claimName);
-    if (wakeUp === undefined) this.#answerAbandoned(claimName);
+    if (wakeUp === undefined) this.#releaseAbandoned(claimName);
     else wakeUp.notify(delay === "0" ? 0 : Number(delay) + 1);
   }
 
   /** Releases at most once per claim, although in a cluster every primary delivers the message. */
-  #answerAbandoned(claimName: string): void {
+  #releaseAbandoned(claimName: string): void {
     const keys = this.#abandoned.get(claimName);
     if (keys === undefined) return;
     this.#abandoned.delete(claimName);
@@ -203,7 +203,7 @@ export class Channel {
 }
 
 /** Resolves when the promise settles or the deadline passes. */
-async function settledBy(promise: Promise<unknown>, until: number): Promise<void> {
-  const late = () => new Error("late");
-  await withDeadline(() => promise, until, late, { background: false }).catch(() => {});
+async function settledBy(promise: Promise<unknown>, deadline: number): Promise<void> {
+  const timeoutError = () => new Error("late");
+  await withDeadline(() => promise, deadline, timeoutError, { background: false }).catch(() => {});
 }

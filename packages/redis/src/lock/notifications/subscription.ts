@@ -20,18 +20,18 @@ export interface SubscriptionListener {
 }
 
 /** We warn after this many consecutive failures. One or two are normal when a server restarts. */
-const reportedFailures = 4;
+const failuresBeforeWarning = 4;
 /** Shorter than `replyTimeoutMs`, so that it fires before the connection is closed as unresponsive. */
-const subscribeTimeout = 2_000;
+const subscribeTimeoutMs = 2_000;
 /** The error for a server that replies to commands but not to SUBSCRIBE. */
-const notPassedOn = new Error("no answer to SUBSCRIBE: there may be a proxy that does not pass it on");
-const pingTimeout = 1_000;
-const dropped = new Error("the connection for messages was dropped on the way, and neither side was told");
+const subscribeIgnoredError = new Error("no answer to SUBSCRIBE: there may be a proxy that does not pass it on");
+const pingTimeoutMs = 1_000;
+const droppedError = new Error("the connection for messages was dropped on the way, and neither side was told");
 /**
  * The longest backoff for a server that refuses subscriptions. We keep trying, because an operator may grant the
  * permission or enable the command later.
  */
-const refusedPause = 60_000;
+const maxRefusedBackoffMs = 60_000;
 
 /** Keeps one connection subscribed to one channel on the server that holds the locks, and reconnects automatically. */
 export class Subscription {
@@ -43,9 +43,9 @@ export class Subscription {
   #lastError: unknown;
   /** `Infinity` while we are not subscribed. */
   #subscribedSince = Number.POSITIVE_INFINITY;
-  #verifying = false;
+  #isVerifying = false;
   /** True if we closed the connection because the server that holds the locks did not count it as a subscriber. */
-  #uncounted = false;
+  #wasNotCounted = false;
   /** Resolves when the first attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
 
@@ -64,7 +64,7 @@ export class Subscription {
   }
 
   /** True if the subscription is active, as far as we know. */
-  get hears(): boolean {
+  get isSubscribed(): boolean {
     return this.#subscribedSince !== Number.POSITIVE_INFINITY;
   }
 
@@ -73,12 +73,12 @@ export class Subscription {
    * connection. If the locks have moved to another server, we close it here.
    */
   verify(): void {
-    if (!this.#connection.connected || this.#verifying) return;
-    this.#verifying = true;
+    if (!this.#connection.connected || this.#isVerifying) return;
+    this.#isVerifying = true;
     // The reply does not matter. The PING only starts the reply timeout.
     this.#connection.ping().catch(() => {});
     void this.#checkServer().finally(() => {
-      this.#verifying = false;
+      this.#isVerifying = false;
     });
   }
 
@@ -87,20 +87,20 @@ export class Subscription {
    * firewall has silently dropped it. Never rejects.
    */
   async checkAlive(): Promise<void> {
-    if (!this.hears) return;
+    if (!this.isSubscribed) return;
     const since = this.#subscribedSince;
-    const asked = withDeadline(
+    const ping = withDeadline(
       () => this.#connection.ping(),
-      monotonicNow() + pingTimeout,
-      () => dropped,
+      monotonicNow() + pingTimeoutMs,
+      () => droppedError,
       background,
     );
-    const error = await asked.then(
+    const error = await ping.then(
       () => undefined,
       (reason: unknown) => reason,
     );
-    if (error !== dropped || !(await this.#isAnswering()) || since !== this.#subscribedSince) return;
-    this.#listener.refused(dropped);
+    if (error !== droppedError || !(await this.#isResponsive()) || since !== this.#subscribedSince) return;
+    this.#listener.refused(droppedError);
     this.#subscribedSince = Number.POSITIVE_INFINITY;
     this.#connection.end();
   }
@@ -109,10 +109,10 @@ export class Subscription {
    * Handles a request, sent at `sentAt`, for which the server that holds the locks counted no subscriber. If we were
    * already subscribed then, the address may now lead to a different server, so we reconnect.
    */
-  notCounted(askedAt: number): void {
-    if (askedAt <= this.#subscribedSince) return;
+  handleNotCounted(sentAt: number): void {
+    if (sentAt <= this.#subscribedSince) return;
     this.#subscribedSince = Number.POSITIVE_INFINITY;
-    this.#uncounted = true;
+    this.#wasNotCounted = true;
     this.#connection.end();
   }
 
@@ -122,48 +122,48 @@ export class Subscription {
   }
 
   async #checkServer(): Promise<void> {
-    const askedAt = monotonicNow();
+    const sentAt = monotonicNow();
     const subscribers = await this.#countSubscribers().catch(() => 0);
-    if (subscribers === 0) this.notCounted(askedAt);
+    if (subscribers === 0) this.handleNotCounted(sentAt);
   }
 
-  async #keepSubscribed(attempted: () => void): Promise<void> {
+  async #keepSubscribed(onAttempted: () => void): Promise<void> {
     const { signal } = this.#closed;
     for (let failures = 0; !signal.aborted;) {
       this.#lastError = undefined;
-      let connected = false;
+      let didConnect = false;
       try {
         await this.#listener.serverReachable();
         if (signal.aborted) break;
         const ended = this.#connection.ended();
         await this.#connection.connect();
-        connected = true;
+        didConnect = true;
         await this.#subscribe();
-        this.#uncounted = false;
+        this.#wasNotCounted = false;
         const since = monotonicNow();
         this.#subscribedSince = since;
-        attempted();
+        onAttempted();
         this.#listener.subscribed();
         await ended;
         this.#subscribedSince = Number.POSITIVE_INFINITY;
         if (!signal.aborted) this.#listener.interrupted();
         // Some proxies always route scripts and subscriptions to different servers. Treat that as a failure, so that we
         // back off.
-        if (this.#uncounted && monotonicNow() - since <= refusedPause) {
+        if (this.#wasNotCounted && monotonicNow() - since <= maxRefusedBackoffMs) {
           throw new Error("the server that keeps the locks counts no listener");
         }
         failures = 0;
       } catch (error) {
         failures += 1;
         const reason = this.#lastError ?? error;
-        const denied = isLasting(reason) || reason === notPassedOn;
+        const isDenied = isPermanent(reason) || reason === subscribeIgnoredError;
         this.#connection.end();
-        const reported = denied || (connected && failures >= reportedFailures);
-        if (reported && !signal.aborted) this.#listener.refused(reason);
-        attempted();
+        const shouldWarn = isDenied || (didConnect && failures >= failuresBeforeWarning);
+        if (shouldWarn && !signal.aborted) this.#listener.refused(reason);
+        onAttempted();
         // A refusal is unlikely to change soon, so skip the short delays of the backoff.
-        const wait = backoff(denied ? failures + 6 : failures, reported ? refusedPause : undefined);
-        await delay(wait, { ...background, signal });
+        const delayMs = backoff(isDenied ? failures + 6 : failures, shouldWarn ? maxRefusedBackoffMs : undefined);
+        await delay(delayMs, { ...background, signal });
       }
     }
     this.#connection.end();
@@ -171,17 +171,17 @@ export class Subscription {
 
   async #subscribe(): Promise<void> {
     const subscribing = () => this.#connection.subscribe(this.#channel);
-    await withDeadline(subscribing, monotonicNow() + subscribeTimeout, () => notPassedOn, background).catch(
+    await withDeadline(subscribing, monotonicNow() + subscribeTimeoutMs, () => subscribeIgnoredError, background).catch(
       async (error: unknown) => {
         // If commands get no reply either, the server may just be slow, so do not blame a proxy.
-        throw error === notPassedOn && !(await this.#isAnswering()) ? new Error("no answer") : error;
+        throw error === subscribeIgnoredError && !(await this.#isResponsive()) ? new Error("no answer") : error;
       },
     );
     if ((await this.#countSubscribers()) === 0) throw new Error("the server that keeps the locks counts no listener");
   }
 
   /** Resolves with true if the server replies to commands, even with an error. */
-  #isAnswering(): Promise<boolean> {
+  #isResponsive(): Promise<boolean> {
     return this.#listener.countSubscribers().then(
       () => true,
       (error: unknown) => isErrorReply(error),
@@ -196,14 +196,14 @@ export class Subscription {
     try {
       return await this.#listener.countSubscribers();
     } catch (error) {
-      if (isLasting(error)) throw error;
+      if (isPermanent(error)) throw error;
       return undefined;
     }
   }
 }
 
 /** True for an error reply that a retry would get again. */
-function isLasting(error: unknown): boolean {
+function isPermanent(error: unknown): boolean {
   return isErrorReply(error) && !isTransient(error);
 }
 

@@ -25,8 +25,10 @@ export function openQuorum(servers: readonly NamedSource[], options: RedisQuorum
     ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout }),
     async diagnose() {
       // An unreachable server is only a warning, because locks keep working while a minority is down.
-      const down = (error: unknown): Finding[] => [{ check: "reachable", level: "warn", message: messageOf(error) }];
-      const findings = await Promise.all(providers.map((provider) => provider.diagnose().catch(down)));
+      const unreachable = (error: unknown): Finding[] => [
+        { check: "reachable", level: "warn", message: messageOf(error) },
+      ];
+      const findings = await Promise.all(providers.map((provider) => provider.diagnose().catch(unreachable)));
       return servers.flatMap(({ name }, index) => namedFindings(name, findings[index] ?? []));
     },
     async close() {

@@ -1,6 +1,6 @@
 import { checkFields } from "@dlock/core/adapter";
 import { refuseClient } from "../../client/driver/redis-client.js";
-import { withPresentNames } from "../../config/former-names.js";
+import { renameDeprecated } from "../../config/former-names.js";
 import { quorumServerFields, type RedisServer } from "../../config/redis-server.js";
 import { parseQuorumUrl } from "../../config/server-url.js";
 import { openQuorum } from "./open-quorum.js";
@@ -29,5 +29,5 @@ export function redisQuorum(
   checkFields("where", where, ["url", ...quorumServerFields]);
   const { servers, query } = parseQuorumUrl(where);
   checkFields("url", query, []);
-  return openQuorum(servers, withPresentNames(options, options?.emit));
+  return openQuorum(servers, renameDeprecated(options, options?.emit));
 }

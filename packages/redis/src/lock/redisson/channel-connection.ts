@@ -10,18 +10,18 @@ export interface ChannelListener {
   failed(channels: readonly string[], reason: unknown): void;
 }
 
-const pingPause = 2_000;
+const minPingIntervalMs = 2_000;
 
 /** One Pub/Sub connection that carries the channels of several locks. It cannot be reused after it closes. */
 export class ChannelConnection {
-  readonly madeAt: number = monotonicNow();
+  readonly createdAt: number = monotonicNow();
   readonly #subscriber: Subscriber;
   readonly #sharded: boolean;
   readonly #listener: ChannelListener;
   readonly #connected: Promise<void>;
   readonly #subscriptions = new Map<string, { confirmed: boolean }>();
-  #pingedAt = this.madeAt;
-  #ended = false;
+  #pingedAt = this.createdAt;
+  #hasEnded = false;
 
   constructor(server: ServerConnection, sharded: boolean, listener: ChannelListener) {
     const subscriber = server.subscriber({ message: (_, channel) => listener.messageReceived(channel) });
@@ -38,14 +38,14 @@ export class ChannelConnection {
   }
 
   /** Returns true if the subscription is already active. Otherwise starts it, if necessary, and returns false. */
-  follow(channel: string): boolean {
+  ensureSubscribed(channel: string): boolean {
     const subscription = this.#subscriptions.get(channel);
     if (subscription === undefined) this.#subscribe(channel).catch((error: unknown) => this.#fail(error));
     else if (subscription.confirmed) this.#checkAlive();
     return subscription?.confirmed === true;
   }
 
-  unfollow(channel: string): void {
+  unsubscribe(channel: string): void {
     if (!this.#subscriptions.has(channel)) return;
     this.#subscriptions.delete(channel);
     // Chain on the same promise as `#subscribe`, so that UNSUBSCRIBE is sent after SUBSCRIBE.
@@ -55,7 +55,7 @@ export class ChannelConnection {
   }
 
   close(): void {
-    this.#ended = true;
+    this.#hasEnded = true;
     this.#subscriptions.clear();
     this.#subscriber.end();
   }
@@ -73,13 +73,13 @@ export class ChannelConnection {
    * it.
    */
   #checkAlive(): void {
-    if (monotonicNow() < this.#pingedAt + pingPause) return;
+    if (monotonicNow() < this.#pingedAt + minPingIntervalMs) return;
     this.#pingedAt = monotonicNow();
     this.#subscriber.ping().catch(() => {});
   }
 
   #fail(reason: unknown): void {
-    if (this.#ended) return;
+    if (this.#hasEnded) return;
     const channels = [...this.#subscriptions.keys()];
     this.close();
     this.#listener.failed(channels, reason);

@@ -4,12 +4,12 @@ import { errorCodeOf, isErrorReply, isNotPermitted, isTransient } from "../../cl
 import { toLockError } from "../../client/errors/lock-error.js";
 import type { Deployment } from "../deployment.js";
 import { ChannelConnection } from "./channel-connection.js";
-import { headStart } from "./redisson-scripts.js";
+import { headStartMs } from "./redisson-scripts.js";
 
 /** We warn after this many consecutive failures. One or two are normal when a server restarts. */
-const reportedFailures = 4;
+const failuresBeforeWarning = 4;
 /** The longest backoff for a server that refuses subscriptions. */
-const refusedPause = 60_000;
+const maxRefusedBackoffMs = 60_000;
 
 /**
  * Subscribes to Redisson's per-lock channels for the locks that this process is waiting for. A message only triggers
@@ -32,13 +32,14 @@ export class LockChannels {
     const connection = this.#connectionTo(this.#deployment.connections.serverOf(slot));
     // Unsubscribe on other nodes. A server drops the subscriptions of a slot that moves away, and our record would be
     // stale if the slot came back.
-    for (const other of this.#connections.values()) if (other !== connection) other.unfollow(channel);
-    const hears = connection?.follow(channel);
-    if (!hears) {
+    for (const otherConnection of this.#connections.values())
+      if (otherConnection !== connection) otherConnection.unsubscribe(channel);
+    const isSubscribed = connection?.ensureSubscribed(channel);
+    if (!isSubscribed) {
       wakeUp.in(pollDelay(50 * (1 + Math.random())));
     } else if (!waiting.has(wakeUp)) {
       // The lock may have been released between the claim's request and now.
-      wakeUp.in(headStart);
+      wakeUp.in(headStartMs);
     }
     this.#waiting.set(channel, waiting.add(wakeUp));
   }
@@ -50,7 +51,7 @@ export class LockChannels {
     waiting.delete(wakeUp);
     if (waiting.size > 0) return;
     this.#waiting.delete(channel);
-    for (const connection of this.#connections.values()) connection.unfollow(channel);
+    for (const connection of this.#connections.values()) connection.unsubscribe(channel);
   }
 
   close(): void {
@@ -62,7 +63,7 @@ export class LockChannels {
   #connectionTo(server: ServerName): ChannelConnection | undefined {
     const { connections } = this.#deployment;
     // After the command connection has reconnected, it may lead to a different server than our subscriptions do.
-    if ([...this.#connections.values()].some(({ madeAt }) => madeAt < connections.triedAt)) this.close();
+    if ([...this.#connections.values()].some(({ createdAt }) => createdAt < connections.triedAt)) this.close();
     const known = this.#connections.get(server);
     if (known !== undefined || connections.closed || monotonicNow() < this.#retryAt) return known;
     const primary = connections.primaryAt(server);
@@ -70,14 +71,14 @@ export class LockChannels {
     const connection = new ChannelConnection(primary, connections.isSharded, {
       subscribed: (channel) => {
         this.#failures = 0;
-        for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.in(headStart);
+        for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.in(headStartMs);
       },
       messageReceived: (channel) => {
         for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.notify(0);
       },
       failed: (channels, reason) => {
         this.#connections.delete(server);
-        this.#failed(reason);
+        this.#recordFailure(reason);
         // Waiting claims only discover a connection problem by sending a request.
         this.#wake(channels);
       },
@@ -86,17 +87,17 @@ export class LockChannels {
     return connection;
   }
 
-  #failed(reason: unknown): void {
-    const isLasting = isErrorReply(reason) && !isTransient(reason) && errorCodeOf(reason) !== "MOVED";
-    this.#failures += isLasting ? reportedFailures : 1;
-    this.#retryAt = monotonicNow() + backoff(this.#failures, refusedPause);
-    if (this.#failures < reportedFailures) return;
+  #recordFailure(reason: unknown): void {
+    const isPermanent = isErrorReply(reason) && !isTransient(reason) && errorCodeOf(reason) !== "MOVED";
+    this.#failures += isPermanent ? failuresBeforeWarning : 1;
+    this.#retryAt = monotonicNow() + backoff(this.#failures, maxRefusedBackoffMs);
+    if (this.#failures < failuresBeforeWarning) return;
     const commands = this.#deployment.connections.isSharded
       ? "+ssubscribe +sunsubscribe +spublish"
       : "+subscribe +unsubscribe +publish";
-    const rights = isNotPermitted(reason) ? `; grant them: ACL SETUSER … ${commands} &redisson_lock__channel:*` : "";
-    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${rights}`;
-    this.#deployment.notice("NO_CHANNEL", message);
+    const advice = isNotPermitted(reason) ? `; grant them: ACL SETUSER … ${commands} &redisson_lock__channel:*` : "";
+    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${advice}`;
+    this.#deployment.warnOnce("NO_CHANNEL", message);
   }
 
   #wake(channels: readonly string[]): void {

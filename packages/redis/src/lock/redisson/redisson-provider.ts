@@ -22,12 +22,17 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
   readonly #channels = new LockChannels(this.deployment);
 
   /** `baseGuarantees` are those of dlock's native layout. */
-  constructor(source: ConnectionSource, settings: Settings, own: Guarantees) {
+  constructor(source: ConnectionSource, settings: Settings, baseGuarantees: Guarantees) {
     const fenced = settings.layout === "redisson-fenced";
     const layout = fenced ? fencedLockLayout : lockLayout;
     super(
       new Deployment(source, settings, layout, (sharded) => redissonScripts({ fenced, sharded })),
-      { ...own, fencing: fenced ? "best-effort" : own.fencing, waiting: "push", modes: ["exclusive"] },
+      {
+        ...baseGuarantees,
+        fencing: fenced ? "best-effort" : baseGuarantees.fencing,
+        waiting: "push",
+        modes: ["exclusive"],
+      },
       source.driver,
     );
   }
@@ -36,8 +41,8 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     checkRequest(this.guarantees, request);
     const { lock, slot } = this.keysOf(request.key);
     const claim = new RedisClaim(this.deployment, request);
-    const [channel, { wakeUp }] = [channelOf(lock), claim.acquisition.place];
-    let released = false;
+    const [channel, { wakeUp }] = [channelOf(lock), claim.acquisition.queueEntry];
+    let isReleased = false;
     return {
       get revoked() {
         return claim.revoked;
@@ -48,13 +53,13 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
         return token;
       },
       waitTurn: (signal) => {
-        if (!released) this.#channels.join(channel, slot, wakeUp);
+        if (!isReleased) this.#channels.join(channel, slot, wakeUp);
         return wakeUp.wait(signal);
       },
       renew: (ttl) => claim.renew(ttl),
       raise: (floor) => claim.raise(floor),
       release: () => {
-        released = true;
+        isReleased = true;
         this.#channels.leave(channel, wakeUp);
         return claim.release();
       },

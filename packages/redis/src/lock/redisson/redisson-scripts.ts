@@ -2,7 +2,7 @@ import { Script } from "../../client/driver/script.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 import type { ClaimScripts } from "../scripts/claim-scripts.js";
 import { fencingTokenLua, freshFenceLua } from "../scripts/lib/fencing-token.js";
-import { longestHold } from "../scripts/lib/group-holds.js";
+import { maxLeaseMs } from "../scripts/lib/group-holds.js";
 import { otherTypeError, revokedMark } from "../scripts/lib/lock-string.js";
 import { nowLua } from "../scripts/lib/server-time.js";
 import { decodeRenew } from "../scripts/renew.js";
@@ -22,7 +22,7 @@ export interface RedissonScripts extends ClaimScripts {
   readonly inspect: Script<undefined, Holder | undefined>;
 }
 
-interface RedissonTerms {
+interface RedissonOptions {
   /** True for `RFencedLock`. */
   readonly fenced: boolean;
   /** True in a cluster, where Redisson uses sharded channels. */
@@ -33,7 +33,7 @@ interface RedissonTerms {
  * A new claim that is willing to wait leaves a free lock to existing waiters for this long. Otherwise a process that
  * releases and reacquires would always beat a JVM, which must receive the notification first.
  */
-export const headStart = 10;
+export const headStartMs = 10;
 
 /**
  * The shared Lua functions for tokens expect the counter in KEYS[3] and KEYS[7]. The lock's key pads the unused
@@ -47,7 +47,7 @@ const isOne = (raw: unknown) => raw === 1;
  * A Redisson lock is a hash with one field and a TTL. Redisson reads only its own fields, whose values are reentrancy
  * counts. The value of our field is the fencing token, followed by a mark if the hold is revoked.
  */
-const hashLua = ({ fenced, sharded }: RedissonTerms) => `
+const hashLua = ({ fenced, sharded }: RedissonOptions) => `
 -- If the claim holds the lock, returns its token and whether the hold is revoked.
 local function fenceOf(lock, claim)
   local value = redis.call('TYPE', lock).ok == 'hash' and redis.call('HGET', lock, claim)
@@ -100,16 +100,16 @@ end
  * Builds the scripts for Redisson's layout. They have the same arguments and decoded replies as their counterparts in
  * `../scripts`.
  */
-export function redissonScripts(terms: RedissonTerms): RedissonScripts {
-  const hash = hashLua(terms);
-  const tokens = `${hash}${freshFenceLua}${fencingTokenLua}${terms.fenced ? countLua : ""}`;
+export function redissonScripts(options: RedissonOptions): RedissonScripts {
+  const hash = hashLua(options);
+  const tokens = `${hash}${freshFenceLua}${fencingTokenLua}${options.fenced ? countLua : ""}`;
   const endHold = `${hash}
 return fenceOf(KEYS[1], ARGV[1]) == ARGV[2] and free(ARGV[1]) or 0`;
   return {
     try: new Script({
       lua: `${tokens}
 local function isWaitedFor()
-  return (redis.pcall('PUBSUB', '${terms.sharded ? "SHARDNUMSUB" : "NUMSUB"}', KEYS[2])[2] or 0) > 0
+  return (redis.pcall('PUBSUB', '${options.sharded ? "SHARDNUMSUB" : "NUMSUB"}', KEYS[2])[2] or 0) > 0
 end
 
 local claim, ttl = ARGV[1], tonumber(ARGV[2])
@@ -124,7 +124,7 @@ end
 local other, problem = holder()
 -- There is no queue, so every claim has rank 0.
 if other then return {now, other[3], 0, 0, 0} end
-if not problem and ARGV[4] == 'new' and isWaitedFor() then return {now, ${headStart}, 0, 0, 0} end
+if not problem and ARGV[4] == 'new' and isWaitedFor() then return {now, ${headStartMs}, 0, 0, 0} end
 if not problem then fence, problem = nextFence(now) end
 if problem then return problem end
 redis.call('HSET', KEYS[1], claim, fence)
@@ -147,7 +147,7 @@ if shortens and now > tonumber(ARGV[3]) then return now end
 local fence, revoked = fenceOf(KEYS[1], ARGV[1])
 if not fence then return 0 elseif revoked then return 'revoked' end
 local left = redis.call('PTTL', KEYS[1])
-if not shortens and left > ttl and left <= ${longestHold} then return -left end
+if not shortens and left > ttl and left <= ${maxLeaseMs} then return -left end
 redis.call('PEXPIRE', KEYS[1], ARGV[2])
 -- Waiters have set their timers to the old expiry.
 if shortens then notify() end

@@ -25,7 +25,7 @@ export interface ClaimScripts {
 }
 
 /** The scripts of dlock's native layouts. */
-export const ownScripts: ClaimScripts = {
+export const nativeScripts: ClaimScripts = {
   try: tryScript,
   renew: renewScript,
   renewAll: renewAllScript,

@@ -1,4 +1,4 @@
-import { longestWait, queueLua } from "./lib/hand-over.js";
+import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
@@ -55,7 +55,7 @@ if held and successor and now <= tonumber(ARGV[4]) then
   if fence then
     if head then redis.call('ZREM', KEYS[2], head) end
     -- Only a short lease needs a notification. The next waiter retries anyway before a longer one can expire.
-    if tonumber(ARGV[3]) < ${longestWait} then notifyWatcher(ARGV[3]) end
+    if tonumber(ARGV[3]) < ${maxRetryDelayMs} then notifyWatcher(ARGV[3]) end
     return fence
   end
 end

@@ -1,4 +1,4 @@
-import { longestHold } from "./lib/group-holds.js";
+import { maxLeaseMs } from "./lib/group-holds.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 
@@ -26,7 +26,7 @@ for index, lock in ipairs(KEYS) do
   local value = redis.pcall('GET', lock)
   if type(value) == 'string' and fenceOf(value, claim) and string.sub(value, -2) ~= '${revokedMark}' then
     local left = redis.call('PTTL', lock)
-    if left <= ttl or left > ${longestHold} then redis.call('PEXPIRE', lock, ttl) end
+    if left <= ttl or left > ${maxLeaseMs} then redis.call('PEXPIRE', lock, ttl) end
     held[index] = left <= ttl and '1' or '0'
   else
     held[index] = '0'

@@ -1,6 +1,6 @@
 import { allKeys } from "../../client/keys/lock-keys.js";
-import { longestHold } from "./lib/group-holds.js";
-import { longestWait, queueLua } from "./lib/hand-over.js";
+import { maxLeaseMs } from "./lib/group-holds.js";
+import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
 import { nowLua } from "./lib/server-time.js";
@@ -12,7 +12,7 @@ export interface RenewArgs {
   /** The server time in µs until which this request may shorten the lease. With `""` it can only lengthen it. */
   readonly shortenUntil: string;
   /** True if no other claim can hold the lock at the same time. */
-  readonly alone: boolean;
+  readonly isSoleHolder: boolean;
 }
 
 export interface RenewReply {
@@ -21,7 +21,7 @@ export interface RenewReply {
   /** The server time in µs if the outcome is `late`, and otherwise 0. */
   readonly serverMicros: number;
   /** The remaining lease if it is longer than the requested ttl, and otherwise 0. */
-  readonly left: number;
+  readonly remainingMs: number;
 }
 
 /**
@@ -51,8 +51,8 @@ local alone = fenceOf(value, claim)
 if alone then
   if string.sub(value, -2) == '${revokedMark}' then return 'revoked' end
   local left = redis.call('PTTL', KEYS[1])
-  if shortens or left < ttl or left > ${longestHold} then redis.call('PEXPIRE', KEYS[1], ttl) end
-  if not shortens then return left > ttl and left <= ${longestHold} and -left or 1 end
+  if shortens or left < ttl or left > ${maxLeaseMs} then redis.call('PEXPIRE', KEYS[1], ttl) end
+  if not shortens then return left > ttl and left <= ${maxLeaseMs} and -left or 1 end
 end
 if #KEYS == 1 then return 0 end
 ${queueLua}
@@ -65,22 +65,22 @@ if not alone then
   if shortens or requestedEnd > ends or not valid then setHoldEnd(claim, requestedEnd, now) else return math.min(-1, math.floor((now - ends) / 1000)) end
 end
 -- The head of the queue has set its timer to the old expiry.
-if shortens and ttl < ${longestWait} then notifyWatcher(ttl) end
+if shortens and ttl < ${maxRetryDelayMs} then notifyWatcher(ttl) end
 return 1
 `,
   // Where possible, pass only keys that exist. During slot migration, a cluster rejects a script if some of its keys
   // are missing.
-  keys(keys, { alone, shortenUntil }) {
+  keys(keys, { isSoleHolder, shortenUntil }) {
     if (shortenUntil !== "") return allKeys(keys);
-    return alone ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences];
+    return isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences];
   },
   argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
   reply: decodeRenew,
 });
 
 export function decodeRenew(raw: unknown): RenewReply {
-  if (raw === "revoked") return { outcome: raw, serverMicros: 0, left: 0 };
+  if (raw === "revoked") return { outcome: raw, serverMicros: 0, remainingMs: 0 };
   const number = Number(raw);
   const outcome = number === 0 ? "gone" : number > 1 ? "late" : "held";
-  return { outcome, serverMicros: outcome === "late" ? number : 0, left: Math.max(0, -number) };
+  return { outcome, serverMicros: outcome === "late" ? number : 0, remainingMs: Math.max(0, -number) };
 }

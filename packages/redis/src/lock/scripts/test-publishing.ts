@@ -4,7 +4,7 @@ export interface TestPublishingArgs {
   /** Any claim of this process. Its name starts with the process's channel. */
   readonly claimName: string;
   /** How long a failure stays visible to waiters. */
-  readonly period: number;
+  readonly failureTtlMs: number;
 }
 
 /**
@@ -24,7 +24,7 @@ local reason = '&' .. string.sub(ARGV[1], 1, 7) .. '* ' .. reply.err
 redis.pcall('SET', KEYS[1], reason, 'PX', ARGV[2])
 return reason
 `,
-  keys: ({ silence }) => [silence],
-  argv: ({ claimName, period }) => [claimName, period],
+  keys: ({ publishFailure }) => [publishFailure],
+  argv: ({ claimName, failureTtlMs }) => [claimName, failureTtlMs],
   reply: String,
 });

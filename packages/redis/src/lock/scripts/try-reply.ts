@@ -25,9 +25,9 @@ export interface TryRefusal {
   /** The claim is queued as a polling waiter, which gets no notifications. */
   readonly polling: boolean;
   /** The claim must retry in the neighbouring layout. It has been removed from this layout's queue. */
-  readonly elsewhere: boolean;
+  readonly isRedirect: boolean;
   /** Why a release may be unable to notify the claim, or `""` if notifications work. */
-  readonly silence: string;
+  readonly publishFailure: string;
   /** The claim's queue entry had been lost, and this request restored it. */
   readonly rejoined: boolean;
 }
@@ -36,13 +36,13 @@ export interface TryRefusal {
 export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8, rejoined: 16, elsewhere: 32 };
 
 /** How far a proposed token may be from the server's clock. */
-export const farthestProposal = 1_000_000;
+export const maxProposalSkewMicros = 1_000_000;
 
 export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigint | undefined }): TryReply {
   if (typeof raw === "string") return { outcome: "held", fence: raw };
   // The script only returns a bare number (its time) if it accepted the proposal. Any other number must not count as a
   // grant.
-  if (typeof raw === "number" && Math.abs(raw - Number(proposed)) < farthestProposal) {
+  if (typeof raw === "number" && Math.abs(raw - Number(proposed)) < maxProposalSkewMicros) {
     return { outcome: "held", fence: String(proposed), serverMicros: raw };
   }
   const items = raw as readonly (number | string)[];
@@ -62,8 +62,8 @@ export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigi
     otherLayout: has(flagBits.otherLayout),
     unconfirmed: has(flagBits.unconfirmed),
     polling: has(flagBits.polling),
-    elsewhere: has(flagBits.elsewhere),
-    silence: String(items[5] ?? ""),
+    isRedirect: has(flagBits.elsewhere),
+    publishFailure: String(items[5] ?? ""),
     rejoined: has(flagBits.rejoined),
   };
 }

@@ -1,14 +1,14 @@
 import { allKeys } from "../../client/keys/lock-keys.js";
 import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
-import { endlessHoldError, groupHoldsLua, longestHold } from "./lib/group-holds.js";
-import { handOverLua, longestWait } from "./lib/hand-over.js";
+import { endlessHoldError, groupHoldsLua, maxLeaseMs } from "./lib/group-holds.js";
+import { handOverLua, maxRetryDelayMs } from "./lib/hand-over.js";
 import { lockStringLua, otherLimitError } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { decodeTry, farthestProposal, flagBits, type TryReply } from "./try-reply.js";
+import { decodeTry, maxProposalSkewMicros, flagBits, type TryReply } from "./try-reply.js";
 import { nowLua } from "./lib/server-time.js";
 
 /** If the neighbouring layout issued a token within this time, we assume that its processes are still running. */
-const neighbourhood = 60_000_000;
+const neighbourActiveMicros = 60_000_000;
 
 export interface TryArgs {
   readonly claimName: string;
@@ -61,7 +61,7 @@ ${freshFenceLua}
 local found = redis.call('EXISTS', KEYS[1], KEYS[2], KEYS[6], KEYS[7])
 if (found == 0 or found == 1 and redis.call('EXISTS', KEYS[7]) == 1) and not string.find(claim, '^[^:]+:[sp]%d*%.') then
   local proposed = tonumber(ARGV[7])
-  local fence = proposed and math.abs(proposed - now) < ${farthestProposal} and freshFence(proposed, found == 0, true) or freshFence(now, found == 0)
+  local fence = proposed and math.abs(proposed - now) < ${maxProposalSkewMicros} and freshFence(proposed, found == 0, true) or freshFence(now, found == 0)
   if fence then
     local reply = redis.pcall('SET', KEYS[1], claim .. '|' .. fence, 'PX', ttl)
     return reply.err and reply or fence == ARGV[7] and now or proposed and {now, fence} or fence
@@ -106,7 +106,7 @@ local function isElsewhere()
   -- If the other counter is ahead, a process that only knows that layout has taken a lock. Its readers can only join a
   -- group in that layout.
   local theirs = neighbourFence()
-  return theirs and isLess(lastFence() or '0', theirs) and tonumber(theirs) > now - ${neighbourhood}
+  return theirs and isLess(lastFence() or '0', theirs) and tonumber(theirs) > now - ${neighbourActiveMicros}
 end
 if isElsewhere() then
   local first = waiterAt(0)
@@ -120,7 +120,7 @@ if value and isOurs(value) then
   local left = redis.call('PTTL', KEYS[1])
   local last = groupOf(value) and redis.call('ZRANGE', holders, -1, -1)[1]
   local valid = not last or select(2, holdEndOf(last, now))
-  if left < 0 or left > ${longestHold} or not valid then return redis.error_reply('${endlessHoldError} never') end
+  if left < 0 or left > ${maxLeaseMs} or not valid then return redis.error_reply('${endlessHoldError} never') end
 end
 
 local kind = kindOf(claim)
@@ -194,7 +194,7 @@ while not value or groupOf(value) do
     grantFollowing(now)
     -- The next waiter's timer may date from long before this hold, so tell it about a short lease.
     local ends = nextEnd(redis.call('GET', KEYS[1]))
-    if ends < ${longestWait} then notifyWatcher(ends) end
+    if ends < ${maxRetryDelayMs} then notifyWatcher(ends) end
     return taken
   end
 end
@@ -219,7 +219,7 @@ return {
   type(silence) == 'string' and silence or ''
 }
 `,
-  keys: (keys) => [...allKeys(keys), keys.silence],
+  keys: (keys) => [...allKeys(keys), keys.publishFailure],
   argv: ({ claimName, ttl, deadline, mode, ticket = "", polls, proposed }) => {
     if (proposed !== undefined) return [claimName, ttl, deadline, mode, ticket, polls ? "1" : "0", String(proposed)];
     return ticket === "" && !polls

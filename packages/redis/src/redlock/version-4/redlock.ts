@@ -4,7 +4,7 @@ import Bluebird from "bluebird";
 import type { RedisClient } from "../../client/driver/redis-client.js";
 import { Emitter } from "../emitter.js";
 import { type Script, version4ScriptsOf } from "../scripts.js";
-import { pauseOf, settingsFrom, validityMsOf } from "../settings.js";
+import { nextRetryDelayMs, settingsFrom, validityMsOf } from "../settings.js";
 import type * as clients from "./clients.js";
 import { checkClients, runScript } from "./clients.js";
 import type * as errors from "./lock-error.js";
@@ -86,15 +86,15 @@ export class Redlock extends Emitter {
   scripts: Record<"lockScript" | "unlockScript" | "extendScript", Script>;
 
   /** Takes one client for each independent server or cluster. */
-  constructor(servers: readonly (clients.CompatibleRedisClient | RedisClient)[], given?: options.Options | null) {
+  constructor(servers: readonly (clients.CompatibleRedisClient | RedisClient)[], overrides?: options.Options | null) {
     super();
     if (servers.length === 0) throw new Error("Redlock must be instantiated with at least one redis server.");
-    const settings = settingsFrom(given);
+    const settings = settingsFrom(overrides);
     this.driftFactor = settings.driftFactor;
     this.retryCount = settings.retryCount;
     this.retryDelay = settings.retryDelay;
     this.retryJitter = settings.retryJitter;
-    this.scripts = version4ScriptsOf(given ?? {});
+    this.scripts = version4ScriptsOf(overrides ?? {});
     this.lockScript = this.scripts.lockScript.value;
     this.unlockScript = this.scripts.unlockScript.value;
     this.extendScript = this.scripts.extendScript.value;
@@ -199,8 +199,10 @@ export class Redlock extends Emitter {
     retry?: RetryOptions | Callback<Lock> | null,
     callback?: Callback<Lock>,
   ): BluebirdPromise<Lock> {
-    const [own, done] = typeof retry === "function" ? [{}, retry] : [retry ?? {}, callback];
-    return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, own)).nodeify(done as Callback<Lock>);
+    const [retryOptions, done] = typeof retry === "function" ? [{}, retry] : [retry ?? {}, callback];
+    return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, retryOptions)).nodeify(
+      done as Callback<Lock>,
+    );
   }
 
   /** Returns the value of a new lock. An override may add the name of the holder, but each value must stay unique. */
@@ -251,7 +253,9 @@ async function lockOrExtend(
     // `expiration`.
     if (isNew || (isLost && isLast)) await release(redlock, keys, value).catch(() => {});
     if (isLast) throw new LockError(`Exceeded ${retryCount} attempts to lock the resource "${keys.join()}".`, attempts);
-    await new Promise((resolve) => setTimeout(resolve, pauseOf({ retryDelay, retryJitter: redlock.retryJitter })));
+    await new Promise((resolve) =>
+      setTimeout(resolve, nextRetryDelayMs({ retryDelay, retryJitter: redlock.retryJitter })),
+    );
   }
 }
 
@@ -283,7 +287,7 @@ async function vote(
       }
     }),
   );
-  const count = (kind: string): number => votes.filter((each) => each === kind).length;
+  const count = (kind: string): number => votes.filter((ballot) => ballot === kind).length;
   const quorum = Math.floor(votes.length / 2) + 1;
   return { passed: count("for") >= quorum, refused: count("against") > votes.length - quorum };
 }

@@ -1,5 +1,5 @@
 /** No legitimate lease is this long, even after the server's clock was set back. */
-export const longestHold: number = 365 * 24 * 60 * 60 * 1_000;
+export const maxLeaseMs: number = 365 * 24 * 60 * 60 * 1_000;
 /** The error code for a hold that has no expiry, or one beyond `maxLeaseMs`. */
 export const endlessHoldError = "DLOCK_END";
 
@@ -16,7 +16,7 @@ local holders, fences = KEYS[${holders}], KEYS[${fences}]
 
 local function expireWithLastHold(now)
   local last = redis.call('ZRANGE', holders, -1, -1, 'WITHSCORES')[2]
-  local left = math.min(math.ceil((tonumber(last) - now) / 1000), ${longestHold})
+  local left = math.min(math.ceil((tonumber(last) - now) / 1000), ${maxLeaseMs})
   for _, key in ipairs({KEYS[1], holders, fences}) do redis.call('PEXPIRE', key, left) end
 end
 
@@ -32,7 +32,7 @@ end
 -- shorten a plausible expiry.
 local function holdEndOf(claim, now)
   local ends = tonumber(redis.call('ZSCORE', holders, claim) or 0)
-  return ends, ends <= now + ${longestHold * 1_000}
+  return ends, ends <= now + ${maxLeaseMs * 1_000}
 end
 
 -- Removes the expired holds of a group. Returns the lock string, or false if no hold is left.

@@ -2,7 +2,7 @@ import { fencingTokenLua, freshFenceLua } from "./fencing-token.js";
 import { groupHoldsLua } from "./group-holds.js";
 
 /** A waiting claim retries at least this often, even without a notification. */
-export const longestWait = 5_000;
+export const maxRetryDelayMs = 5_000;
 
 /**
  * Lua functions that grant the lock to the next waiter. They require `lockStringLua`, `fencingTokenLua` and
