@@ -38,7 +38,7 @@ export async function measureClock(server: ServerConnection, clock: ServerClock)
 function explainTimeError(error: unknown): never {
   const isGenericRefusal = /^(?:ERR)?$/.test(errorCodeOf(error)) && !isTransient(error) && !isAuthFailure(error);
   if (!isGenericRefusal || !isErrorReply(error) || /\btime\b/i.test(error.message)) throw error;
-  const message = `redis refuses the command TIME, which dlock needs. If it is behind a proxy, connect to it directly. It said: ${error.message}`;
+  const message = `redis refuses the command TIME, which dlock needs. If it is behind a proxy, connect to it directly. The server replied: ${error.message}`;
   throw new LockBackendError(message, { cause: error, retryable: false, noEffect: true });
 }
 
@@ -46,7 +46,7 @@ function checkRole(replication: string): void {
   if (!/^role:slave/m.test(replication)) return;
   const [, host] = /^master_host:(\S+)/m.exec(replication) ?? [];
   const [, port] = /^master_port:(\d+)/m.exec(replication) ?? [];
-  const message = `redis is a replica, whose locks would exclude nobody: name its primary, ${host}:${port}, or use redis+sentinel:`;
+  const message = `redis is a replica, so its locks would not be exclusive. Connect to its primary at ${host}:${port}, or use a redis+sentinel: URL.`;
   // The error is retryable because the replica may be about to be promoted.
   throw new LockBackendError(message, { retryable: true, noEffect: true });
 }

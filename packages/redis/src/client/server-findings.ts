@@ -51,7 +51,7 @@ async function diagnoseServer(server: ServerConnection, namespace: string): Prom
     return [await versionFinding(server, info, namespace), ...findingsIn(info)];
   } catch (error) {
     if (!isErrorReply(error)) throw error;
-    const message = "the server refuses INFO, so eviction and persistence are not known: ACL SETUSER … +info";
+    const message = "the server refuses INFO, so eviction and persistence cannot be checked: run ACL SETUSER … +info";
     return [{ check: "rights", level: "warn", message }];
   }
 }

@@ -19,8 +19,8 @@ export function renameDeprecated<Options extends object>(
   if (typeof options !== "object" || options === null || !("prefix" in options)) return options;
   const { prefix, namespace = prefix, ...rest } = options as { prefix?: unknown; namespace?: unknown };
   if (prefix === undefined) return { ...rest, namespace } as unknown as Options;
-  if (namespace !== prefix) throw new LockConfigError("prefix", prefix, "only namespace, which means the same");
-  const message = `the option prefix of Redis is called namespace now, and means the same: write namespace: ${JSON.stringify(prefix)}`;
+  if (namespace !== prefix) throw new LockConfigError("prefix", prefix, "only namespace, which replaces it");
+  const message = `the Redis option prefix was renamed to namespace. Write namespace: ${JSON.stringify(prefix)}`;
   // Option validation rejects an `emit` that is not a function later.
   if (typeof emit === "function") emit({ code: "FORMER_NAME", message });
   return { ...rest, namespace } as unknown as Options;

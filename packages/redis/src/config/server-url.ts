@@ -77,7 +77,7 @@ export function parseDeployment(server: RedisServer): {
           database: database(url, path),
         };
       case quorumScheme:
-        return refuseUrl(url, "one deployment; several servers of one rank are redisQuorum's");
+        return refuseUrl(url, "a single deployment; pass a redis+quorum: URL to redisQuorum()");
       default:
         return refuseUrl(url, acceptedUrls);
     }
@@ -118,7 +118,7 @@ export function parseQuorumUrl(server: RedisServer): {
     parseAddresses(hosts, defaultPort, url, acceptedUrls).map((address) => [formatAddress(address), address]),
   );
   // An even number is accepted, although four servers tolerate no more failures than three.
-  if (members.size < 3) refuseUrl(url, "three different servers or more, five for best");
+  if (members.size < 3) refuseUrl(url, "three different servers or more, ideally five");
   const library = chooseLibrary(driver, server);
   const servers = [...members].map(([name, host]) => ({
     name,

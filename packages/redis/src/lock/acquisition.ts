@@ -100,7 +100,7 @@ export class Acquisition {
   /** Parses the token in a reply. Throws if it is not a valid fencing token. */
   parseToken(fence: string): FencingToken {
     if (validToken.test(fence)) return BigInt(fence);
-    throw claimError(this.#request.key, "gave what is no fencing token", { retryable: false });
+    throw claimError(this.#request.key, "returned an invalid fencing token", { retryable: false });
   }
 
   #identityIn(layout: Layout): ClaimIdentity {
@@ -175,7 +175,7 @@ export class Acquisition {
     if (this.#released.aborted) return undefined;
     if (reply.outcome === "late") {
       if (monotonicNow() < deadline && resends < maxResends) return this.attempt(deadline, resends + 1);
-      throw claimError(this.#request.key, "got the request after its deadline", { noEffect: true });
+      throw claimError(this.#request.key, "received a request after its deadline", { noEffect: true });
     }
     if (reply.isRedirect) {
       if (layout.neighbour !== undefined) {
@@ -228,7 +228,7 @@ export class Acquisition {
     this.#rolledBackFence = fence;
     const args = { claimName, ticket: this.#queueEntry?.ticket, polls: this.#queueEntry?.polls === true, fence };
     await connections.run(scripts.undo, keys, args, monotonicNow() + rollbackTimeoutMs);
-    const tooFew = `has fewer than ${settings.replicas} replicas that acknowledged the hold in time`;
+    const tooFew = `got timely acknowledgements from fewer than ${settings.replicas} replicas`;
     throw waitError === undefined ? claimError(this.#request.key, tooFew) : toLockError(waitError, this.#request.key);
   }
 }

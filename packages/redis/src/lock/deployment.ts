@@ -26,8 +26,8 @@ const legacyPreferenceMs = 60_000;
 const minPublishFailureTtlMs = 60_000;
 
 const legacyPermissionsMessage =
-  "the redis user has only the rights that the first release of dlock needs, so this process keeps its locks as that release does; " +
-  "grant those of this release: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
+  "the redis user only has the permissions that dlock 0.1.0 needed, so this process uses the storage layout of that version. " +
+  "Grant the new permissions: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
 
 /** The primary granted the lock, but too few replicas acknowledged the write. */
 export interface Unacknowledged {
@@ -180,7 +180,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   warnOfPolling(reason: string): void {
     const [channels = ""] = reason.split(" ", 1);
     const serverMessage = reason.slice(channels.length + 1);
-    const message = `scripts of a process that takes locks here may not publish, so waiting claims poll: ${serverMessage}; if a right is missing, grant it: ACL SETUSER … +publish ${channels}`;
+    const message = `a process that uses these locks may not publish from its scripts, so waiters must poll: ${serverMessage}; if a permission is missing, grant it: ACL SETUSER … +publish ${channels}`;
     this.warnOnce("NO_CHANNEL", message);
   }
 

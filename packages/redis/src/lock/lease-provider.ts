@@ -169,7 +169,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
   /** The message omits the key's value, because the other library uses it as proof of ownership. */
   #foreignError(key: string): LockBackendError {
     const name = JSON.stringify(this.deployment.settings.namespace + key);
-    const message = `"${key}" is held by something else than this layout of dlock: the redis key ${name} has a value that forceRelease() does not delete`;
+    const message = `Cannot release "${key}" by force: another library or another dlock layout holds the redis key ${name}. Release it there, or wait until it expires.`;
     return new LockBackendError(message, { key, noEffect: true });
   }
 }

@@ -65,7 +65,8 @@ export class Lease {
       connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
       reply = await send();
     }
-    if (reply.outcome === "late") throw claimError(this.#key, "got the renewal after its deadline", { noEffect: true });
+    if (reply.outcome === "late")
+      throw claimError(this.#key, "received a renewal after its deadline", { noEffect: true });
     if (shortening) {
       this.#unconfirmed = this.#unconfirmed.filter((pending) => pending !== shortening);
       this.#maxRemainingMs = ttl;

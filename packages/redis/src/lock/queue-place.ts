@@ -57,10 +57,10 @@ export class QueueEntry {
     if (refusal.rank >= 0) this.ticket = refusal.ticket;
     if (refusal.otherLayout) {
       const message =
-        "a lock is held by a version of dlock with another layout: it is excluded, but waits in a queue of its own";
+        "a dlock version with another storage layout holds this lock. Mutual exclusion still holds, but the two versions use separate queues";
       deployment.warnOnce("OTHER_LAYOUT", message, this.#key);
     } else if (refusal.foreign && refusal.rank >= 0 && deployment.settings.order === "fifo") {
-      const message = `another library holds "${this.#key}". It has no place in the queue of dlock, and gets no turn while the queue is in use: give every process of dlock order: "none"`;
+      const message = `another library holds "${this.#key}". It cannot join the dlock queue, so it starves while that queue is in use. Set order: "none" in every dlock process`;
       deployment.warnOnce("OTHER_LIBRARY", message, this.#key);
     }
     if (refusal.publishFailure !== "") deployment.warnOfPolling(refusal.publishFailure);

@@ -48,7 +48,7 @@ export function redisProvider(where: RedisClient | RedisServer, options: RedisOp
   if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     // Do not show a string, which may be a URL with a password.
-    throw new LockConfigError("where", typeof where === "string" ? "a text" : where, accepted);
+    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, accepted);
   }
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);

@@ -34,7 +34,7 @@ export function scriptError(
   if (code === endlessHoldError) return noExpiryError(key, keys.lock, error);
   if (errorCodeOf(error) === "WRONGTYPE") return auxiliaryTypeError(key, keys, error);
   if (code !== otherTypeError) return toLockError(error, key);
-  const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${detail} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
+  const message = `Cannot use the lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${detail} with other data (WRONGTYPE), and was left unchanged. Use another lock name or namespace.`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
 }
 
@@ -44,34 +44,34 @@ export function claimError(
   what: string,
   { retryable = true, noEffect = false }: { readonly retryable?: boolean; readonly noEffect?: boolean } = {},
 ): LockBackendError {
-  return new LockBackendError(`redis ${what} about "${key}"`, { key, retryable, noEffect });
+  return new LockBackendError(`redis ${what} for "${key}"`, { key, retryable, noEffect });
 }
 
 function timeError(key: string, serverMessage: string, cause: unknown): LockBackendError {
   const message =
     `Cannot use the lock "${key}": redis refuses the command TIME in scripts, and dlock needs it for leases and fencing tokens. ` +
-    `Allow the command, or use another server. The server said: ${serverMessage}`;
+    `Allow the command, or use another server. The server replied: ${serverMessage}`;
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
 /** The counter is damaged. Only an operator can repair it, because that requires knowing the largest token issued. */
 function counterError(key: string, counter: string, detail: string, cause: unknown): LockBackendError {
   const name = quoted(counter);
-  const what = detail === "string" ? "text that no token can follow" : `a ${detail}`;
+  const what = detail === "string" ? "an invalid string" : `a ${detail}`;
   // Redisson's counter belongs to a single lock and does not follow the clock.
   const isOurs = counter.startsWith("{");
   const message =
-    `no token for "${key}": the counter${isOurs ? " of its slot" : ""}, ${name} in redis, is ${what} instead of a whole number from 0 to 2^63 - 2; ` +
-    `nothing was granted, and it stays as it is. To repair it, SET it to the largest token that any resource has seen` +
-    (isOurs ? `; where none has seen a larger one than the clock in microseconds, DEL ${name} is enough` : "");
+    `Cannot acquire "${key}": its fencing token counter, ${name} in redis, is ${what} instead of an integer from 0 to 2^63 - 2. ` +
+    `Nothing was changed. To repair it, SET it to the largest token that any resource has seen` +
+    (isOurs ? `. If no token has exceeded the current time in microseconds, DEL ${name} is enough.` : ".");
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
 /** Only an operator can repair this, because that requires knowing whether the holder is still running. */
 function noExpiryError(key: string, lock: string, cause: unknown): LockBackendError {
   const message =
-    `no token for "${key}": ${quoted(lock)} in redis is held for more than a year or for ever, as by nobody of ours; nothing was granted, and it stays as it is. ` +
-    `To repair it, see that nobody holds the lock, and DEL that key, or forceRelease("${key}")`;
+    `Cannot acquire "${key}": ${quoted(lock)} in redis expires in more than a year or never, which no dlock lease does. Nothing was changed. ` +
+    `To repair it, make sure that no process holds the lock, then DEL that key or call forceRelease("${key}").`;
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
@@ -81,7 +81,7 @@ function noExpiryError(key: string, lock: string, cause: unknown): LockBackendEr
  */
 function auxiliaryTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
   const names = [queue, holders, fences].map(quoted).join(", ");
-  const message = `what is kept for "${key}" in redis is not what dlock put there (WRONGTYPE): one of ${names} has another type, and stays as it is. To repair it, DEL that key while nobody holds the lock`;
+  const message = `Cannot use the lock "${key}": one of the redis keys ${names} has the wrong type (WRONGTYPE), and was left unchanged. To repair it, DEL that key while the lock is not held.`;
   return new LockBackendError(message, { key, cause, retryable: false });
 }
 

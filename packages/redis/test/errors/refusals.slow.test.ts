@@ -63,6 +63,6 @@ test("a refusal is known by its first word, not by what it quotes", async () => 
     await locks.tryAcquire(key).catch(() => {});
     const refused = { code: "LOCK_BACKEND", retryable: false, noEffect: true };
     await expect(locks.acquire(key)).rejects.toMatchObject(refused);
-    await expect(locks.acquire(key)).rejects.not.toThrow(/rights/);
+    await expect(locks.acquire(key)).rejects.not.toThrow(/grant the permissions/);
   }
 });

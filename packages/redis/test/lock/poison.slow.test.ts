@@ -107,7 +107,7 @@ describe.each(places)("on %s, a counter of tokens that is", (_, url, side) => {
     expectDiagnosis(await failureOf(locks.acquire(lock)), lock, counter);
     expectDiagnosis(await failureOf(locks.tryAcquire(lock)), lock, counter);
     await expect(locks.tryAcquire(lock)).rejects.toThrow(
-      text.startsWith("a ") ? /, is a \w+ instead/ : ", is text that",
+      text.startsWith("a ") ? /, is a \w+ instead/ : ", is an invalid string instead",
     );
     expect(await locks.inspect(lock)).toMatchObject({ holders: [], waiters: [] });
     expect(await side.exists(keys.lock)).toBe(0);

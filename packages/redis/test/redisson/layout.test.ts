@@ -141,8 +141,8 @@ test("a hold of Redisson is shown and listed, and data of the application is not
   for await (const status of provider.list!("*")) listed.push(status);
   expect(listed).toMatchObject([{ key: "lock", holders: [{ owner: `Redisson ${thread}`, fencingToken: 7n }] }]);
   for (const key of ["endless", "cart", "text"]) {
-    await expect(claim(key).tryAcquire(soon())).rejects.toThrow("of somebody else");
-    await expect(provider.forceRelease(key)).rejects.toThrow("of somebody else");
+    await expect(claim(key).tryAcquire(soon())).rejects.toThrow("with other data");
+    await expect(provider.forceRelease(key)).rejects.toThrow("with other data");
   }
   await expect(provider.forceRelease("lock")).rejects.toThrow("forceUnlock()");
   await expect(provider.revoke?.("lock", 7n)).rejects.toThrow("forceUnlock()");
@@ -164,7 +164,8 @@ test("a user without channels polls, and is told which rights to grant", async (
   const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"), plain);
   const ours = claim(key);
   const won = win(ours);
-  await expect.poll(() => notices).toMatchObject([{ code: "NO_CHANNEL", message: /&redisson_lock__channel/ }]);
+  const message = expect.stringContaining("&redisson_lock__channel");
+  await expect.poll(() => notices).toMatchObject([{ code: "NO_CHANNEL", message }]);
   await client.del(key);
   await won;
   await ours.release();

@@ -208,7 +208,7 @@ test("a client in the place of a URL, and what is no client, is refused by one s
       "url: "a Redis client" is not accepted; expected redisProvider(client)",
       "url: "a Redis client" is not accepted; expected redisProvider(client)",
       "where: "a Redis client" is not accepted; expected quorum([redisProvider(client), …]) from @dlock/core/combinators",
-      "where: "a text" is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
+      "where: "a string" is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
       "where: a function is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
       "where: an object is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
     ]

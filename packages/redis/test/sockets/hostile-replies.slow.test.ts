@@ -107,7 +107,7 @@ test.each([2, 3])(
       for (let at = 0; at < said.length; at += size) replies.check(said.subarray(at, at + size));
       // The validator knows that the last answer was complete.
       expect(() => replies.check(Buffer.from("+OK\r\n*2\r\n+1\r\n+2\r\n"))).not.toThrow();
-      expect(() => replies.check(Buffer.from("oh"))).toThrow("not an answer of Redis");
+      expect(() => replies.check(Buffer.from("oh"))).toThrow("not a Redis reply");
     }
   },
 );

@@ -94,12 +94,12 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     });
 
     test("a port without TLS has another error than a silent one", async () => {
-      const reasons = ["a port without TLS", "the port on which the server speaks TLS"];
+      const reasons = ["a port without TLS", "the server's TLS port"];
       await expectRefusal({ url: secured(servers.url), tls: { ca } }, reasons, 6_000);
     });
 
     test("a port with TLS has another error than a closed one", async () => {
-      await expectRefusal({ url: inClear(servers.secureUrl) }, ["without TLS", "rediss:, ?tls=true"]);
+      await expectRefusal({ url: inClear(servers.secureUrl) }, ["without TLS", "rediss: URL, ?tls=true"]);
     });
   });
 

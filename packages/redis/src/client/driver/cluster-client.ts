@@ -11,7 +11,7 @@ import { replyTimeoutMs } from "../sockets/silence-timer.js";
 const maxRedirects = 5;
 
 const noSlotsMessage =
-  "the node is part of a cluster that has no slots yet; form the cluster (redis-cli --cluster create), or name a node that has joined one";
+  "the node is part of a cluster that has no slots yet. Create the cluster (redis-cli --cluster create), or connect to a node that has joined one";
 
 /**
  * Creates a connection to a node. `announced` is true if the address came from the cluster rather than from the
@@ -142,7 +142,7 @@ export class ClusterClient implements DriverClient {
     try {
       await node.connect();
       const ranges = await node.send("CLUSTER", "SLOTS");
-      if (!isSlotList(ranges)) throw new Error("CLUSTER SLOTS was answered by what is no list of slots");
+      if (!isSlotList(ranges)) throw new Error("the reply to CLUSTER SLOTS is malformed");
       // A node that was removed from the cluster reports no slots.
       if (!ranges.some(([, , primary]) => primary)) throw new Error(noSlotsMessage);
       if (this.#generation !== generation) throw new Error("the connection was closed");

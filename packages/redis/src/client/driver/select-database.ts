@@ -32,14 +32,14 @@ export async function selectDatabase(
 }
 
 function selectError(database: number, error: Error, hasSingleDatabase: boolean): LockConfigError {
-  const accepted = `${describeAccepted(error, hasSingleDatabase)}; the server said: ${error.message}`;
+  const accepted = `${describeAccepted(error, hasSingleDatabase)}; the server replied: ${error.message}`;
   return new LockConfigError("database", database, accepted, undefined, redactCommand(error));
 }
 
 function describeAccepted(error: unknown, hasSingleDatabase: boolean): string {
   if (hasSingleDatabase)
-    return "0, as only clusters of Valkey 9 and later have more (their setting `cluster-databases`)";
+    return "0, because only clusters of Valkey 9 and later have more databases (see the setting `cluster-databases`)";
   return isNotPermitted(error)
-    ? "0, or a user with the right to SELECT (ACL SETUSER … +select)"
-    : "a database that the server has (its setting `databases`) and lets this user select";
+    ? "0, or a user with permission to run SELECT (ACL SETUSER … +select)"
+    : "a database that exists (see the setting `databases`) and that this user may select";
 }

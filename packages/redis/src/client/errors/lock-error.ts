@@ -11,14 +11,14 @@ import {
 import { tlsLockError } from "./tls-error.js";
 
 const permissionsAdvice =
-  "the rights that a user needs are listed in the README of @dlock/redis, for its keys ~dlock:* ~{*}?dlock:* &dlock2.*";
+  "grant the permissions listed in the README of @dlock/redis, including ~dlock:* ~{*}?dlock:* &dlock2.*";
 
 /** Converts a driver error to a `LockError`. */
 export function toLockError(error: unknown, key?: string): LockError {
   if (error instanceof LockError) return error;
   const tlsError = tlsLockError(error, key);
   if (tlsError) return tlsError;
-  const about = key === undefined ? "" : ` about "${key}"`;
+  const subject = key === undefined ? "" : ` for "${key}"`;
   const serverMessage = shortMessageOf(error);
   if (isAuthFailure(error)) return authError(error, "password", key);
   // Redis does not roll back a failed script. Its earlier writes remain, unless the error (such as OOM or READONLY)
@@ -26,7 +26,7 @@ export function toLockError(error: unknown, key?: string): LockError {
   const isPartlyApplied = failedMidScript(error) && !isTransient(error);
   const noEffect = isErrorReply(error) && !isPartlyApplied && !isProxyError(error);
   const remedy = isNotPermitted(error) ? `; ${permissionsAdvice}` : "";
-  return new LockBackendError(`redis failed${about}: ${serverMessage}${remedy}`, {
+  return new LockBackendError(`redis failed${subject}: ${serverMessage}${remedy}`, {
     key,
     cause: redactCommand(error),
     retryable: isTransient(error),
@@ -36,7 +36,7 @@ export function toLockError(error: unknown, key?: string): LockError {
 
 /** Returns the error for a failed login. `field` is the option that holds the password. */
 export function authError(error: unknown, field: "password" | "sentinelPassword", key?: string): LockConfigError {
-  const accepted = `the password of a user whom the server lets in; it said: ${shortMessageOf(error)}`;
+  const accepted = `valid credentials; the server replied: ${shortMessageOf(error)}`;
   // `null` stands in for the password, which must not appear in the error.
   return new LockConfigError(field, null, accepted, key, redactCommand(error));
 }

@@ -29,42 +29,45 @@ export function isCertificateDateError(error: unknown): error is Error {
  * never shown us a valid certificate.
  */
 export function certificateDateConfigError(error: Error): LockConfigError {
+  const advice = dateAdvice(error);
+  const actual = "a certificate that is not valid now";
   return new LockConfigError(
     "tls",
-    "a certificate that is not valid now",
-    `one that is: ${dateAdvice(error)}`,
+    actual,
+    "a valid certificate",
     undefined,
     error,
+    `The server has ${actual}; ${advice}`,
   );
 }
 
 function dateAdvice(error: Error): string {
-  return `renew it, or set the clock right; the handshake ended with: ${tlsFailure(error)?.said}`;
+  return `renew it or correct the clock; the handshake ended with: ${tlsFailure(error)?.said}`;
 }
 
 /** Returns the error for a TLS connection to a plaintext port. */
 export function plaintextPortError(): LockConfigError {
-  return new LockConfigError(
-    "tls",
-    "a port without TLS",
-    "the port on which the server speaks TLS, or a URL without tls",
-  );
+  const accepted = "the server's TLS port, or a URL without TLS";
+  const message = `Cannot start TLS on a port without TLS. Use ${accepted}.`;
+  return new LockConfigError("tls", "a port without TLS", accepted, undefined, undefined, message);
 }
 
 /** Returns the error for a plaintext connection to a TLS port. */
 export function tlsPortError(): LockConfigError {
-  return new LockConfigError(
-    "tls",
-    "a connection without TLS",
-    "rediss:, ?tls=true or tls: {…}: the server speaks nothing but TLS",
-  );
+  const accepted = "a rediss: URL, ?tls=true or the tls option";
+  const message = `The server refused a connection without TLS. Use ${accepted}.`;
+  return new LockConfigError("tls", "a connection without TLS", accepted, undefined, undefined, message);
 }
 
 /** Returns the error for options that `node:tls` rejects. */
 export function tlsOptionsError(error: unknown): LockConfigError {
   // Node quotes the value after "Received", and it may be a secret.
   const [reason = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
-  return new LockConfigError("tls", "…", `options that node:tls takes; it said: ${reason.replace(/ ?\(.*\)/s, "")}`);
+  return new LockConfigError(
+    "tls",
+    "…",
+    `valid options for node:tls, which reported: ${reason.replace(/ ?\(.*\)/s, "")}`,
+  );
 }
 
 function adviceFor({ kind, wanted: advice }: TlsFailure): string {

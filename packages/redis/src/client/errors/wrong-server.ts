@@ -4,25 +4,16 @@ import { isErrorReply } from "./error-reply.js";
 /** The peer sent data that is not valid RESP, so it is probably not a Redis server. */
 export class ProtocolError extends Error {
   constructor(detail: string) {
-    super(`not an answer of Redis: ${detail}`);
+    super(`not a Redis reply: ${detail}`);
   }
 }
 
-const clusterNodeError = () =>
-  serverKindError(
-    "a node of a cluster",
-    "redis+cluster:, which finds the node of each key (or a client of the class Cluster)",
-  );
-const notClusterError = () =>
-  serverKindError("one that is in no cluster", "redis:, or the address of a node of a cluster");
-const sentinelError = () =>
-  serverKindError("a sentinel", "redis+sentinel:, with the name of the primary that it watches");
-const notSentinelError = () => serverKindError("one that is no sentinel", "redis:, or the address of a sentinel");
+const clusterNodeError = () => serverKindError("a cluster node", "a redis+cluster: URL or a cluster client");
+const notClusterError = () => serverKindError("not part of a cluster", "a redis: URL or the address of a cluster node");
+const sentinelError = () => serverKindError("a sentinel", "a redis+sentinel: URL with the name of the primary");
+const notSentinelError = () => serverKindError("not a sentinel", "a redis: URL or the address of a sentinel");
 const unknownPrimaryError = () =>
-  serverKindError(
-    "a sentinel that watches no primary of this name",
-    "the name of a primary that it watches, as in its sentinel.conf",
-  );
+  serverKindError("a sentinel that monitors no primary of this name", "a name from its sentinel.conf");
 
 /** Error replies that reveal a mismatch between the configured and the actual kind of server. */
 const mismatchReplies: readonly (readonly [RegExp, () => LockConfigError])[] = [
@@ -37,7 +28,7 @@ const mismatchReplies: readonly (readonly [RegExp, () => LockConfigError])[] = [
 /** Returns a `LockConfigError` if `error` shows that the URL or client points at the wrong kind of server. */
 export function wrongServerError(error: unknown): LockConfigError | undefined {
   if (error instanceof ProtocolError)
-    return serverKindError("no Redis", `the port of a Redis server; ${error.message}`);
+    return serverKindError("not Redis", `the port of a Redis server (${error.message})`);
   return isErrorReply(error) ? mismatchReplies.find(([pattern]) => pattern.test(error.message))?.[1]() : undefined;
 }
 
@@ -49,5 +40,12 @@ export function checkServerMode(info: string): void {
 }
 
 function serverKindError(actual: string, expected: string): LockConfigError {
-  return new LockConfigError("server", actual, expected);
+  return new LockConfigError(
+    "server",
+    actual,
+    expected,
+    undefined,
+    undefined,
+    `The server is ${actual}. Use ${expected}.`,
+  );
 }

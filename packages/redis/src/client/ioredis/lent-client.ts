@@ -18,11 +18,11 @@ export function ioredisSource(client: IoredisClient): ConnectionSource {
   // `instanceof` would fail for a client from another copy of ioredis.
   if ("isCluster" in client && client.isCluster === true) return sourceFromClusterClient(client as unknown as Cluster);
   // Only ioredis 4 and older have this option, and they queue commands differently.
-  if ("dropBufferSupport" in options) throw unsupportedClientError("is of one of these versions");
-  if (options.monitor === true) throw unsupportedClientError("does not monitor");
+  if ("dropBufferSupport" in options) throw unsupportedClientError("version 5 or 6");
+  if (options.monitor === true) throw unsupportedClientError("a client without the option monitor");
   const { role = "master" } = options;
   if (options.readOnly === true || role !== "master")
-    throw unsupportedClientError("talks to the primary, not to a replica");
+    throw unsupportedClientError("a client that connects to the primary, not to a replica");
   return sourceFromServerClient(client as unknown as Redis);
 }
 
@@ -96,7 +96,7 @@ function sourceFromClusterClient(client: Cluster): ConnectionSource {
     const nodes = await seedNodes();
     const seedNode = nodes.find((node) => nameOf(addressOf(node)) === nameOf(address));
     const [template = seedNode] = nodes;
-    if (template === undefined) throw new Error("the cluster has no node to begin with");
+    if (template === undefined) throw new Error("the cluster client has no seed nodes");
     // Without these, `duplicate` would inherit the credentials of the template node.
     const noCredentials = { username: undefined, password: undefined };
     const options = { ...noCredentials, ...client.options.redisOptions, ...nodeOptionsOf(seedNode), ...address };
@@ -130,9 +130,9 @@ function decodeKeyPrefix(keyPrefix: unknown = ""): string {
   const text = keyPrefix instanceof Uint8Array ? Buffer.from(keyPrefix).toString() : keyPrefix;
   const isLossless = text === keyPrefix || Buffer.from(String(text)).equals(keyPrefix as Uint8Array);
   if (typeof text === "string" && isLossless) return text;
-  throw new LockConfigError("keyPrefix", keyPrefix, "text");
+  throw new LockConfigError("keyPrefix", keyPrefix, "a string");
 }
 
 function unsupportedClientError(requirement: string): LockConfigError {
-  return new LockConfigError("client", "a client of ioredis", `a client of ioredis 5 or 6 that ${requirement}`);
+  return new LockConfigError("client", "a client of ioredis", requirement);
 }

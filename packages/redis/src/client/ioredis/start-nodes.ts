@@ -3,7 +3,7 @@ import type { Cluster, Redis } from "ioredis";
 /** An ioredis connector that never connects. */
 export class NullConnector {
   async connect(): Promise<never> {
-    throw new Error("this client is only looked at");
+    throw new Error("this client is only inspected and must not connect");
   }
 
   disconnect(): void {}

@@ -64,7 +64,7 @@ export function nodeRedisSource(client: object): ConnectionSource {
 
 function sourceFromServerClient(client: NodeRedisClient): ConnectionSource {
   const { options = {} } = client;
-  if (options.readonly) throw unsupportedClientError("that talks to the primary, not to a replica");
+  if (options.readonly) throw unsupportedClientError("that connects to the primary, not to a replica");
   const { host = "localhost", port = 6_379, path = `${host}:${port}` } = options.socket ?? {};
   const info = {
     driver: "node-redis",
@@ -95,7 +95,7 @@ function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number])
 function optionsOf(client: object): GroupOptions {
   if (!("duplicate" in client)) {
     throw unsupportedClientError(
-      "of version 6 or later, or a URL, redis+sentinel://…: an older client for Sentinel does not show its options",
+      "of version 6 or later, or a redis+sentinel: URL, because older Sentinel clients do not expose their options",
     );
   }
   class Options {

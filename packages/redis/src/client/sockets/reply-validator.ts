@@ -74,7 +74,7 @@ export class ReplyValidator {
       }
       const end = chunk.indexOf(lineFeed, offset);
       const next = end < 0 ? chunk.length : end + 1;
-      if (this.#partialLine.length + next - offset > maxLineBytes) throw new ProtocolError("a line without end");
+      if (this.#partialLine.length + next - offset > maxLineBytes) throw new ProtocolError("an unterminated line");
       this.#partialLine += chunk.toString("latin1", offset, next);
       offset = next;
       // Reject an invalid type byte immediately, because a server that is not Redis may never finish the line.
@@ -98,7 +98,7 @@ export class ReplyValidator {
       const elements = kind === "%" ? 2 * length : length;
       this.#count(0, elements);
       this.#elementsLeft.push(elements);
-      if (this.#elementsLeft.length > maxDepth) throw new ProtocolError(`lists in more than ${maxDepth} others`);
+      if (this.#elementsLeft.length > maxDepth) throw new ProtocolError(`arrays nested more than ${maxDepth} deep`);
     } else {
       this.#completeElement();
     }
@@ -107,8 +107,8 @@ export class ReplyValidator {
   #count(bytes: number, elements: number): void {
     this.#bytes += bytes;
     this.#elements += elements;
-    if (this.#bytes > maxReplyBytes) throw new Error(`the answer has more than ${maxReplyBytes} bytes`);
-    if (this.#elements > maxReplyElements) throw new Error(`the answer has more than ${maxReplyElements} elements`);
+    if (this.#bytes > maxReplyBytes) throw new Error(`the reply has more than ${maxReplyBytes} bytes`);
+    if (this.#elements > maxReplyElements) throw new Error(`the reply has more than ${maxReplyElements} elements`);
   }
 
   /** Counts a finished element, and closes every array that it completes. */

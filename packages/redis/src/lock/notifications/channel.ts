@@ -135,9 +135,9 @@ export class Channel {
   #warnOfPolling(reason: unknown): void {
     const channels = this.name.replace(/\..*/, ".*");
     const advice = isNotPermitted(reason)
-      ? `; grant them: ACL SETUSER … +subscribe +publish, and &${channels} unless the user has all channels`
+      ? `; grant the permissions: ACL SETUSER … +subscribe +publish, and &${channels} unless the user has all channels`
       : "";
-    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${advice}`;
+    const message = `this process cannot receive release notifications, so its waiters must poll: ${toLockError(reason).message}${advice}`;
     this.#warn(message);
   }
 

@@ -24,9 +24,9 @@ const failuresBeforeWarning = 4;
 /** Shorter than `replyTimeoutMs`, so that it fires before the connection is closed as unresponsive. */
 const subscribeTimeoutMs = 2_000;
 /** The error for a server that replies to commands but not to SUBSCRIBE. */
-const subscribeIgnoredError = new Error("no answer to SUBSCRIBE: there may be a proxy that does not pass it on");
+const subscribeIgnoredError = new Error("SUBSCRIBE got no reply, perhaps because a proxy does not forward it");
 const pingTimeoutMs = 1_000;
-const droppedError = new Error("the connection for messages was dropped on the way, and neither side was told");
+const droppedError = new Error("the Pub/Sub connection was silently dropped by the network");
 /**
  * The longest backoff for a server that refuses subscriptions. We keep trying, because an operator may grant the
  * permission or enable the command later.
@@ -150,7 +150,7 @@ export class Subscription {
         // Some proxies always route scripts and subscriptions to different servers. Treat that as a failure, so that we
         // back off.
         if (this.#wasNotCounted && monotonicNow() - since <= maxRefusedBackoffMs) {
-          throw new Error("the server that keeps the locks counts no listener");
+          throw new Error("the server that holds the locks does not see this subscriber");
         }
         failures = 0;
       } catch (error) {
@@ -174,10 +174,13 @@ export class Subscription {
     await withDeadline(subscribing, monotonicNow() + subscribeTimeoutMs, () => subscribeIgnoredError, background).catch(
       async (error: unknown) => {
         // If commands get no reply either, the server may just be slow, so do not blame a proxy.
-        throw error === subscribeIgnoredError && !(await this.#isResponsive()) ? new Error("no answer") : error;
+        throw error === subscribeIgnoredError && !(await this.#isResponsive())
+          ? new Error("the server did not answer in time")
+          : error;
       },
     );
-    if ((await this.#countSubscribers()) === 0) throw new Error("the server that keeps the locks counts no listener");
+    if ((await this.#countSubscribers()) === 0)
+      throw new Error("the server that holds the locks does not see this subscriber");
   }
 
   /** Resolves with true if the server replies to commands, even with an error. */

@@ -32,7 +32,7 @@ export class ChannelConnection {
     this.#connected
       .then(() => (subscriber.connected ? subscriber.ended() : undefined))
       .then(
-        () => this.#fail(new Error("the connection for messages has ended")),
+        () => this.#fail(new Error("the Pub/Sub connection was closed")),
         (error: unknown) => this.#fail(error),
       );
   }

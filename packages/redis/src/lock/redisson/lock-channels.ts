@@ -95,8 +95,10 @@ export class LockChannels {
     const commands = this.#deployment.connections.isSharded
       ? "+ssubscribe +sunsubscribe +spublish"
       : "+subscribe +unsubscribe +publish";
-    const advice = isNotPermitted(reason) ? `; grant them: ACL SETUSER … ${commands} &redisson_lock__channel:*` : "";
-    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${advice}`;
+    const advice = isNotPermitted(reason)
+      ? `; grant the permissions: ACL SETUSER … ${commands} &redisson_lock__channel:*`
+      : "";
+    const message = `this process cannot receive release notifications, so its waiters must poll: ${toLockError(reason).message}${advice}`;
     this.#deployment.warnOnce("NO_CHANNEL", message);
   }
 

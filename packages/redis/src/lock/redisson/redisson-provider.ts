@@ -97,7 +97,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     const holder = await this.#holderOf(key);
     if (holder === undefined || (token !== undefined && holder.fence !== String(token))) return { layout, holds: [] };
     if (isOurs(holder)) return { layout, holds: [{ claimName: holder.field, fence: holder.fence }] };
-    const message = `"${key}" is held by Redisson (${holder.field}), which would go on without knowing: end that process, or call forceUnlock() of Redisson`;
+    const message = `"${key}" is held by Redisson (${holder.field}), which would not notice a forced release. Stop that process, or call Redisson's forceUnlock().`;
     throw new LockBackendError(message, { key, noEffect: true });
   }
 
