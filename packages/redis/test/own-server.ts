@@ -23,7 +23,7 @@ export async function locksAt(where: string | LockProvider, options = {}): Promi
 export const waitedFor = (redis: StartedRedis) => async (): Promise<number> =>
   (await redis.client.keys("{*}?dlock:queue:*")).length;
 
-/** Listens on the port of a server that was stopped, and hangs up on everybody. */
+/** Listens on the port of a stopped server, and closes every connection. */
 export async function knocksAt({ port }: { readonly port: number }) {
   const seen = { count: 0 };
   const nobody = createServer((socket) => {

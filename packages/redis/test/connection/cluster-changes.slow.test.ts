@@ -14,7 +14,7 @@ function keyOfFirst(): string {
   }
 }
 
-test.each(drivers)("%s: locks that replicas acknowledge go on after a connection broke", async (driver) => {
+test.each(drivers)("%s: locks with replica acknowledgement keep working after a connection breaks", async (driver) => {
   const cluster = await startRedisCluster(3, {}, { replicated: true });
   onTestFinished(() => cluster.stop());
   const locks = await locksAt(`${cluster.url}?driver=${driver}&replicas=1`);
@@ -24,25 +24,22 @@ test.each(drivers)("%s: locks that replicas acknowledge go on after a connection
   expect(await locks.withLock(key, () => "after")).toBe("after");
 });
 
-test.each(drivers)(
-  "%s: a primary that was cut off from the others keeps no lock from its successor",
-  async (driver) => {
-    const cluster = await startRedisCluster(3, {}, { replicated: true });
-    onTestFinished(() => cluster.stop());
-    const [first, second] = cluster.nodes;
-    const [successor, another] = cluster.replicas;
-    const locks = await locksAt(`${cluster.url}?driver=${driver}`);
-    const key = keyOfFirst();
-    expect(await locks.withLock(key, () => "before")).toBe("before");
-    // For a minute, it does not listen to those that it was told to forget.
-    for (const node of [second, successor, another]) {
-      await first?.client.cluster("FORGET", String(await node?.client.cluster("MYID")));
-    }
-    await until(async () => String(await first?.client.cluster("INFO")).includes("cluster_state:fail"));
-    await successor?.client.cluster("FAILOVER", "TAKEOVER");
-    expect(await locks.withLock(key, () => "after")).toBe("after");
-  },
-);
+test.each(drivers)("%s: a partitioned primary does not block locks on its replacement", async (driver) => {
+  const cluster = await startRedisCluster(3, {}, { replicated: true });
+  onTestFinished(() => cluster.stop());
+  const [first, second] = cluster.nodes;
+  const [successor, another] = cluster.replicas;
+  const locks = await locksAt(`${cluster.url}?driver=${driver}`);
+  const key = keyOfFirst();
+  expect(await locks.withLock(key, () => "before")).toBe("before");
+  // For a minute, the node ignores the nodes that it was told to forget.
+  for (const node of [second, successor, another]) {
+    await first?.client.cluster("FORGET", String(await node?.client.cluster("MYID")));
+  }
+  await until(async () => String(await first?.client.cluster("INFO")).includes("cluster_state:fail"));
+  await successor?.client.cluster("FAILOVER", "TAKEOVER");
+  expect(await locks.withLock(key, () => "after")).toBe("after");
+});
 
 test.each(drivers)("%s: a cluster of one node, which announces no address, can be used", async (driver) => {
   const cluster = await startRedisCluster(1);

@@ -17,13 +17,13 @@ const [first, second] = cluster.nodes;
 if (first === undefined || second === undefined) throw new Error("no nodes");
 const drivers = ["ioredis", "node-redis"];
 
-/** Returns keys of the node at this place. */
+/** Returns keys that belong to the node with this index. */
 const keysOf = (place: number, count: number) =>
   Array.from({ length: count * 10 + 50 }, name)
     .filter((key) => Math.floor((3 * hashSlotOf(`dlock:${key}`)) / 16_384) === place)
     .slice(0, count);
 
-test("a node that loads its data keeps no lock of another node from a process that starts", async () => {
+test("a node that is loading its data does not block a new process from locking on other nodes", async () => {
   const [slot = ""] = keysOf(0, 1);
   const add = `for i = 1, 3000 do redis.call("SET", KEYS[1] .. i, ARGV[1]) end`;
   await first.client.eval(add, 1, `{dlock:${slot}}`, "x".repeat(100));
@@ -39,7 +39,7 @@ test("a node that loads its data keeps no lock of another node from a process th
   await cluster.settle();
 });
 
-test.each(drivers)("%s: open connections go on where the servers let nobody else in", async (driver) => {
+test.each(drivers)("%s: open connections keep working while the servers refuse new ones", async (driver) => {
   const setPassword = (password: string) =>
     Promise.all(
       cluster.nodes.map(({ client }) =>
@@ -52,7 +52,7 @@ test.each(drivers)("%s: open connections go on where the servers let nobody else
   for (const place of [0, 1, 2]) await locks.withLock(keysOf(place, 1)[0] ?? "", () => {});
   await setPassword("new");
   await first.client.call("CLIENT", "KILL", "USER", "app");
-  // The node lets nobody in: they are rejected, and only have to ask.
+  // The node refuses new connections, so these clients only need to try.
   const waiting = keysOf(0, 20).map((key) => locks.acquire(key).catch(() => {}));
   for (const since = performance.now(); performance.now() < since + 1_500; await sleep(10)) {
     await (await locks.tryAcquire(keysOf(1, 1)[0] ?? ""))?.release();
@@ -60,7 +60,7 @@ test.each(drivers)("%s: open connections go on where the servers let nobody else
   await Promise.all(waiting);
 });
 
-test("a node that hangs up is left alone, also by close(), and by a driver that is ready before it has an answer", async () => {
+test("a node that hangs up is not hammered, even by close() or by a driver that reports ready before any reply", async () => {
   const provider = redisProvider(new OldestCluster([{ host: second.host, port: second.port }], { lazyConnect: true }));
   onTestFinished(() => provider.close());
   const locks = await locksAt(provider);
@@ -83,12 +83,12 @@ test("a node that hangs up is left alone, also by close(), and by a driver that 
   });
   const before = seen.count;
   await sleep(2_000);
-  // The last call has also asked the cluster for its nodes.
+  // The last call also reloaded the slot map.
   expect(seen.count - before).toBeLessThan(4);
   expect(await took(locks.close())).toBeLessThan(1_000);
 });
 
-test("a node that is away sees few newcomers, however many wait for its locks, and so do the other nodes", async () => {
+test("many waiters for a node that is down cause few new connections, to that node or to the others", async () => {
   const holder = await locksAt(cluster.url);
   const keys = keysOf(0, 200);
   await Promise.all(keys.map((key) => holder.acquire(key, { ttl: 600_000 })));

@@ -24,7 +24,7 @@ describe("a hold that replicas have to acknowledge", () => {
     expect({ evalsha, wait }).toEqual({ evalsha: 2, wait: 1 });
   });
 
-  test("stays one when it is asked for again and they are silent", async () => {
+  test("is kept when it is requested again and the replicas are unresponsive", async () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 100 });
     const key = name();
     const holder = claim(key);
@@ -34,7 +34,7 @@ describe("a hold that replicas have to acknowledge", () => {
     expect(await redis.primary.client.get(`dlock:${key}`)).toContain(String(token));
   });
 
-  test("shares the WAIT with other calls of the same time", async () => {
+  test("shares one WAIT with concurrent calls", async () => {
     const { claim, provider } = open(redis.url, { replicas: 1 });
     await provider.connect();
     await win(claim(name()));
@@ -45,7 +45,7 @@ describe("a hold that replicas have to acknowledge", () => {
   });
 
   test.each(["ioredis", "node-redis"])(
-    "is waited for on, where the server ends the WAIT as it does when it is demoted, by %s",
+    "is retried when the server interrupts the WAIT as it does on demotion, with %s",
     async (driver) => {
       const { provider } = open(`${redis.url}?driver=${driver}`, { replicas: 1, replicaTimeout: 2_000 });
       const locks = await createLocks(provider, { backendTimeout: 30_000 });
@@ -79,7 +79,7 @@ describe("a hold that replicas have to acknowledge", () => {
     });
   }
 
-  test("is refused for good where the user may not ask the replicas, and leaves nothing", async () => {
+  test("fails permanently and leaves nothing behind if the user may not run WAIT", async () => {
     await redis.primary.client.acl("SETUSER", "app", "reset", "on", ">secret", "~*", "&*", "+@all", "-wait");
     const { claim } = open(redis.primary.url.replace("//", "//app:secret@"), { replicas: 1 });
     const key = name();
@@ -88,7 +88,7 @@ describe("a hold that replicas have to acknowledge", () => {
     expect(await redis.primary.client.get(`dlock:${key}`)).toBeNull();
   });
 
-  test("holds up no renewal and no release meanwhile", async () => {
+  test("does not delay renewals or releases while it waits", async () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 1_500 });
     const [held, other] = [claim(name()) as LeaseClaim, claim(name())];
     await win(held);
@@ -102,7 +102,7 @@ describe("a hold that replicas have to acknowledge", () => {
     expect(await settled).toBe("undone");
   });
 
-  test("is undone when it comes after its claim was given up", async () => {
+  test("is rolled back if it arrives after its claim was released", async () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 2_000 });
     await win(claim(name()));
     redis.replication.freeze();
@@ -123,7 +123,7 @@ describe("a hold that replicas have to acknowledge", () => {
     await early.catch(() => {});
   });
 
-  test("keeps its place in the queue when it is undone", async () => {
+  test("keeps its queue position when it is rolled back", async () => {
     const peers = [1, 2, 3].map(() => open(redis.url, { replicas: 1, replicaTimeout: 100 }));
     const key = name();
     const claims = peers.map(({ claim }) => claim(key));
@@ -153,7 +153,7 @@ describe("a promotion by Sentinel", () => {
     await caughtUp();
   });
 
-  test("may forget a hold: two holders, of which the resource refuses the older one by its token", async () => {
+  test("may lose a hold, and the resource then rejects the older holder by its token", async () => {
     const key = name();
     const [here, there] = [await createLocks(open(redis.url).provider), await createLocks(open(redis.url).provider)];
     redis.replication.freeze();

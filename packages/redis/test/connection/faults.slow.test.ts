@@ -19,7 +19,7 @@ async function linked() {
 const valueOf = (key: string) => redis.client.get(`dlock:${key}`);
 const linesOf = async (key: string) => redis.client.keys(`{*}?dlock:queue:2:dlock:${key}`);
 
-/** held, not held, or nobody knows. */
+/** Held, not held, or outcome unknown. */
 type Outcome = "held" | "not held" | "unknown";
 
 async function outcomeOf(attempt: Promise<bigint | undefined>): Promise<Outcome> {
@@ -45,7 +45,7 @@ const faults = {
 /** Before the call, and while it is on its way: a script takes a fraction of a millisecond. */
 const moments = ["before", "during", "connecting"] as const;
 
-test("a call right after the process stood still gets the lock, although the server ended the connection meanwhile", async () => {
+test("a call right after a process stall gets the lock, although the server closed the connection meanwhile", async () => {
   const locks = await createLocks(redis.url);
   onTestFinished(() => locks.close());
   for (let round = 0; round < 5; round++) {
@@ -65,7 +65,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
   const broken: Outcome[] = ["held", "unknown"];
 
   for (const moment of moments) {
-    test(`acquire (${moment}): says held only when it is, and nothing is left after the release`, async () => {
+    test(`acquire (${moment}): reports a grant only if the lock is held, and the release leaves nothing behind`, async () => {
       const { link, claim } = await linked();
       const key = name();
       if (moment !== "connecting") await win(claim(name()));
@@ -91,7 +91,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     });
   }
 
-  test("wait: the waiter is served when the link is back, and the queue goes on", async () => {
+  test("wait: the waiter is served when the link recovers, and the queue keeps moving", async () => {
     const { link, claim } = await linked();
     const key = name();
     const held = open(redis.url).claim(key);
@@ -109,7 +109,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     expect(await linesOf(key)).toEqual([]);
   });
 
-  test("renew: says alive only when the lease was restarted, gone only when it is", async () => {
+  test("renew: returns true only if the lease was renewed, and false only if it is gone", async () => {
     const { link, claim } = await linked();
     const key = name();
     const ours = claim(key, { ttl: 900 }) as LeaseClaim;
@@ -132,7 +132,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     expect(await valueOf(key)).toBeNull();
   });
 
-  test("release: the lock is free at the latest by its ttl, and a later holder is left alone", async () => {
+  test("release: the lock is free within its ttl, and a later holder is not affected", async () => {
     const { link, claim } = await linked();
     const key = name();
     const ours = claim(key, { ttl: 700 });
@@ -167,8 +167,8 @@ async function served(claim: ReturnType<ReturnType<typeof open>["claim"]>): Prom
   }
 }
 
-describe("a request that is late", () => {
-  test("takes nothing when a stopped server goes on after the caller and its connection are gone", async () => {
+describe("a delayed request", () => {
+  test("acquires nothing when a paused server resumes after the caller has disconnected", async () => {
     const { claim, provider } = open(redis.url);
     await provider.connect();
     const key = name();
@@ -205,7 +205,7 @@ test("SCRIPT FLUSH costs nothing but a second command", async () => {
   }
 });
 
-test("when the memory is full, newcomers fail, holders keep their locks and can release, and the queue moves on", async () => {
+test("when memory is full, new claims fail, holders keep their locks and can release, and the queue keeps moving", async () => {
   const full = await startRedis({ appendonly: "no" });
   onTestFinished(() => full.stop());
   const { claim, notices } = open(full.url);
@@ -230,7 +230,7 @@ test("when the memory is full, newcomers fail, holders keep their locks and can 
   for (const one of [held, writer, ...together]) expect(await one.renew(20_000)).toBe(true);
   expect(await poller.tryAcquire(soon())).toBeUndefined();
   await poller.release();
-  // Who did not hear an answer asks again.
+  // A claim that got no reply retries.
   expect(await Promise.all(together.map((one) => one.tryAcquire(soon())))).toEqual(tokens);
   for (const one of [held, writer, ...together]) await one.release();
   await blocker.release();
@@ -242,7 +242,7 @@ test("when the memory is full, newcomers fail, holders keep their locks and can 
   expect(notices).toEqual([]);
 });
 
-test("a server that cannot save refuses for a while: waiters ride it out, and a release is repeated", async () => {
+test("while a server cannot save and rejects writes, waiters keep waiting and a release is retried", async () => {
   const own = await startRedis({ "enable-protected-configs": "yes" });
   onTestFinished(() => own.stop());
   const locks = await createLocks(open(own.url).provider);
@@ -250,7 +250,7 @@ test("a server that cannot save refuses for a while: waiters ride it out, and a 
   const waiting = locks.acquire("held");
   await until(async () => (await locks.inspect("held")).waiters.length === 1);
   await own.client.config("SET", "save", "3600 1");
-  // Nobody can write there.
+  // Saving to this location fails.
   await own.client.config("SET", "dir", "/proc");
   await own.client.bgsave();
   const failed = async () => /rdb_last_bgsave_status:err/.test(await own.client.info("persistence"));
@@ -262,7 +262,7 @@ test("a server that cannot save refuses for a while: waiters ride it out, and a 
   expect(await (await waiting).release()).toBe(true);
 });
 
-test("warns at connect when locks can be evicted, unless the user may not look", async () => {
+test("warns on connect if locks can be evicted, unless the user may not run INFO", async () => {
   const server = await startRedis({ maxmemory: "100mb", "maxmemory-policy": "allkeys-lru" });
   onTestFinished(() => server.stop());
   const warned = open(server.url);
@@ -275,7 +275,7 @@ test("warns at connect when locks can be evicted, unless the user may not look",
   expect(blind.notices).toEqual([]);
 });
 
-test("a release after an attempt that nobody answered is sent every time: the attempt may come late", async () => {
+test("every release after an attempt without a reply is sent, because the attempt may still arrive", async () => {
   const { link, claim, provider } = await linked();
   await provider.connect();
   const attempt = claim(name(), { join: false });
@@ -289,11 +289,11 @@ test("a release after an attempt that nobody answered is sent every time: the at
   expect((await redis.countCommands(() => attempt.release()))["evalsha"]).toBe(1);
 });
 
-test("a downgrade whose answer was lost goes on as a reader's hold, and is confirmed when it is asked for again", async () => {
+test("a downgrade whose reply was lost continues as a shared hold, and a retry confirms it", async () => {
   const [{ link, claim }, other] = [await linked(), open(redis.url)];
   const key = name();
   const [holder, first] = [claim(key), other.claim(name())];
-  // From here on the server knows the script, and its first answer is the one that is lost.
+  // The script is now cached, so the reply that gets lost is the script's own.
   await win(first);
   await first.downgrade?.();
   await first.release();
@@ -313,7 +313,7 @@ test("a downgrade whose answer was lost goes on as a reader's hold, and is confi
   expect(await valueOf(key)).toBeNull();
 });
 
-test("tokens grow through FLUSHALL, and where the counter is ahead of the clock, also beyond 2^53", async () => {
+test("tokens keep increasing after FLUSHALL, and beyond 2^53 if the counter is ahead of the clock", async () => {
   const { claim } = open(redis.url);
   const key = name();
   let last = 0n;
@@ -339,7 +339,7 @@ test("tokens grow through FLUSHALL, and where the counter is ahead of the clock,
 /** More of them by DLOCK_REDIS_PARTITIONS=50. */
 const partitions = Number(process.env["DLOCK_REDIS_PARTITIONS"] ?? 5);
 
-test(`a holder behind a frozen link is told before the second holder's acquire returns (${partitions} runs)`, async () => {
+test(`a holder behind a frozen link is notified before the second holder's acquire returns (${partitions} runs)`, async () => {
   let [least, most] = [Number.POSITIVE_INFINITY, 0];
   const run = async () => {
     const { link, provider } = await linked();

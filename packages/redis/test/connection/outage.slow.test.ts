@@ -3,8 +3,8 @@ import { name, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { knocksAt, waitedFor, locksAt, start } from "../own-server.js";
 
-describe("a server that is away", () => {
-  test("sees one newcomer at a time, however many wait in however many Locks, and all are served when it is back", async () => {
+describe("a server that is down", () => {
+  test("gets one connection attempt at a time from any number of waiters, which are all served when it recovers", async () => {
     const redis = await start();
     const all = await Promise.all(Array.from({ length: 5 }, () => locksAt(redis.url, { backendTimeout: 120_000 })));
     const holder = await locksAt(redis.url);
@@ -37,7 +37,7 @@ describe("a server that is away", () => {
     expect(await watch.elapsed()).toBeLessThan(500);
   });
 
-  test("keeps waiters whose password is right, although others come back with a wrong one", async () => {
+  test("still serves waiters with the right password when others reconnect with a wrong one", async () => {
     const redis = await start({ user: ["app", "on", ">secret", "~*", "&*", "+@all"] });
     await redis.server.kill();
     const acquireAs = async (password: string) => {
@@ -56,7 +56,7 @@ describe("a server that is away", () => {
   });
 });
 
-test("a script that the server forgot is sent in full once, however many ask for it at once", async () => {
+test("a flushed script is uploaded once, however many calls need it at the same time", async () => {
   const redis = await start();
   const locks = await locksAt(redis.url);
   await locks.withLock(name(), async () => {});
@@ -65,7 +65,7 @@ test("a script that the server forgot is sent in full once, however many ask for
   expect(counts["eval"]).toBe(1);
 });
 
-test("a server that takes no more clients is waited for", async () => {
+test("callers wait for a server that has reached its client limit", async () => {
   const redis = await start();
   const locks = await locksAt(redis.url, { backendTimeout: 60_000 });
   await locks.withLock(name(), async () => {});

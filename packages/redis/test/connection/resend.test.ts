@@ -18,7 +18,7 @@ const redis = await startRedis();
 const cluster = await startRedisCluster();
 const sentinel = await startRedisSentinel();
 afterAll(() => Promise.all([redis.stop(), cluster.stop(), sentinel.stop()]));
-// So that the answer that is cut is the one of the script, not NOSCRIPT.
+// Load the scripts first, so that the reply that we cut is the script's and not NOSCRIPT.
 for (const { client } of [redis, ...cluster.nodes, sentinel.primary]) {
   for (const script of [forceReleaseScript, releaseScript, renewScript, tryScript]) {
     await client.script("LOAD", script.lua);
@@ -54,7 +54,7 @@ const clustered: Way = {
   links: [],
   async where() {
     await linked(this);
-    // With the defaults that an application has: it sends a command again that got no answer.
+    // With an application's default options, the client resends a command that got no reply.
     const natMap = mapOf(this);
     const client = new Cluster(Object.values(natMap), { lazyConnect: true, natMap });
     onTestFinished(() => client.disconnect());
@@ -92,7 +92,7 @@ const lentSentinel: Way = {
   },
 };
 
-/** Returns the address of the link to each server, by the address that the server tells. */
+/** Maps each server's announced address to the address of its link. */
 function mapOf({ nodes, links }: Way): Record<string, { host: string; port: number }> {
   return Object.fromEntries(
     nodes.map(({ host, port }, n) => [`${host}:${port}`, { host: "127.0.0.1", port: links[n]?.port ?? 0 }]),
@@ -141,7 +141,7 @@ describe.each([
     },
   );
 
-  test("tryAcquire, renew and release: has an unknown outcome, which a repeat finds out", async () => {
+  test("tryAcquire, renew and release: has an unknown outcome, which a retry resolves", async () => {
     const { claim } = open(await way.where());
     const warm = claim(name(), { ttl: 5_000 });
     await win(warm);
@@ -186,7 +186,7 @@ describe.each([
   });
 });
 
-test("a key that moves is followed all the same: what was redirected was not executed", async () => {
+test("a redirect is still followed, because a redirected command was not executed", async () => {
   const { claim, provider } = open(cluster.url);
   const key = name();
   const holder = claim(key) as LeaseClaim;
@@ -296,7 +296,7 @@ describe("a repeat", () => {
   });
 });
 
-test("a longer renewal waits until a shorter one without an answer cannot take effect any more", async () => {
+test("a longer renewal waits until an unconfirmed shorter one can no longer take effect", async () => {
   const link = await redis.link();
   onTestFinished(() => link.close());
   const { claim } = open(link.url);

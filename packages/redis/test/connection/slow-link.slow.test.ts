@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test, type TestContext } from "vitest";
 const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
 afterAll(() => Promise.all(servers.map((server) => server.stop())));
 
-/** ms that a request and its answer take: more than a third of the ttl. */
+/** The round-trip time in ms, which is more than a third of the ttl. */
 const roundTrip = 360;
 const ttl = 1_000;
 
@@ -52,7 +52,7 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
   }
 
   test.concurrent(
-    "a hold lives on, although no answer comes within a third of its ttl",
+    "a hold survives although no reply arrives within a third of its ttl",
     paced(async (pace, { onTestFinished }: TestContext) => {
       const { locks, delay } = await slow(onTestFinished);
       const told: string[] = [];
@@ -91,7 +91,7 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
 });
 
 test(
-  "extend counts, although its answer comes after its limit",
+  "extend takes effect although its reply arrives after the timeout",
   paced(async (pace, { onTestFinished }: TestContext) => {
     const { links, provider } = await one(onTestFinished);
     await using locks = await createLocks(provider);
@@ -114,7 +114,7 @@ for (const [there, back] of [
   [300, 60],
 ] as const) {
   test(
-    `a shorter ttl costs no hold, also where the server's clock is only known through the slow link: ${there} and ${back} ms`,
+    `shortening the ttl does not lose the hold, even if the server's clock was measured over the slow link: ${there} and ${back} ms`,
     paced(async (pace) => {
       const link = await servers[0]!.link();
       link.delay(pace * there, "requests");
@@ -135,7 +135,7 @@ for (const [there, back] of [
 }
 
 test(
-  "a lock is left for as long as was asked for, also if a longer lease was asked for in vain",
+  "a lock lasts as long as was requested, even after a request for a longer lease failed",
   paced(async (pace, { onTestFinished }: TestContext) => {
     const { links, provider } = await one(onTestFinished);
     await using locks = await createLocks(provider);
@@ -154,7 +154,7 @@ test(
 );
 
 test(
-  "a downgrade whose answer comes after its limit costs no hold",
+  "a downgrade whose reply arrives after the timeout does not lose the hold",
   paced(async (pace, { onTestFinished }: TestContext) => {
     const { links, provider } = await one(onTestFinished);
     const locks = await createLocks(provider);

@@ -8,7 +8,7 @@ import { createCluster } from "redis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 
-// Such nodes say where a slot is by a port alone: the host is the one that the client reached already.
+// These nodes announce only a port. The client must reuse the host that it has already reached.
 const cluster = await startRedisCluster(2, {
   bind: "127.0.0.1 127.0.0.2",
   "cluster-preferred-endpoint-type": "unknown-endpoint",

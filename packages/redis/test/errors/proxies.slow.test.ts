@@ -6,7 +6,7 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 const redis = await startRedis();
 afterAll(() => redis.stop());
 
-/** Returns locks behind a proxy that the server's answers do not get through while `down.answers` is not 0. */
+/** Returns locks behind a proxy that withholds the server's replies while `down.answers` is not 0. */
 async function behindProxy(said: string, driver: string) {
   const down = { answers: 0 };
   const mangle = (chunk: Buffer) => ({ chunk: down.answers-- > 0 ? Buffer.from(`-${said}\r\n`) : chunk });
@@ -14,7 +14,7 @@ async function behindProxy(said: string, driver: string) {
   onTestFinished(() => link.close());
   const locks = await createLocks(`redis://127.0.0.1:${link.port}?driver=${driver}`, {
     ttl: 600_000,
-    // An attempt whose outcome nobody knows may come so late.
+    // An attempt with an unknown outcome may arrive this late.
     backendTimeout: 1_000,
   });
   onTestFinished(() => locks.close({ grace: 0 }));
@@ -22,10 +22,10 @@ async function behindProxy(said: string, driver: string) {
   return { locks, down };
 }
 
-describe.each(["ioredis", "node-redis"])("what a proxy says for a server that gave it no answer, by %s", (driver) => {
+describe.each(["ioredis", "node-redis"])("a proxy's error for a server that did not reply, with %s", (driver) => {
   const answers = ["upstream failure", "no upstream host", "ERR Connection timed out"];
 
-  test.each(answers)("%s: whoever waits goes on waiting", async (said) => {
+  test.each(answers)("%s: a waiter keeps waiting", async (said) => {
     const { locks, down } = await behindProxy(said, driver);
     const key = name();
     down.answers = 3;
@@ -33,7 +33,7 @@ describe.each(["ioredis", "node-redis"])("what a proxy says for a server that ga
     expect(down.answers).toBeLessThan(0);
   });
 
-  test.each(answers)("%s: an attempt that took effect all the same is undone", async (said) => {
+  test.each(answers)("%s: an attempt that took effect anyway is undone", async (said) => {
     const { locks, down } = await behindProxy(said, driver);
     const key = name();
     down.answers = 2;
@@ -44,7 +44,7 @@ describe.each(["ioredis", "node-redis"])("what a proxy says for a server that ga
 
 test("a proxy that refuses all commands before AUTH gets the password", async () => {
   await redis.client.acl("SETUSER", "app", "reset", "on", ">right", "~*", "&*", "+@all");
-  // The answer to HELLO begins so.
+  // This is the start of the reply to HELLO.
   const mangle = (chunk: Buffer) => ({
     chunk: chunk.toString("latin1").startsWith("%") ? Buffer.from("-NOAUTH Authentication required.\r\n") : chunk,
   });

@@ -57,7 +57,7 @@ const libraries: Readonly<Record<string, Readonly<Record<"server" | "cluster", (
 };
 const nowhere = { host: "127.0.0.1", port: 1 };
 
-/** Resolves with what the first call says, and the ms that it took. */
+/** Resolves with the first call's error message and its duration. */
 async function firstError(entry: Entry): Promise<{ readonly message: string; readonly ms: number }> {
   const locks = await createLocks(entry, { backendTimeout: 1_500 });
   let message = "";
@@ -71,7 +71,7 @@ async function firstError(entry: Entry): Promise<{ readonly message: string; rea
   return { message, ms };
 }
 
-/** A server that refuses other hosts cannot be reached from this one: this one says what such a server says. */
+/** Imitates a server in protected mode, because a real one would accept connections from this host. */
 async function protectedServer(): Promise<Place> {
   const server = createServer((client) => {
     client.on("error", () => {});
@@ -84,7 +84,7 @@ async function protectedServer(): Promise<Place> {
 }
 
 describe.each(Object.entries(libraries))("the first error has the reason, with %s", (_, { server, cluster }) => {
-  test("a server that lets no other host in refuses at once, in its own words", async () => {
+  test("a server in protected mode is rejected immediately, with its own message", async () => {
     const at = await protectedServer();
     for (const entry of [server(at), cluster(at)]) {
       const { message, ms } = await firstError(entry);
@@ -93,13 +93,13 @@ describe.each(Object.entries(libraries))("the first error has the reason, with %
     }
   });
 
-  test("a server that has too many clients is waited for, and named when the time is over", async () => {
+  test("a server at its client limit is retried, and its error is reported on timeout", async () => {
     const redis = await start();
     await redis.client.config("SET", "maxclients", 1);
     expect((await firstError(server(redis))).message).toContain("ERR max number of clients reached");
   });
 
-  test("nobody listens there", async () => {
+  test("a closed port", async () => {
     for (const entry of [server(nowhere), cluster(nowhere)]) {
       expect((await firstError(entry)).message).toContain("ECONNREFUSED 127.0.0.1:1");
     }
@@ -120,7 +120,7 @@ describe.each(Object.entries(libraries))("the first error has the reason, with %
 });
 
 describe.each(["ioredis", "node-redis"])("behind Sentinel, by %s, the first error has the reason", (driver) => {
-  test("no sentinel can be reached, or the primary cannot at the address that they name", async () => {
+  test("no sentinel is reachable, or the primary is unreachable at the announced address", async () => {
     const all = await startRedisSentinel();
     onTestFinished(() => all.stop());
     await all.sentinel.client.call("SENTINEL", "MONITOR", "lost", "127.0.0.1", 1, 1);

@@ -13,7 +13,7 @@ async function locksAt(url: string, waiting: () => void = () => {}): Promise<Loc
   return locks;
 }
 
-test("a password that the server took before is not final when it is refused: holds live on, and waiters are served when it counts again", async () => {
+test("a password that worked before is retried when it is refused: holds survive, and waiters are served once it works again", async () => {
   const setPassword = (password: string) =>
     redis.client.acl("SETUSER", "app", "reset", "on", `>${password}`, "~*", "&*", "+@all");
   await setPassword("old");
@@ -51,11 +51,11 @@ test.each([
   "@user_script: 33: -READONLY You can't write against a read only replica.",
   "@user_script: 33: @user_script: 33: -OOM command not allowed when used memory > 'maxmemory'.",
   "ERR Error running script (call to f_0a1b): @user_script:33: @user_script: 33: -MISCONF Redis is configured to save",
-])("passes, as each version of the server words it: %s", (message) => {
+])("is transient in the wording of each server version: %s", (message) => {
   expect(isTransient(Object.assign(new Error(message), { name: "ReplyError" }))).toBe(true);
 });
 
-test("a refusal is known by its first word, not by what it quotes", async () => {
+test("an error reply is classified by its first word, not by what it quotes", async () => {
   const server = await startRedis({ "rename-command EVALSHA": "" });
   onTestFinished(() => server.stop());
   const locks = await locksAt(server.url);

@@ -26,12 +26,12 @@ const openers = {
   },
 };
 
-/** Starts a link that spoils the first range in every answer to CLUSTER SLOTS. */
+/** Starts a link that corrupts the first range in every reply to CLUSTER SLOTS. */
 async function spoiled(way: (text: string) => string): Promise<{ link: SpoiledLink; spoiled: () => number }> {
   let count = 0;
   const mangle = (chunk: Buffer) => {
     const text = chunk.toString("latin1");
-    // Early versions of the driver ask before they have the answers to their first commands.
+    // Early driver versions send this before their first commands have been answered.
     const start = text.indexOf("*3\r\n*3\r\n:");
     if (start < 0) return { chunk };
     count += 1;
@@ -43,14 +43,14 @@ async function spoiled(way: (text: string) => string): Promise<{ link: SpoiledLi
   return { link, spoiled: () => count };
 }
 
-test("a list of more nodes than a cluster can have is not used", async () => {
+test("a slot map with more nodes than a cluster can have is rejected", async () => {
   const { link, spoiled: count } = await spoiled((text) =>
     text.replace(/^\*3(\r\n:\d+\r\n:\d+\r\n)/, (_, range: string) => {
       const nodes = Array.from({ length: 2_000 }, (__, n) => `*2\r\n+127.1.${n >> 8}.${n & 255}\r\n:1\r\n`);
       return `*${3 + nodes.length}${range}${nodes.join("")}`;
     }),
   );
-  // The driver asks for each node that it is going to make a client for.
+  // The driver calls this for each node that it is about to create a client for.
   const asked = new Set<string>();
   const natMap = (address: string) => (asked.add(address), null);
   const client = new Cluster([{ host: "127.0.0.1", port: link.port }], { lazyConnect: true, natMap });
@@ -74,12 +74,12 @@ for (const [by, open] of Object.entries(openers)) {
     return outcome;
   }
 
-  test(`a cluster whose answers are not spoiled is reached, by ${by}`, async () => {
+  test(`a cluster with intact replies is reachable, with ${by}`, async () => {
     expect(await attempt((text) => text)).not.toBeInstanceOf(Error);
   });
 
   test.for(Object.entries(ways))(
-    `a cluster that tells of %s cannot be reached, and ends no process, by ${by}`,
+    `a cluster that reports %s is unreachable and does not crash the process, with ${by}`,
     async ([, way]) => {
       expect(await attempt(way)).toMatchObject({ code: "LOCK_BACKEND" });
     },

@@ -77,7 +77,7 @@ describe("values", () => {
     expect(await redis.client.pttl(fence)).toBe(-1);
   });
 
-  test("of a queue: owners, scored with the µs at which they joined, gone a minute after the last look", async () => {
+  test("of a queue: owners, scored with the µs at which they joined, expiring a minute after the last attempt", async () => {
     const { claim } = open(redis.url);
     await win(claim("stock:42"));
     const [one, two] = [claim("stock:42", request), claim("stock:42", request)];
@@ -123,10 +123,10 @@ describe("values", () => {
   });
 });
 
-describe("values of several who hold", () => {
+describe("values of shared locks and semaphores", () => {
   const one = /^dlock2\.[0-9a-f]{32}:s\.[0-9a-z]{13}:reader$/;
 
-  test("are a mark, when each hold ends in µs, and the fence of each, all with the last of them's time to live", async () => {
+  test("are a mark, each hold's expiry in µs and each hold's token, all expiring with the last hold", async () => {
     const { claim } = open(redis.url);
     const reader = { owner: "reader", mode: "shared", ttl: 5_000 } as const;
     const token = await win(claim("stock:42", { ...reader, ttl: 20_000 }));
@@ -143,7 +143,7 @@ describe("values of several who hold", () => {
     }
   });
 
-  test("of readers that were let in last for a claim window, with a mark, until each confirms its own; who leaves leaves nothing", async () => {
+  test("of granted readers last for one claim window and are marked until confirmed, and a release leaves nothing behind", async () => {
     const { claim } = open(redis.url);
     const writer = claim("stock:42");
     await win(writer);
@@ -180,7 +180,7 @@ describe("values of several who hold", () => {
   });
 });
 
-test("a label may be anything that is text", async () => {
+test("a label may be any string", async () => {
   const { claim, provider } = open(redis.url);
   for (const label of ["~", "a~", "|g", "a b:c|d", "%41", "é🔒", "\ufffd", "~".repeat(1_024)]) {
     const [holder, waiter] = [claim("stock:42", { owner: label }), claim("stock:42", { owner: label })];
@@ -198,7 +198,7 @@ test("a label may be anything that is text", async () => {
   }
 });
 
-describe("what others wrote", () => {
+describe("data that other processes wrote", () => {
   test("is understood: a hold, a queue, a counter", async () => {
     await redis.client.set(lock, "dlock2.aa:1:their%20label|1700000000000001", "PX", 60_000);
     await redis.client.set(fence, "99999999999999999");

@@ -81,7 +81,7 @@ describe.each(deployments)("with no namespace, on %s", (_, url) => {
     for (const key of names) expect((await here.provider.inspect(key)).holders).toEqual([]);
   });
 
-  test("the channel of a process is no name of its own", async () => {
+  test("a process's channel name does not collide with a lock name", async () => {
     const { claim } = open(url, { namespace: "" });
     const [holder, waiter] = [claim("channel"), claim("channel")];
     await win(holder);
@@ -96,7 +96,7 @@ describe.each(deployments)("with no namespace, on %s", (_, url) => {
   });
 });
 
-describe.each(deployments)("a value that is no string under the name of a lock, on %s", (_, url, store) => {
+describe.each(deployments)("a non-string value under a lock's key, on %s", (_, url, store) => {
   const values: Readonly<Record<string, (key: string) => Promise<unknown>>> = {
     list: (key) => store.rpush(key, "a", "b"),
     hash: (key) => store.hset(key, "a", "b"),
@@ -138,7 +138,7 @@ describe.each(deployments)("a value that is no string under the name of a lock, 
     }
   });
 
-  test("that came while it was held ends the hold, which is told, and its release says why", async () => {
+  test("that appears while the lock is held ends the hold, the holder is notified, and its release explains why", async () => {
     const { claim, provider } = open(url, { namespace: "" });
     const keys = [name(), name(), name(), name()] as const;
     const claims = keys.map((key, place) => claim(key, place % 2 === 0 ? {} : { mode: "shared" })) as LeaseClaim[];
@@ -155,7 +155,7 @@ describe.each(deployments)("a value that is no string under the name of a lock, 
     expect([await other.downgrade?.(), await another.raise?.(1n)]).toEqual([false, false]);
     for (const one of [...claims, ...waiters]) await expect(one.release()).rejects.toThrow("is a list");
     expect(await Promise.all(keys.map((key) => store.dump(key)))).toEqual(before);
-    // The places in the queue are given up all the same.
+    // The queue entries are removed anyway.
     for (const key of keys) await store.del(key);
     for (const key of keys) expect((await provider.inspect(key)).waiters).toEqual([]);
     const lost = name();
@@ -172,7 +172,7 @@ describe.each(deployments)("a value that is no string under the name of a lock, 
   });
 });
 
-test("a list under the name of a lock at a majority of a quorum's members is said at once, and left alone", async () => {
+test("a list under a lock's key on a majority of a quorum is reported immediately and left unchanged", async () => {
   const members = ["a:", "b:", "c:"].map((namespace) => open(redis.url, { namespace }).provider);
   await using locks = await createLocks(quorum(members));
   const key = name();
@@ -192,7 +192,7 @@ describe("a value of a later layout", () => {
     "dlock3.0123456789abcdef0123456789abcdef:1:label|1700000000000001|g",
     "dlock3.|s",
     "dlock3.|p3",
-  ])("keeps ours out, in every mode, until it is gone, and is left alone: %s", async (value) => {
+  ])("blocks our claims in every mode until it is gone, and is left unchanged: %s", async (value) => {
     const { claim, provider, notices } = open(redis.url);
     const key = name();
     await redis.client.set(`dlock:${key}`, value, "PX", 60_000);
@@ -206,7 +206,7 @@ describe("a value of a later layout", () => {
     await win(claims[0] as LeaseClaim, 2_000);
   });
 
-  test("is not given back by a claim of its owner's name", async () => {
+  test("is not released by a claim with the same name", async () => {
     const { claim } = open(redis.url);
     const key = name();
     const stranger = claim(key) as LeaseClaim;
@@ -217,7 +217,7 @@ describe("a value of a later layout", () => {
   });
 });
 
-describe("a lent client with a key prefix", () => {
+describe("an application's client with a key prefix", () => {
   const single = (keyPrefix: string | Buffer) =>
     new Redis({ port: redis.port, lazyConnect: true, keyPrefix: keyPrefix as string });
   const lent = (keyPrefix: string | Buffer) => {

@@ -11,7 +11,7 @@ import { fifo, residueOf } from "./harness.js";
 const redis = await startRedis();
 afterAll(() => redis.stop());
 
-/** The ways to another client library than the default one, for one server, and the part of the laws that runs with each. */
+/** The non-default client libraries for one server, and the share of the conformance tests that each one runs. */
 const ways = {
   "a lent client of ioredis 5": {
     whereFor: (port: number) => new Redis5({ port, lazyConnect: true }),

@@ -31,13 +31,13 @@ const harness: Harness = {
   ],
   open: async () => {
     const peer = peerOf({ url: redis.url });
-    // Meeting three nodes takes longer than some laws give a first call.
+    // Connecting to three nodes takes longer than some conformance tests allow for a first call.
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
-    // Names are mapped by a client that is handed in.
+    // Only a client that is passed in can map addresses.
     const peer = peerOf(new Cluster([...link.addresses], { natMap: link.natMap, lazyConnect: true }));
     return {
       ...peer,
@@ -52,7 +52,8 @@ const harness: Harness = {
   residue: () => residueOf(redis.nodes.map(({ client }) => client)),
 };
 
-// Names are mapped by a client that is handed in. One for all peers, which only read its options: to make one takes node-redis a tenth of a second.
+// Only a client that is passed in can map addresses. All peers share one, because they only read its options and
+// node-redis takes 100 ms to create it.
 const nodeRedis = createCluster({ rootNodes: redis.nodes.map(({ url }) => ({ url })) });
 const byNodeRedis: Harness = {
   ...harness,

@@ -29,7 +29,7 @@ interface Side {
   keys(pattern: string): Promise<string[]>;
 }
 
-/** Resolves with all keys but the fence counters. These stay, at most one per slot. */
+/** Resolves with all keys except the token counters, of which at most one per slot stays. */
 export async function residueOf(servers: readonly Side[]): Promise<string[]> {
   const keys = await Promise.all(servers.map((server) => server.keys("*")));
   return keys.flat().filter((key) => !key.endsWith("}\0dlock:fence"));

@@ -16,14 +16,14 @@ const harness: Harness = {
   name: "redis-sentinel",
   open: async () => {
     const peer = peerOf({ url: redis.url });
-    // Asking a sentinel first takes longer than some laws give a first call.
+    // Querying a sentinel first takes longer than some conformance tests allow for a first call.
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
     const [, , sentinel] = link.addresses;
-    // Names are mapped by a client that is handed in.
+    // Only a client that is passed in can map addresses.
     const client = new Redis({
       sentinels: sentinel ? [sentinel] : [],
       name: redis.name,
@@ -44,7 +44,8 @@ const harness: Harness = {
   residue: () => residueOf([redis.primary.client]),
 };
 
-// Names are mapped by a client that is handed in. One for all peers, which only read its options: to make one takes node-redis a tenth of a second.
+// Only a client that is passed in can map addresses. All peers share one, because they only read its options and
+// node-redis takes 100 ms to create it.
 const { host, port } = redis.sentinel;
 const nodeRedis = createSentinel({ name: redis.name, sentinelRootNodes: [{ host, port }] });
 const byNodeRedis: Harness = {

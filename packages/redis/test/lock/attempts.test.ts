@@ -16,7 +16,7 @@ const { client } = redis;
 const held = (key: string) => client.get(`dlock:${key}`);
 const queue = (key: string) => client.zrange(lockKeysOf(`dlock:${key}`).queue, "0", "-1");
 
-/** Returns a URL that leads to the server, whose answers are changed on their way. */
+/** Returns the URL of a proxy that rewrites the server's replies. */
 async function changing(change: (answer: string) => string): Promise<string> {
   const mangle = (chunk: Buffer) => ({ chunk: Buffer.from(change(chunk.toString("latin1")), "latin1") });
   const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
@@ -33,7 +33,7 @@ test("a free lock costs one script and its release one; a repeated release, or o
   expect(await scriptsIn(redis, () => Promise.all([holder.release(), claim(name()).release()]))).toBe(0);
 });
 
-test("a release does not wait for the answer to an attempt, and the attempt does not hold then", async () => {
+test("a release does not wait for an attempt's reply, and the attempt then does not hold the lock", async () => {
   const link = await redis.link();
   const { claim } = open(link.url);
   await win(claim(name()));
@@ -48,7 +48,7 @@ test("a release does not wait for the answer to an attempt, and the attempt does
   expect(await Promise.all([attempt, released])).toEqual([undefined, undefined]);
 });
 
-test("after an attempt whose answer was lost, every release is sent: that attempt may still come", async () => {
+test("every release after an attempt with a lost reply is sent, because that attempt may still arrive", async () => {
   const link = await redis.link();
   const key = name();
   const claim = open(link.url).claim(key);
@@ -59,7 +59,7 @@ test("after an attempt whose answer was lost, every release is sent: that attemp
   expect(await scriptsIn(redis, () => claim.release())).toBe(1);
 });
 
-test("a release that finds nothing is sent again: the only attempt has failed, and may still come", async () => {
+test("a release that finds nothing is sent again, because the failed attempt may still arrive", async () => {
   const link = await redis.link();
   const { claim, provider } = open(link.url);
   await provider.connect();
@@ -95,7 +95,7 @@ test("a claim that was released renews, downgrades and raises nothing, although 
   expect(await held(key)).toBeNull();
 });
 
-test("a hold that was downgraded is renewed beside other readers, and raises tokens as far as they go", async () => {
+test("a downgraded hold is renewed alongside other readers, and can raise tokens up to the maximum", async () => {
   const { claim } = open(redis.url);
   const key = name();
   const holder = claim(key) as LeaseClaim;
@@ -105,7 +105,7 @@ test("a hold that was downgraded is renewed beside other readers, and raises tok
   await expect(holder.raise?.(2n ** 63n)).rejects.toMatchObject({ key, retryable: false, noEffect: true });
 });
 
-test("a hold is gone when a value of another type has its name, and its release says why", async () => {
+test("a hold is gone when its key has another type, and its release explains why", async () => {
   const key = name();
   const holder = open(redis.url).claim(key) as LeaseClaim;
   await win(holder);
@@ -115,7 +115,7 @@ test("a hold is gone when a value of another type has its name, and its release 
   await expect(holder.release()).rejects.toMatchObject(refusal);
 });
 
-test("the answer to a proposed token corrects what is known of the server's clock", async () => {
+test("the reply to a proposed token corrects the estimate of the server's clock", async () => {
   const server = await start({}, { clock: true });
   const { claim } = open(server.url);
   const proposed = await win(claim("key"));
@@ -126,7 +126,7 @@ test("the answer to a proposed token corrects what is known of the server's cloc
 });
 
 describe("a request that the server finds late", () => {
-  test("is repeated at once where its clock was set ahead", async () => {
+  test("is resent immediately if the server's clock was set ahead", async () => {
     const server = await start({}, { clock: true });
     const { claim, provider } = open(server.url);
     await provider.connect();
@@ -134,7 +134,7 @@ describe("a request that the server finds late", () => {
     expect(await claim(name()).tryAcquire(soon())).toBeTypeOf("bigint");
   });
 
-  test("is repeated three times, and then reported as without effect", async () => {
+  test("is resent three times, and then fails with noEffect", async () => {
     const key = name();
     await client.set(`dlock:${key}`, "theirs");
     const { claim } = open(await changing((answer) => answer.replace(/\*[16]\r\n:\d{16}\r\n.*/s, "*1\r\n:1\r\n")));
@@ -144,7 +144,7 @@ describe("a request that the server finds late", () => {
   });
 });
 
-test("a claim that is always sent to the other layout goes three times, and then waits", async () => {
+test("a claim that is always redirected to the other layout follows three times, and then waits", async () => {
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   let refusals = 0;
@@ -154,7 +154,7 @@ test("a claim that is always sent to the other layout goes three times, and then
   expect(refusals).toBe(4);
 });
 
-test("while the subscription is not answered, an attempt says before its deadline that the lock is held", async () => {
+test("while SUBSCRIBE is pending, an attempt reports before its deadline that the lock is held", async () => {
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   const { claim, provider } = open(await changing((answer) => (answer.includes("\r\nsubscribe\r\n") ? "" : answer)));
@@ -162,7 +162,7 @@ test("while the subscription is not answered, an attempt says before its deadlin
   expect(await claim(key).tryAcquire(soon(900))).toBeUndefined();
 });
 
-test("a process subscribes anew when the server counts no listener for a claim that waits", async () => {
+test("a process subscribes anew when the server counts no subscriber for a waiting claim", async () => {
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   let flags = flagBits.foreign;
@@ -183,7 +183,7 @@ describe("while the server cannot be reached", () => {
   }
   const unreachable = { code: "LOCK_BACKEND", retryable: true, noEffect: true };
 
-  test("a claim that waits hears why once in each outage, and then waits for the server", async () => {
+  test("a waiting claim gets the error once per outage, and then waits for the server", async () => {
     const { link, claim, provider } = await cutOff();
     const waiter = claim(name());
     for (let outage = 0; outage < 2; outage++) {
@@ -197,7 +197,7 @@ describe("while the server cannot be reached", () => {
     }
   });
 
-  test("a claim that does not wait hears why every time", async () => {
+  test("a claim that does not wait gets the error every time", async () => {
     const once = (await cutOff()).claim(name(), { join: false });
     await expect(once.tryAcquire(soon(60_000))).rejects.toMatchObject(unreachable);
     expect(await staysPending(once.tryAcquire(soon(60_000)), 5_000)).toBe(false);
@@ -214,7 +214,7 @@ describe("a hold that no replica acknowledges", () => {
   const replication = { replicas: 1, replicaTimeout: 1 };
   const tooFew = { retryable: true, message: expect.stringContaining("fewer than 1 replicas") };
 
-  /** The server has no replica. While `replica.answers`, the answer to WAIT says that it has one. */
+  /** The server has no replica. While `replica.answers` is set, the proxy makes WAIT report one. */
   async function withReplica(user = "") {
     const replica = { answers: false };
     const url = await changing((answer) => (replica.answers ? answer.replace(/:0\r\n$/, ":1\r\n") : answer));
@@ -234,7 +234,7 @@ describe("a hold that no replica acknowledges", () => {
     expect(await held(key)).toContain(`|${token}`);
   });
 
-  test("does not count later, where it could not be taken back", async () => {
+  test("does not count as a grant later if it could not be taken back", async () => {
     await client.acl("SETUSER", "keeps", "reset", "on", ">secret", "~*", "&*", "+@all", "-del");
     const { replica, claim } = await withReplica("keeps:secret@");
     const key = name();
@@ -270,14 +270,14 @@ describe("a hold that no replica acknowledges", () => {
     await expect(claim(name(), { join: false }).tryAcquire(soon())).rejects.toMatchObject(tooFew);
   });
 
-  test("is refused for good where the user may not ask them", async () => {
+  test("is refused for good if the user may not run WAIT", async () => {
     await client.acl("SETUSER", "asks", "reset", "on", ">secret", "~*", "&*", "+@all", "-wait");
     const attempt = (await withReplica("asks:secret@")).claim(name()).tryAcquire(soon());
     await expect(attempt).rejects.toMatchObject({ retryable: false, message: expect.stringContaining("'wait'") });
   });
 
   test("needs no release where its request could not be sent", async () => {
-    // They are the one of the testbed, and the first of the provider.
+    // These are the testbed's connection and the provider's first one.
     const full = await start({ maxclients: "2" });
     await full.client.ping();
     const claim = open(full.url, replication).claim(name());

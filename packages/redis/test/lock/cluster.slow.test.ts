@@ -85,7 +85,7 @@ test.each([{}, { mode: "shared" }, { limit: 3 }] as const)(
   },
 );
 
-test("a lock of a slot that moves is had once it has moved, also by a user who may not ask for it before", async () => {
+test("a lock in a migrating slot is acquired after the move, even by a user who may not send ASKING", async () => {
   for (const { client } of redis.nodes) {
     await client.acl("SETUSER", "app", "reset", "on", ">secret", "~*", "&*", "+@all", "-asking");
   }
@@ -124,7 +124,7 @@ async function move(
   for (const node of [target, source]) await node.client.call("CLUSTER", "SETSLOT", slot, "NODE", there);
 }
 
-test("a lent Cluster serves as the model of connections of our own, and is left alone", async () => {
+test("the application's Cluster is only a template for our own connections, and is not modified", async () => {
   const client = new Cluster(
     redis.nodes.map(({ host, port }) => ({ host, port })),
     { lazyConnect: true, keyPrefix: "app:" },

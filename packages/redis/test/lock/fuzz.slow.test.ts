@@ -18,7 +18,8 @@ async function own<Started extends { stop(): Promise<void> }>(starting: Promise<
   return started;
 }
 
-// What is demanded is said at `fuzz`. The connections are the one for commands and the one for messages, in their order or not.
+// See `fuzz` for the properties that are checked. The connections are those for commands and for Pub/Sub, in either
+// order.
 const subjects: Record<string, () => Promise<Omit<FuzzSubject, "name">>> = {
   "one server": async () => {
     const redis = await own(startRedis());
@@ -103,7 +104,11 @@ const subjects: Record<string, () => Promise<Omit<FuzzSubject, "name">>> = {
 };
 
 for (const [what, start] of Object.entries(subjects)) {
-  test(`whatever Redis answers, every call ends and no grant is wrong: ${what}`, { timeout: fuzzLimit }, async () => {
-    await fuzz({ name: what, ...(await start()) });
-  });
+  test(
+    `whatever Redis replies, every call finishes and no grant is wrong: ${what}`,
+    { timeout: fuzzLimit },
+    async () => {
+      await fuzz({ name: what, ...(await start()) });
+    },
+  );
 }

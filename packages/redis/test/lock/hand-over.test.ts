@@ -28,7 +28,7 @@ async function warmUp(claim: Claim): Promise<void> {
   await claim.release();
 }
 
-/** Asks for the lock that somebody holds: from then on the claim is in the queue. */
+/** Makes an attempt on a held lock, which puts the claim into the queue. */
 async function queue(claim: Claim): Promise<Claim> {
   expect(await claim.tryAcquire(soon())).toBeUndefined();
   return claim;
@@ -68,7 +68,7 @@ test("observed claims hand over as others do", async () => {
   expect(failures).toEqual([]);
 });
 
-test("a waiter of another process that came before gets the lock, and one that came later does not", async () => {
+test("an earlier waiter of another process gets the lock, and a later one does not", async () => {
   const [ours, others] = [open(redis.url), open(redis.url)];
   const key = name();
   const holder = ours.claim(key);
@@ -80,7 +80,7 @@ test("a waiter of another process that came before gets the lock, and one that c
   expect(await handOver(holder, next)).toBeUndefined();
   const token = await served;
   expect(await held(key)).toContain(`|${token}`);
-  // The claim is still in its place.
+  // The claim keeps its queue position.
   const turn = win(next);
   await before.release();
   await turn;
@@ -99,12 +99,12 @@ test("a claim with a short lease that dies does not keep the next waiter longer 
   const waiter = await queue(others.claim(key));
   const turn = waiter.waitTurn?.(new AbortController().signal) ?? Promise.reject(new Error("it polls"));
   expect(await handOver(holder, next)).toBeTypeOf("bigint");
-  // By itself it would ask after 2.5 s at the earliest.
+  // Without a notification, it would retry after 2.5 s at the earliest.
   expect(await took(turn)).toBeLessThan(1_500);
   await win(waiter);
 });
 
-test("a hold that had ended takes nothing from its successor", async () => {
+test("an expired hold does not affect its successor", async () => {
   const { claim } = open(redis.url);
   const key = name();
   const [holder, successor, next] = [claim(key, { ttl: 100 }), claim(key), claim(key)];
@@ -115,7 +115,7 @@ test("a hold that had ended takes nothing from its successor", async () => {
   expect(await held(key)).toContain(`|${token}`);
 });
 
-test("an answer that is lost leaves an unknown outcome, and the release of both claims frees the lock", async () => {
+test("a lost reply leaves an unknown outcome, and releasing both claims frees the lock", async () => {
   const link = await redis.link();
   onTestFinished(() => link.close());
   const { claim } = open(link.url);
@@ -140,7 +140,7 @@ test("an answer that is lost leaves an unknown outcome, and the release of both 
   expect(await held(key)).toBeNull();
 });
 
-test("a server that does not answer is given up at the deadline; what takes effect later is undone", async () => {
+test("an unresponsive server times out at the deadline, and a late effect is undone", async () => {
   const link = await redis.link();
   onTestFinished(() => link.close());
   const { claim } = open(link.url);
@@ -173,7 +173,7 @@ test("a next claim that gives up meanwhile does not keep the lock", async () => 
   }
 });
 
-test("a request that arrives after its deadline is only a release: the next claim is told, as by any other", async () => {
+test("a request that arrives after its deadline is a plain release, which notifies the next claim", async () => {
   const { claim } = open(redis.url);
   const key = name();
   const [holder, next] = [claim(key), claim(key)];
@@ -216,7 +216,7 @@ test("a holder only releases for a claim that cannot take over, and while an att
   }
 });
 
-test("a hand-over that is only a release is given up at the deadline too", async () => {
+test("a hand-over that is only a release also times out at the deadline", async () => {
   const link = await redis.link();
   const { claim } = open(link.url);
   const key = name();
@@ -226,7 +226,7 @@ test("a hand-over that is only a release is given up at the deadline too", async
   await expect(handOver(holder, claim(key, { mode: "shared" }), soon(20))).rejects.toMatchObject({ retryable: true });
 });
 
-test("a server that lost its scripts hands over all the same", async () => {
+test("a hand-over works after the server has lost its scripts", async () => {
   const { claim } = open(redis.url);
   await warmUp(claim(name()));
   const key = name();

@@ -50,7 +50,7 @@ test.each(kinds)(
   },
 );
 
-test("of two forced releases at once, one has ended the hold", async () => {
+test("only one of two concurrent forced releases reports that it ended the hold", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
   await win(claim(key));
@@ -85,7 +85,7 @@ test.each(["secret", "secret|12", "dlock-secret", "dlock-secret|12x", "dlock-sec
   },
 );
 
-test("of several holds, one that is over is not shown, and one with a spoiled token has the token 0", async () => {
+test("an expired group hold is not shown, and a hold with a damaged token has the token 0", async () => {
   const { provider } = open(redis.url);
   const key = name();
   const { lock, holders, fences } = lockKeysOf(`dlock:${key}`);
@@ -98,7 +98,7 @@ test("of several holds, one that is over is not shown, and one with a spoiled to
   expect(await client.exists(lock)).toBe(0);
 });
 
-test("a lease in its last millisecond has an end, and a reader whose time is over just now is not shown", () => {
+test("a lease in its last millisecond has an expiry, and a reader that has just expired is not shown", () => {
   const seen = { pttl: 0, queue: [], fences: new Map(), ends: new Map([["dlock2.a", "0"]]) };
   expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
     { expiresIn: 0 },
@@ -146,7 +146,7 @@ test("inspect names the key that has a value of another type", async () => {
   await expect(open(redis.url).provider.inspect(key)).rejects.toMatchObject({ key, retryable: false });
 });
 
-test("diagnose connects by itself, and a provider that has closed answers nothing", async () => {
+test("diagnose connects on demand, and a closed provider rejects", async () => {
   const { provider } = open(redis.url);
   expect(await provider.diagnose!()).toContainEqual(expect.objectContaining({ check: "version", level: "ok" }));
   await provider.close();

@@ -28,9 +28,9 @@ async function connected(config = {}) {
   return { ...side, reconnect, connects, allow };
 }
 
-test("a server that may evict locks is named after the first connect only", async () => {
+test("the eviction warning is emitted on the first connect only", async () => {
   const { provider, notices, reconnect } = await connected({ maxmemory: "100mb", "maxmemory-policy": "allkeys-lru" });
-  // Its answer comes after that to the question about eviction.
+  // This reply arrives after the reply to the eviction check.
   await provider.inspect(name());
   expect(notices).toMatchObject([{ code: "EVICTION" }]);
   await reconnect();
@@ -38,7 +38,7 @@ test("a server that may evict locks is named after the first connect only", asyn
   expect(notices).toHaveLength(1);
 });
 
-test("a server that refuses the password is named once an hour, and at once after it was mended in between", async () => {
+test("a refused password is reported once an hour, and immediately if it worked in between", async () => {
   const { notices, reconnect, connects, allow } = await connected();
   const skip = timeSkipper();
   await allow("off");

@@ -66,7 +66,7 @@ const poisons: readonly (readonly [string, (side: Side, key: string) => Promise<
   ["a set", (side, key) => side.sadd(key, "7")],
 ];
 
-/** Expects an error that is typed, final, and says how to repair the counter. */
+/** Expects a typed, non-retryable error that explains how to repair the counter. */
 function expectDiagnosis(error: unknown, lock: string, counter: string): void {
   expect(error).toBeInstanceOf(LockBackendError);
   expect(error).toMatchObject({ code: "LOCK_BACKEND", key: lock, retryable: false, noEffect: true });
@@ -209,7 +209,7 @@ describe.each(places)("on %s, a hold that ends too late or never,", (_, url, sid
     }
   });
 
-  test.each(several)("does not concern those who hold beside it: %j", async (terms) => {
+  test.each(several)("does not affect the other holders: %j", async (terms) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
     const [one, other] = [open(url).claim(lock, terms) as LeaseClaim, open(url).claim(lock, terms)];
@@ -245,7 +245,7 @@ describe.each(places)("on %s, a hold that ends too late or never,", (_, url, sid
   });
 });
 
-test("a script that is refused in the middle may have taken effect, and what it did is taken back", async () => {
+test("a script that fails midway may have taken effect, and its writes are undone", async () => {
   await redis.client.acl("SETUSER", "halfway", "on", ">x", "~*", "&*", "+@all", "-pexpire");
   onTestFinished(async () => void (await redis.client.acl("DELUSER", "halfway")));
   const lock = name();
@@ -280,7 +280,7 @@ test.each([
   expect(await dumpOf(redis.client, key)).toEqual(before);
 });
 
-test("the last token before the end is given, and none after it", async () => {
+test("the largest possible token is issued, and none after it", async () => {
   const lock = name();
   const counter = lockKeysOf(`dlock:${lock}`).fence;
   await redis.client.set(counter, String(2n ** 63n - 2n));
@@ -304,7 +304,7 @@ test("a floor that no token could exceed is refused, and raises nothing", async 
   expect(next).toBeLessThan(10n ** 17n);
 });
 
-test("in a quorum a poisoned minority harms nobody, and a poisoned majority is named", async () => {
+test("a quorum tolerates a poisoned minority, and reports a poisoned majority", async () => {
   const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   for (const server of servers) onTestFinished(() => server.stop());
   const lock = name();

@@ -205,7 +205,7 @@ describe("the queue", () => {
           const serve = async () => {
             await win(claim);
             served.push(place);
-            // Nobody waits for a process that cannot be told: others would overtake it until it is back.
+            // The queue skips a process that cannot be notified, so others would overtake it until it resubscribes.
             await allBack;
             await claim.release();
           };
@@ -214,7 +214,7 @@ describe("the queue", () => {
         const before = await listeners();
         const cut = redis.client.call("CLIENT", "KILL", "TYPE", "pubsub");
         allBack = cut.then(() => until(async () => (await listeners()) === before));
-        // Sent together with the cut, so that nobody can be back; or later.
+        // The release is sent either together with the cut, before any subscriber can be back, or later.
         if (released === "when all are back") await allBack;
         await holder.release();
         const waited = await took(Promise.all(all));
@@ -237,7 +237,7 @@ describe("the queue", () => {
     expect(await redis.client.zrange(await queueOf(key), "0", "-1")).toEqual(before);
   });
 
-  test("a place in the queue that no claim uses any more is given up as soon as it is granted the lock", async () => {
+  test("a stale queue entry is released as soon as it is granted the lock", async () => {
     const key = name();
     const [holder, peer] = [open(redis.url).claim(key), open(redis.url)];
     await win(holder);
@@ -263,7 +263,7 @@ describe("the queue", () => {
     expect((await redis.client.get(`dlock:${key}`))?.split("|").slice(1)).toEqual([String(token)]);
   });
 
-  test("a one-shot try does not join the queue, also where others of its process wait there", async () => {
+  test("a one-shot attempt does not join the queue, even if other claims of its process are queued", async () => {
     const [key, other] = [name(), name()];
     const holder = open(redis.url);
     await win(holder.claim(key));
@@ -274,7 +274,7 @@ describe("the queue", () => {
     expect(await queueLength(key)()).toBe(0);
   });
 
-  test("a lock that ran out goes to the first in the queue, whoever asks first", async () => {
+  test("an expired lock goes to the head of the queue, whichever claim retries first", async () => {
     for (const newcomer of [{ join: false }, { order: "none" }, {}] as const) {
       const key = name();
       await win(open(redis.url).claim(key, { ttl: 60_000 }));
@@ -290,7 +290,7 @@ describe("the queue", () => {
   });
 
   test(
-    "when the first in the queue takes a lock that ran out, the next one watches: it notices when that hold runs out too",
+    "when the head of the queue takes an expired lock, the next waiter notices when that hold expires too",
     paced(async (pace) => {
       const key = name();
       await win(open(redis.url).claim(key, { ttl: pace * 300 }));
@@ -304,7 +304,7 @@ describe("the queue", () => {
   );
 
   test(
-    "when the first in the queue leaves, the next one watches: it notices that the lock ran out",
+    "when the head of the queue leaves, the next waiter notices that the lock has expired",
     paced(async (pace) => {
       const key = name();
       await win(open(redis.url).claim(key, { ttl: pace * 400 }));
@@ -383,7 +383,7 @@ describe("order: none", () => {
   });
 });
 
-describe("a user without channel rights", () => {
+describe("a user without channel permissions", () => {
   for (const rights of ["resetchannels", "allchannels -publish", "allchannels -subscribe"]) {
     test(`polls and is warned once (${rights})`, async () => {
       await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", ...rights.split(" "));
@@ -414,7 +414,7 @@ describe("a user without channel rights", () => {
 });
 
 test.each(["allchannels", "resetchannels"])(
-  "the rights in the README are enough, where new users have %s",
+  "the permissions in the README are enough when new users have %s",
   async (channels) => {
     // Before Redis 7 it was the other one.
     await redis.client.config("SET", "acl-pubsub-default", channels);
@@ -442,14 +442,14 @@ test.each(["allchannels", "resetchannels"])(
   },
 );
 
-test("a holder that may not publish releases all the same, and the queue goes on", async () => {
+test("a holder that may not publish can still release, and the queue keeps moving", async () => {
   await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", "resetchannels");
   const key = name();
   const holder = open(redis.url.replace("//", "//mute:secret@")).claim(key);
   await win(holder);
   const waiter = open(redis.url).claim(key);
   expect(await waiter.tryAcquire(soon())).toBeUndefined();
-  // It polls, so it would take the lock before anybody has seen it free: here it asks only after that.
+  // A polling waiter would take the lock before the test sees it free, so it only retries afterwards.
   const turn = waiter.waitTurn?.(AbortSignal.timeout(10_000));
   await holder.release();
   expect(await redis.client.exists(`dlock:${key}`)).toBe(0);
@@ -457,7 +457,7 @@ test("a holder that may not publish releases all the same, and the queue goes on
   expect(await took(Promise.resolve(turn).then(() => win(waiter)))).toBeLessThan(5_500);
 });
 
-test("a dead waiter does not block claims that may not publish, and a living one finds what it was granted", async () => {
+test("a dead waiter does not block claims that may not publish, and a live waiter finds its grant", async () => {
   await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", "resetchannels");
   const mute = open(redis.url.replace("//", "//mute:secret@"));
   const key = name();
@@ -473,7 +473,7 @@ test("a dead waiter does not block claims that may not publish, and a living one
   expect(await took(win(claim))).toBeLessThan(15_000);
 });
 
-test("readers behind a writer that ran out enter together, whoever of them asks first", async () => {
+test("readers behind an expired writer enter together, whichever of them retries first", async () => {
   const { claim } = open(redis.url);
   const key = name();
   await claim(key, { ttl: 200 }).tryAcquire(soon());
@@ -544,7 +544,7 @@ test("a process that waited exits as soon as it has closed", async () => {
   expect(Number(stdout)).toBeLessThan(1_000);
 });
 
-test("newcomers stand behind everybody, also when the server's clock was set back", async () => {
+test("new waiters join at the back, even after the server's clock was set back", async () => {
   const key = name();
   const { claim } = open(redis.url);
   const holder = claim(key);
@@ -596,7 +596,7 @@ describe("a lock of another library on the same key", () => {
     expect(await plain(key, "theirs")).toBe("OK");
   });
 
-  test("does not starve ours, nor do ours starve it while their queue runs empty now and then", async () => {
+  test("does not starve our claims, and is not starved while our queue is sometimes empty", async () => {
     const key = name();
     const end = performance.now() + 60_000;
     let [theirs, ours] = [0, 0];

@@ -37,14 +37,14 @@ test("leases that are renewed together share a script, and each claim learns of 
   expect(Math.min(...(await Promise.all(keys.slice(2).map(left))))).toBeGreaterThan(50_000);
 });
 
-test("a renewal that is asked for with others never shortens a lease", async () => {
+test("a batched renewal never shortens a lease", async () => {
   const link = await redis.link();
   const { keys, claims } = await hold(2, link.url);
   const [shorter = "", longer = ""] = keys;
   await Promise.all(claims.map((claim) => claim.renew(20_000)));
   // The shared script has no deadline: it may come after a later renewal with a longer ttl.
   await redis.client.pexpire(`dlock:${shorter}`, 60_000);
-  // A claim that hears of the longer lease shortens it by another request.
+  // A claim that learns of the longer lease shortens it with another request.
   link.freeze("replies");
   const renewed = Promise.all(claims.map((claim, index) => claim.renew(index === 0 ? 20_000 : 120_000)));
   await until(async () => (await left(longer)) > 60_000);
@@ -91,7 +91,7 @@ test.each(["exclusive", "shared"] as const)("who waits is told when a lease beco
   expect(await waiter.tryAcquire(soon())).toBeUndefined();
   const won = win(waiter);
   expect(await held.renew(300)).toBe(true);
-  // By itself, it asks again after 2 500 ms at the earliest.
+  // Without a notification, it would retry after 2,500 ms at the earliest.
   expect(await took(won)).toBeLessThan(2_000);
 });
 
@@ -107,7 +107,7 @@ test("a renewal of one lease, of readers, and to a shorter lease costs one scrip
   await redis.client.pexpire(`dlock:${keys[0]}`, 20_200);
   expect(await renew(writers.slice(0, 1), 20_000)).toBe(1);
   expect([await renew(readers, 20_000), await renew(writers, 10_000)]).toEqual([2, 2]);
-  // The answer has settled it: they share a script again, and a longer lease need not wait.
+  // The reply has confirmed the shortening, so renewals are batched again and a longer one need not wait.
   await until(async () => (await left(keys[1]!)) < 10_000);
   expect(await renew(writers, 10_000)).toBe(1);
   expect(await staysPending(renew(writers, 20_000), 4_000)).toBe(false);
@@ -136,7 +136,7 @@ test("trouble that passes fails the leases of one script together, and they are 
   await failures();
 });
 
-test("a renewal waits a third of its ttl for a connection", async () => {
+test("a renewal waits for a connection for a third of its ttl", async () => {
   const link = await redis.link();
   const { claim, provider } = open(link.url);
   const held = claim(name(), { ttl: 600 }) as LeaseClaim;
@@ -155,7 +155,7 @@ test("a renewal waits a third of its ttl for a connection", async () => {
 test.each([
   { ttl: 10_000, late: 5_500 },
   { ttl: 60_000, late: 10_500 },
-])("a renewal to a shorter lease of $ttl ms does nothing after $late ms on its way", async ({ ttl, late }) => {
+])("a shortening renewal of $ttl ms has no effect if it is delayed by $late ms", async ({ ttl, late }) => {
   const server = await start({}, { clock: true });
   const [skip, link] = [timeSkipper(), await server.link()];
   const held = open(link.url).claim("key", { ttl: 600_000 }) as LeaseClaim;
@@ -174,7 +174,7 @@ test.each([
   ["nothing else was asked", []],
   ["its repeat was answered", [10_000]],
   ["a still shorter one was answered", [9_000]],
-])("a longer renewal waits as long as a shorter one without an answer may come, also if %s", async (_, answered) => {
+])("a longer renewal waits while an unconfirmed shorter one may still arrive, even if %s", async (_, answered) => {
   const server = await start();
   const [skip, link] = [timeSkipper(), await server.link()];
   const held = open(link.url).claim("key") as LeaseClaim;

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { retryDelay } from "../../src/lock/retry-delay.js";
 
-test("waiters ask one after the other once a lease has ended, as those before them may have died", () => {
+test("waiters retry one after another once a lease has expired, because those ahead may have died", () => {
   const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false };
   const delays = [0, 1, 2, 3].map((rank) => retryDelay({ ...refusal, rank } as Parameters<typeof retryDelay>[0]));
   expect(delays).toEqual([1_001, 1_251, 1_501, 1_751]);
@@ -24,7 +24,7 @@ test.each([
   ["it is far back in the queue", { rank: 500 }, 2_500, 5_000],
   ["the lease ends now", { pttl: 0, rank: 0 }, 1, 1],
   ["the lock has no end", { pttl: -1, rank: 0 }, 2_500, 5_000],
-])("a claim asks again in time where %s", (_, said, least, most) => {
+])("a claim retries in time when %s", (_, said, least, most) => {
   const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false, ...said };
   const [random, clock] = [vi.spyOn(Math, "random"), vi.spyOn(performance, "now")];
   onTestFinished(() => void vi.restoreAllMocks());

@@ -6,7 +6,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 const redis = await startRedis();
 afterAll(() => redis.stop());
 
-test("only what resources can compare is taken for a fencing token", async () => {
+test("only a positive integer that resources can compare is accepted as a fencing token", async () => {
   let said = "";
   const mangle = (chunk: Buffer) => {
     const answer = chunk.toString("latin1").replace(/\$16\r\n\d{16}\r\n/, `$${said.length}\r\n${said}\r\n`);

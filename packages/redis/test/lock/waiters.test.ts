@@ -16,7 +16,7 @@ const queueOf = (key: string, layout = currentLayout) => lockKeysOf(`dlock:${key
 const queue = (key: string, layout = currentLayout) => client.zrange(queueOf(key, layout), "0", "-1");
 const refused = async (claim: Claim) => expect(await claim.tryAcquire(soon())).toBeUndefined();
 const turnOf = (claim: Claim) => claim.waitTurn!(new AbortController().signal);
-/** Without a reason, a claim asks again after 2 500 ms at the earliest. */
+/** Without a notification, a claim retries after 2,500 ms at the earliest. */
 const isPrompt = async (turn: Promise<void>) => !(await staysPending(turn, 2_000));
 
 /** Resolves with a lock that another process holds. */
@@ -27,7 +27,7 @@ async function taken() {
   return { key, holder };
 }
 
-test("a waiter has a place after its first attempt, and rests until it is told of the release", async () => {
+test("a waiter is queued by its first attempt, and rests until it is notified of the release", async () => {
   const { key, holder } = await taken();
   const { claim, notices } = open(redis.url);
   const waiter = claim(key);
@@ -57,7 +57,7 @@ test("a message that overtakes the refusal is not lost", async () => {
   expect(await isPrompt(turnOf(waiter))).toBe(true);
 });
 
-test("a claim that has waited and held gives back a late grant; one that never waited is not remembered", async () => {
+test("a claim that has waited releases a late grant, and a claim that never waited is not remembered", async () => {
   const { key, holder } = await taken();
   const { claim } = open(redis.url);
   const [waiter, other] = [claim(key), name()];
@@ -89,7 +89,7 @@ test("a waiter that gives up stops waiting, and leaves the queue", async () => {
   expect([await isPrompt(turn), await queue(key)]).toEqual([true, []]);
 });
 
-test("a waiter gets its old place again after the queue was lost, and the process checks its subscription", async () => {
+test("a waiter regains its position after the queue was lost, and the process checks its subscription", async () => {
   const { key } = await taken();
   const { claim } = open(redis.url);
   const [first, second] = [claim(key), claim(key)];
@@ -102,7 +102,7 @@ test("a waiter gets its old place again after the queue was lost, and the proces
   expect(await queue(key)).toEqual(before);
 });
 
-test("a process checks its subscription after a new connect: the address may lead to another server", async () => {
+test("a process checks its subscription after a reconnect, because the address may lead to another server", async () => {
   const own = await start();
   const { claim, provider } = open(own.url);
   await own.client.set("dlock:key", "theirs");
@@ -115,7 +115,7 @@ test("a process checks its subscription after a new connect: the address may lea
   }, 8_000);
 });
 
-test("a claim that does not wait takes no place, and opens no channel", async () => {
+test("a claim that does not wait joins no queue and opens no channel", async () => {
   const { key } = await taken();
   const { claim } = open(redis.url);
   expect(await redis.countCommands(() => refused(claim(key, { join: false })))).not.toHaveProperty("subscribe");
@@ -124,8 +124,8 @@ test("a claim that does not wait takes no place, and opens no channel", async ()
   expect(await queue(key)).toHaveLength(1);
 });
 
-test("with order none, a claim takes a place only behind others, as one that polls", async () => {
-  // The script cannot find out by itself that nobody listens.
+test("with order none, a claim only joins a non-empty queue, as a polling waiter", async () => {
+  // The script cannot detect that the process is not subscribed.
   await client.acl("SETUSER", "barges", "reset", "on", ">secret", "~*", "&*", "+@all", "-pubsub");
   const { key } = await taken();
   const barging = open(redis.url.replace("//", "//barges:secret@"), { order: "none" });
@@ -138,7 +138,7 @@ test("with order none, a claim takes a place only behind others, as one that pol
   expect((await queue(key)).map((member) => member.endsWith("~"))).toEqual([false, true, true]);
 });
 
-test("a waiter that may not subscribe polls, and its process hears why once", async () => {
+test("a waiter that may not subscribe polls, and its process is warned once", async () => {
   await client.acl("SETUSER", "deaf", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe", "-pubsub");
   const { key } = await taken();
   const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"));
@@ -148,7 +148,7 @@ test("a waiter that may not subscribe polls, and its process hears why once", as
   expect(notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("+subscribe") }]);
 });
 
-test("waiters hear once that a holder may not publish, and what to grant", async () => {
+test("waiters are warned once that a holder may not publish, with the permission to grant", async () => {
   // What the holder leaves there concerns other locks too.
   const own = await start();
   await own.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
@@ -166,7 +166,7 @@ test.each([
   ["another library", "theirs", { order: "none" }, {}, []],
   ["a later layout", "dlock3.theirs|1", {}, {}, ["OTHER_LAYOUT"]],
 ] as const)(
-  "behind %s (%s), a process with %j and a claim with %j hears %j",
+  "behind %s (%s), a process with %j and a claim with %j gets the warnings %j",
   async (_, value, options, terms, codes) => {
     const key = name();
     await client.set(`dlock:${key}`, value);
@@ -189,12 +189,12 @@ describe("beside a process of the first release", () => {
     await client.set(`dlock:${key}`, theirs, "PX", 20_000);
     await refused(waiter);
     expect([await queue(key), await queue(key, legacyLayout)]).toEqual([[], [expect.stringMatching(/^dlock1\./)]]);
-    // A late request may still take a place in the layout that it has left.
+    // A delayed request may still join the queue of the layout that the claim has left.
     expect(await scriptsIn(redis, () => waiter.release())).toBe(2);
     expect(await queue(key, legacyLayout)).toEqual([]);
   });
 
-  test("claims begin in its layout for a minute, or until they meet the present one", async () => {
+  test("claims use its layout for a minute, or until they meet the current layout", async () => {
     const own = await start();
     const skip = timeSkipper();
     const { claim } = open(own.url);
@@ -212,7 +212,7 @@ describe("beside a process of the first release", () => {
     expect(await layoutAfter("old", 60_000)).toBe("dlock2");
   });
 
-  test("a holder hands over to a new claim in its own layout, and only releases for one that has asked in the other", async () => {
+  test("a holder hands over to a new claim in its own layout, and only releases for a claim that has used the other", async () => {
     const { claim } = open(redis.url);
     const [key, other] = [name(), name()];
     const holder = claim(key);

@@ -31,7 +31,7 @@ test("a client of node-redis is never used, and left alone when the provider clo
   expect(await client.ping()).toBe("PONG");
 });
 
-test("its own settings for repeats, types and time limits do not concern the locks", async () => {
+test("its own retry, type mapping and timeout settings do not affect the locks", async () => {
   const commandOptions = { timeout: 1, typeMapping: { 36: Buffer, 58: String } };
   const client = createClient({ url: redis.url, commandsQueueMaxLength: 1, commandOptions });
   const { claim } = open(client);
@@ -41,14 +41,14 @@ test("its own settings for repeats, types and time limits do not concern the loc
   expect(await next.tryAcquire(soon())).toBeUndefined();
 });
 
-test("its TLS options are kept, and the server has to prove who it is", async () => {
+test("its TLS options are kept, and the server's certificate is verified", async () => {
   const socket = { host: "localhost", port: redis.peerPort, tls: true as const };
   await win(open(createClient({ socket: { ...socket, ca: ours.ca } })).claim(name()));
   const stranger = open(createClient({ socket })).claim(name()).tryAcquire(soon());
   await expect(stranger).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "tls" });
 });
 
-test("a connection that the server ends is replaced, and what a waiter is told meanwhile is not lost", async () => {
+test("a connection that the server closes is replaced, and a notification sent meanwhile is not lost", async () => {
   const { claim } = open(createClient({ url: redis.url }));
   const key = name();
   const [holder, waiter] = [claim(key), claim(key)];
@@ -71,7 +71,7 @@ test("a client of version 4 is refused: the package can be installed beside it, 
 });
 
 // The package `redis` 5.0 exports no pools.
-test.skipIf(createClientPool === undefined)("a pool is refused, with what to hand in", () => {
+test.skipIf(createClientPool === undefined)("a pool is refused, and the error names what to pass instead", () => {
   expect(() => redisProvider(createClientPool({ url: redis.url }))).toThrow("made by createClient, not a pool");
 });
 
@@ -86,7 +86,7 @@ test("wrong credentials, and a client for replicas, are refused with the reason"
   expect(() => redisProvider(createClient({ readonly: true }))).toThrow(LockConfigError);
 });
 
-test("a client that names its connections needs no further right", async () => {
+test("a client that names its connections needs no extra permission", async () => {
   const rights =
     "+hello +ping +time +eval +evalsha +subscribe +publish +get +set +del +exists +type +pexpire +pttl +zrange +zcard";
   await redis.client.acl("SETUSER", "orders", "reset", "on", ">right", "~*", "&*", "-@all", ...rights.split(" "));
@@ -113,14 +113,14 @@ test("in a cluster, a provider that was closed stays disconnected", async () => 
   expect(await connections()).toBe(0);
 });
 
-test("a node that is in no cluster is passed over", async () => {
+test("a node that is not in a cluster is skipped", async () => {
   const alone = await startRedis({ "cluster-enabled": "yes" });
   onTestFinished(() => alone.stop());
   const rootNodes = [alone, ...cluster.nodes].map(({ host, port }) => ({ socket: { host, port } }));
   await win(open(createCluster({ rootNodes })).claim(name()));
 });
 
-test("after a node of a cluster was away, the first call for it succeeds", async () => {
+test("the first call to a cluster node succeeds after the node was down", async () => {
   const { claim } = open(createCluster({ rootNodes: cluster.nodes.map(({ url }) => ({ url })) }));
   await win(claim(name()));
   await cluster.nodes[0]?.server.kill();
@@ -135,29 +135,26 @@ test.each([
   ["6.4", createClient],
   ["6.3", createOlderClient as unknown as typeof createClient],
   ["5", createClient5 as unknown as typeof createClient],
-] as const)(
-  "version %s: no claim takes the answer to another one for its own, after one was damaged",
-  async (_, create) => {
-    let damages = 0;
-    const mangle = (chunk: Buffer) => {
-      const said = chunk.toString("latin1");
-      const damaged = damages > 0 ? said.replace(/^\$\d+\r\n\d+\r\n/, "?12x\r\n") : said;
-      if (damaged !== said) damages--;
-      return { chunk: Buffer.from(damaged, "latin1"), delay: 100 };
-    };
-    const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
-    onTestFinished(() => link.close());
-    const { claim } = open(create({ socket: { host: "127.0.0.1", port: link.port } }));
-    await win(claim(name()));
-    damages = 1;
-    const keys = [name(), name()];
-    // The second one is asked for before the first one is answered, and answered by itself.
-    const ask = (key: string, place: number) => sleep(30 * place).then(() => claim(key).tryAcquire(soon(1_000)));
-    const tokens = await Promise.allSettled(keys.map(ask));
-    expect(damages).toBe(0);
-    for (const [place, token] of tokens.entries()) {
-      if (token.status === "rejected") expect(token.reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-      else expect((await redis.client.get(`dlock:${keys[place]}`))?.split("|")[1]).toBe(String(token.value));
-    }
-  },
-);
+] as const)("version %s: after a damaged reply, no claim gets another claim's reply", async (_, create) => {
+  let damages = 0;
+  const mangle = (chunk: Buffer) => {
+    const said = chunk.toString("latin1");
+    const damaged = damages > 0 ? said.replace(/^\$\d+\r\n\d+\r\n/, "?12x\r\n") : said;
+    if (damaged !== said) damages--;
+    return { chunk: Buffer.from(damaged, "latin1"), delay: 100 };
+  };
+  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  onTestFinished(() => link.close());
+  const { claim } = open(create({ socket: { host: "127.0.0.1", port: link.port } }));
+  await win(claim(name()));
+  damages = 1;
+  const keys = [name(), name()];
+  // The second request is sent before the first one's reply, and gets a separate reply.
+  const ask = (key: string, place: number) => sleep(30 * place).then(() => claim(key).tryAcquire(soon(1_000)));
+  const tokens = await Promise.allSettled(keys.map(ask));
+  expect(damages).toBe(0);
+  for (const [place, token] of tokens.entries()) {
+    if (token.status === "rejected") expect(token.reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    else expect((await redis.client.get(`dlock:${keys[place]}`))?.split("|")[1]).toBe(String(token.value));
+  }
+});

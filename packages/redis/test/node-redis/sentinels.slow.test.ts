@@ -5,7 +5,7 @@ import { startRedisSentinel } from "@dlock/testbed";
 import { name, took, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 
-/** Resolves with the port of a server that takes connections and says nothing. */
+/** Resolves with the port of a server that accepts connections but never replies. */
 async function silentPort(): Promise<number> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => void sockets.add(socket.on("error", () => {})));
@@ -17,12 +17,12 @@ async function silentPort(): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test("a sentinel that names a primary of the past keeps nobody out", async () => {
+test("a sentinel that reports a former primary does not block locking", async () => {
   const [redis, other] = await Promise.all([startRedisSentinel(), startRedisSentinel()]);
   onTestFinished(async () => void (await Promise.all([redis.stop(), other.stop()])));
   const { client, host, port } = other.sentinel;
   await client.call("SENTINEL", "REMOVE", other.name);
-  // One of them may not ask a server what it is.
+  // One of these users may not query a server's role.
   for (const server of [redis.primary, redis.replica]) {
     await server.client.acl("SETUSER", "blind", "on", ">x", "~*", "&*", "+@all", "-info");
   }
@@ -41,7 +41,7 @@ test("a sentinel that names a primary of the past keeps nobody out", async () =>
   }
 });
 
-test("a sentinel that gave no answer is asked last from then on", async () => {
+test("an unresponsive sentinel is queried last afterwards", async () => {
   const redis = await startRedisSentinel();
   onTestFinished(() => redis.stop());
   const url = redis.url.replace("//", `//127.0.0.1:${await silentPort()},`);

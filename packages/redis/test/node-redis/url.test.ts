@@ -13,7 +13,7 @@ import { inClear, refusalsOf, secured, type Secured, topologies } from "../socke
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
 
-test("the driver is ioredis unless the URL or the option beside it says something else, and can be asked", () => {
+test("the driver defaults to ioredis, can be set in the URL or an option, and is exposed by the provider", () => {
   const url = "redis://h";
   expect(redisProvider({ url }).driver).toBe("ioredis");
   expect(redisProvider({ url, driver: "node-redis" }).driver).toBe("node-redis");
@@ -63,7 +63,7 @@ test.each(["one server", "Sentinel", "a cluster"])(
 );
 
 test.each(["ioredis", "node-redis"] as const)(
-  "a password that the server does not need is no mistake, with %s",
+  "a password that the server does not need is not an error, with %s",
   async (driver) => {
     const redis = await startOwn();
     await using locks = await createLocks({ url: redis.url.replace("//", "//:unneeded@"), driver });
@@ -72,7 +72,7 @@ test.each(["ioredis", "node-redis"] as const)(
 );
 
 test.each(["ioredis", "node-redis"] as const)(
-  "a server that accepts connections and never answers is said to be silent, with %s",
+  "a server that accepts connections but never replies is reported as unresponsive, with %s",
   async (driver) => {
     const silent = createServer().listen(0, "127.0.0.1");
     await once(silent, "listening");
@@ -85,7 +85,7 @@ test.each(["ioredis", "node-redis"] as const)(
 );
 
 test.each(["ioredis", "node-redis"] as const)(
-  "a node of a cluster that falls silent before its database is selected is said to be silent, with %s",
+  "a cluster node that stops replying before SELECT is reported as unresponsive, with %s",
   async (driver) => {
     const silent = createServer((client) => {
       client.on("data", (data) => {

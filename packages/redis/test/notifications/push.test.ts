@@ -11,7 +11,7 @@ const open = opener((close) => onTestFinished(close));
 const listening = async (redis: StartedRedis) =>
   ((await redis.client.pubsub("CHANNELS", "dlock2.*")) as string[]).length;
 
-/** Resolves with the number of scripts that clients asked for during the work. */
+/** Resolves with the number of scripts that clients ran during the work. */
 async function scripts(redis: StartedRedis, work: () => Promise<unknown>): Promise<number> {
   const { evalsha = 0, eval: inFull = 0 } = await redis.countCommands(work);
   return evalsha + inFull;
@@ -38,7 +38,7 @@ async function address() {
 }
 
 test(
-  "who waits for a shorter time than it takes to subscribe learns that the lock is held",
+  "a caller whose timeout is shorter than the time to subscribe learns that the lock is held",
   paced(async (pace) => {
     const redis = await start();
     const link = await redis.link();
@@ -47,13 +47,13 @@ test(
     const held = await holder.acquire(key);
     await (await waiter.acquire(name())).release();
     link.delay(pace * 100);
-    // Two requests and their answers. To subscribe, three more are needed.
+    // This allows two round trips. Subscribing needs three more.
     await expect(waiter.acquire(key, { waitTimeout: pace * 600 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
     await held.release();
   }),
 );
 
-describe("the message that a lock is free", () => {
+describe("the release notification", () => {
   test("follows an address that leads to another server, while the old one lives on", async () => {
     const { url, before, after, move } = await address();
     const [holder, waiter] = [await locksAt(url, { ttl: 600_000 }), await locksAt(url, { ttl: 600_000 })];
@@ -68,7 +68,8 @@ describe("the message that a lock is free", () => {
     await until(async () => (await waitedFor(after)()) === keys.length);
     await until(async () => (await listening(after)) === 1);
     expect(await listening(before)).toBe(0);
-    // Each looks once in 2.5 to 5 s, as it does without trouble. Before that, all look once, because the channel is new.
+    // Each waiter polls every 2.5 to 5 s, as usual. Before that, all of them retry once, because the subscription is
+    // new.
     await until(async () => (await scripts(after, () => sleep(1_000))) < keys.length);
     const watch = new Stopwatch();
     await Promise.all(held.map((lock) => lock.release()));
@@ -76,7 +77,7 @@ describe("the message that a lock is free", () => {
     expect(await watch.elapsed()).toBeLessThan(1_000);
   });
 
-  test("comes back when the right to listen is granted; until then claims poll, and no more often than a process may", async () => {
+  test("resumes when SUBSCRIBE is permitted, and until then claims poll within the process's rate limit", async () => {
     const redis = await start();
     await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe");
     const holder = open(redis.url);
@@ -96,7 +97,7 @@ describe("the message that a lock is free", () => {
     expect(ran).toBeGreaterThan(keys.length);
     expect(waiter.notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("+subscribe") }]);
     await redis.client.acl("SETUSER", "mute", "+subscribe");
-    // Each looks once in 2.5 to 5 s again.
+    // Each waiter is back to polling every 2.5 to 5 s.
     await until(async () => (await scripts(redis, () => sleep(1_000))) < keys.length);
     expect(await listening(redis)).toBe(1);
     expect(waiter.notices).toHaveLength(1);

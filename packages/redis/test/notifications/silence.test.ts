@@ -29,7 +29,7 @@ function withLibraries(title: string, run: (open: (url: string) => Side) => Prom
   }
 }
 
-/** ms. Without a message, a claim that relies on one asks again after 2 500 ms at the earliest. */
+/** In ms. A claim that relies on notifications does not poll before 2,500 ms. */
 const prompt = 1_500;
 
 /** Returns a URL that leads to the server. `pass` gets what clients send, and returns what goes on; `undefined`: nothing more does on this connection. */
@@ -79,19 +79,16 @@ async function handOver(holder: Side, waiters: readonly [Side, Side]): Promise<v
 const told = (side: Side, reason: RegExp) =>
   until(() => side.notices.some(({ code, message }) => code === "NO_CHANNEL" && reason.test(message)));
 
-withLibraries(
-  "where scripts may not publish, although clients may, waiting claims poll, and hear why",
-  async (open) => {
-    const redis = await start({ "rename-command": ["PUBLISH", "PUBLISX"] });
-    const url = await proxy(redis, (sent) => sent.replaceAll(/publish\r\n/gi, "publisx\r\n"));
-    const sides = [open(url), open(url), open(url)] as const;
-    await handOver(sides[0], [sides[1], sides[2]]);
-    for (const side of sides) await told(side, /[Uu]nknown.*command/);
-  },
-);
+withLibraries("if clients may publish but scripts may not, waiters poll and get a warning", async (open) => {
+  const redis = await start({ "rename-command": ["PUBLISH", "PUBLISX"] });
+  const url = await proxy(redis, (sent) => sent.replaceAll(/publish\r\n/gi, "publisx\r\n"));
+  const sides = [open(url), open(url), open(url)] as const;
+  await handOver(sides[0], [sides[1], sides[2]]);
+  for (const side of sides) await told(side, /[Uu]nknown.*command/);
+});
 
 withLibraries(
-  "a holder that may not publish is asked by those who wait, who hear why; when it may, nobody polls",
+  "waiters poll and get a warning while a holder may not publish, and stop polling once it may",
   async (open) => {
     const redis = await start();
     await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
@@ -115,28 +112,25 @@ withLibraries("where a proxy answers commands, but no subscription, claims poll,
   }
 });
 
-withLibraries(
-  "a subscription that died without a word is found out while claims wait, and is made again",
-  async (open) => {
-    const redis = await start();
-    let isDead = false;
-    const url = await proxy(redis, (sent) => {
-      // Only a subscriber sends nothing but a PING.
-      return isDead && /^\*1\r\n\$4\r\nping\r\n$/i.test(sent) ? undefined : sent;
-    });
-    const [holder, waiter] = [open(redis.url), open(url)];
-    const key = name();
-    const held = holder.claim(key);
-    await win(held);
-    const claim = waiter.claim(key);
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
-    const won = win(claim, 20_000);
-    isDead = true;
-    await told(waiter, /dropped/);
-    isDead = false;
-    const watch = new Stopwatch();
-    await held.release();
-    await won;
-    expect(await watch.elapsed()).toBeLessThan(prompt);
-  },
-);
+withLibraries("a silently dropped subscription is detected and restored while claims wait", async (open) => {
+  const redis = await start();
+  let isDead = false;
+  const url = await proxy(redis, (sent) => {
+    // Only a subscriber sends nothing but a PING.
+    return isDead && /^\*1\r\n\$4\r\nping\r\n$/i.test(sent) ? undefined : sent;
+  });
+  const [holder, waiter] = [open(redis.url), open(url)];
+  const key = name();
+  const held = holder.claim(key);
+  await win(held);
+  const claim = waiter.claim(key);
+  expect(await claim.tryAcquire(soon())).toBeUndefined();
+  const won = win(claim, 20_000);
+  isDead = true;
+  await told(waiter, /dropped/);
+  isDead = false;
+  const watch = new Stopwatch();
+  await held.release();
+  await won;
+  expect(await watch.elapsed()).toBeLessThan(prompt);
+});

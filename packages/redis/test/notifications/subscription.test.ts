@@ -6,7 +6,7 @@ import { Subscription } from "../../src/lock/notifications/subscription.js";
 import { parseUrl } from "../../src/config/server-url.js";
 import { start } from "../own-server.js";
 
-test("where scripts count no subscriber although clients do, as behind some proxies, it tries ever more seldom, and says so", async () => {
+test("if scripts count no subscriber although clients do, as behind some proxies, it backs off and warns", async () => {
   const redis = await start();
   const watch = { failed() {}, hungUp() {}, nodeFailed() {}, nodeFound() {}, serversChanged() {} };
   const [server] = parseUrl({ url: redis.url }).source.open(watch).primaries();
@@ -18,7 +18,7 @@ test("where scripts count no subscriber although clients do, as behind some prox
     countSubscribers: async () => 1,
     subscribed() {
       seen.subscribed++;
-      // A claim asks, and its script counts nobody.
+      // Simulate an attempt whose script counts no subscriber.
       setTimeout(() => subscription.handleNotCounted(monotonicNow()), 5);
     },
     refused: () => void seen.refused++,

@@ -6,7 +6,9 @@ import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
-/** A message is only a hint about a claim of the process that receives it. A user who may only publish can do nothing else with it. */
+/**
+ * A message can only prompt a claim of the receiving process to retry, so a user who may only publish can do no harm.
+ */
 const redis = await startRedis();
 const stranger = new Redis(redis.url.replace("//", "//stranger:secret@"), {
   lazyConnect: true,
@@ -73,7 +75,7 @@ describe("a message does not end a hold", () => {
   ] as const;
 
   for (const { what, request } of kinds) {
-    test(`${what}, by the names of another process and of the one that hears it`, async () => {
+    test(`${what}, with the claim names of another process and of the receiving process`, async () => {
       const { channel, claim, key: waitedFor } = await subscribedProcess();
       const [mine, others] = [name(), name()];
       const holders = [claim(mine, request), open(redis.url).claim(others, request)];
@@ -128,7 +130,7 @@ async function valuesOf(...keys: string[]) {
   return { owners };
 }
 
-test("no name that others made up gets to the server: an application's key, another library's, another namespace's", async () => {
+test("no forged name reaches the server, whether an application's key, another library's or another namespace's", async () => {
   const { channel, owner } = await subscribedProcess();
   const values = { account: "alice|1000", "other:lock": `${owner}|7`, "dlock:theirs": "uuid|1", balance: "bob|3|g" };
   for (const [key, value] of Object.entries(values)) await redis.client.set(key, value);
@@ -144,7 +146,7 @@ test("no name that others made up gets to the server: an application's key, anot
   for (const [key, value] of Object.entries(values)) expect(await redis.client.get(key)).toBe(value);
 });
 
-test("a claim that gave up gives back its own lock, once, whatever key a message names", async () => {
+test("an abandoned claim releases its own lock once, whatever key a message names", async () => {
   const { channel, waiter, owner, key } = await subscribedProcess();
   await redis.client.set("other:lock", `${owner}|7`);
   const [queue = ""] = await redis.client.keys(`{*}?dlock:queue:2:dlock:${key}`);
@@ -157,13 +159,13 @@ test("a claim that gave up gives back its own lock, once, whatever key a message
   expect(await redis.client.get("other:lock")).toBe(`${owner}|7`);
 });
 
-test("a claim that gave up long ago answers nothing any more", async () => {
+test("a claim that was abandoned long ago no longer reacts", async () => {
   const { channel, claim, waiter, owner, key } = await subscribedProcess();
   await waiter.release();
   for (let later = 0; later < 10; later++) {
     const claims = Array.from({ length: 100 }, () => claim(key));
     await Promise.all(claims.map((one) => one.tryAcquire(soon())));
-    // The last in the queue first: so nobody is notified.
+    // Release from the back of the queue, so that no waiter is notified.
     await Promise.all(claims.toReversed().map((one) => one.release()));
   }
   expect(await scripts(() => flood(channel, 100, () => `0 ${owner} dlock:${key}`))).toBe(0);
@@ -188,7 +190,7 @@ describe("junk costs little", () => {
     expect(ran).toBe(0);
   });
 
-  test("large messages and bytes that are no text are dropped, and later messages are received", async () => {
+  test("large and binary messages are dropped, and later messages are received", async () => {
     const { channel, waiter, owner, key, provider } = await subscribedProcess();
     const served = win(waiter);
     await sleep(50);
@@ -203,7 +205,7 @@ describe("junk costs little", () => {
     expect(await took(provider.forceRelease(key).then(() => served))).toBeLessThan(300);
   });
 
-  test("a flood for a claim in the queue makes it ask at most so often; it is served all the same, and at once when it is over", async () => {
+  test("a flood of messages for a queued claim is rate limited, and the claim is still served promptly when the flood ends", async () => {
     const { channel, waiter, owner, key, provider } = await subscribedProcess();
     const served = win(waiter);
     let over = false;

@@ -51,7 +51,7 @@ describe("a server", () => {
     expect(await take(before)).toBeGreaterThan(before);
   });
 
-  test("takes no proposal that is far from its clock", async () => {
+  test("rejects a proposal that is far from its clock", async () => {
     const { take, keys } = await open();
     await client.set(keys.fence, "1000000000000000");
     const before = await serverMicros();
@@ -70,7 +70,7 @@ describe("a server", () => {
     expect(await take(proposed + 5n)).toBeGreaterThan(proposed + 10n);
   });
 
-  test("has always reached the time that its claims tell", async () => {
+  test("has always reached the time that its claims report", async () => {
     const { claim, take } = await open();
     for (let round = 0; round < 20; round++) {
       const told = BigInt(claim().tokenClock!);

@@ -60,7 +60,7 @@ describe("with two of five servers", () => {
     expect(await next.release()).toBe(true);
   });
 
-  test("paused, a lock costs a few milliseconds more, not their silence", async () => {
+  test("paused, a lock takes only a few milliseconds longer", async () => {
     const locks = await createLocks(open());
     await locks.withLock(name(), async () => {});
     onTestFinished(() => resume(0, 4));
@@ -96,7 +96,7 @@ describe("with three of five servers", () => {
     await until(async () => (await holders(key)).every((held) => !held));
   });
 
-  test("killed while a lock is held, its holder hears of the loss by the ttl", async () => {
+  test("killed while a lock is held, its holder learns of the loss within the ttl", async () => {
     const locks = await createLocks(open());
     const lock = await locks.acquire(name(), { ttl: 900 });
     const told = new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
@@ -105,7 +105,7 @@ describe("with three of five servers", () => {
     expect(await lock.release()).toBe(false);
   });
 
-  test("paused, waiters are served when they go on", async () => {
+  test("paused, waiters are served when they resume", async () => {
     const locks = await createLocks(open());
     await locks.withLock(name(), async () => {});
     onTestFinished(() => resume(0, 1, 2));
@@ -117,7 +117,7 @@ describe("with three of five servers", () => {
   });
 });
 
-test("a server that was paused and executes an old request later harms nobody", async () => {
+test("a paused server that later executes an old request does no harm", async () => {
   const [first, second] = [open(), open()];
   const key = name();
   await claimOf(first, name()).tryAcquire(soon());
@@ -134,7 +134,7 @@ test("a server that was paused and executes an old request later harms nobody", 
   await sleep(1_000);
   await resume(3, 4);
   await sleep(300);
-  // What was sent for the first holder was executed now, and did nothing: nobody but the second holds anything.
+  // The first holder's requests have now been executed without effect, so only the second holder has keys.
   expect(await holders(key)).toEqual([true, true, true, false, false]);
   expect(await holder.tryAcquire(soon())).toBe(later);
   const stranger = claimOf(first, key);
@@ -213,15 +213,15 @@ describe("when a server that forgets its locks restarts", () => {
     await server(2).restart({ keepData: false });
     const token = await rival.tryAcquire(soon());
     expect(token).toBeTypeOf("bigint");
-    // The first one was promised the lock until later, and nobody has told it otherwise.
+    // The first holder's lease has not expired, and it has not been notified of any loss.
     expect(performance.now()).toBeLessThan(end - (pace * ttl) / 4);
   };
-  test("at once, two claims hold one lock", paced(atOnce));
+  test("immediately, two claims hold one lock", paced(atOnce));
 
   test("after the longest ttl, they do not", async () => {
     const { holder, rival, end } = await holdOfThree();
     await kill(2);
-    // A try may take its 300 ms, and is to be answered before the hold ends.
+    // An attempt may take its full 300 ms, and must finish before the hold expires.
     while (performance.now() < end - 400) {
       expect(await rival.tryAcquire(soon(300)).catch(() => undefined)).toBeUndefined();
       await sleep(20);
@@ -251,7 +251,7 @@ describe("when a server that forgets its locks restarts", () => {
   });
 });
 
-test("a quorum that lost a minority's data gives larger tokens all the same", async () => {
+test("a quorum that lost a minority's data still issues larger tokens", async () => {
   const locks = await createLocks(open());
   const key = name();
   let last = 0n;
@@ -281,7 +281,7 @@ describe("the URL", () => {
     await other.close?.();
   });
 
-  test("refuses what is no quorum", () => {
+  test("refuses a URL that is not a quorum", () => {
     expect(() => create("redis+quorum://a,b")).toThrow(/three different servers/);
     expect(() => create("redis+quorum://a,b,b")).toThrow(/three different servers/);
     expect(() => create("redis+quorum://a,b,c/name")).toThrow(/number of a database/);

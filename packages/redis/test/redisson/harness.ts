@@ -7,7 +7,7 @@ type Where = Parameters<typeof redisProvider>[0];
 interface Servers {
   readonly url: string;
   readonly clients: Parameters<typeof residueOf>[0];
-  /** Opens a link, and says how to connect over it. */
+  /** Opens a link, and returns the settings to connect through it. */
   readonly link: () => Promise<{ readonly link: Link & { close(): Promise<void> }; readonly where: Where }>;
 }
 
@@ -28,7 +28,7 @@ export function redissonHarness(
     timing: { ttl: 500, slack: 500 },
     open: async () => {
       const provider = redisProvider({ url, driver }, { layout });
-      // Meeting three nodes takes longer than some laws give a first call.
+      // Connecting to three nodes takes longer than some conformance tests allow for a first call.
       await provider.connect();
       return { provider, close: () => provider.close() };
     },
@@ -38,7 +38,7 @@ export function redissonHarness(
       return { provider, link: opened, close: () => provider.close().then(() => opened.close()) };
     },
     spawn: () => spawnHolder(new URL("../child/redisson-peer.mjs", import.meta.url), `${url}?layout=${layout}`),
-    // Redisson keeps the counter of every fenced lock for ever.
+    // Redisson keeps the counter of every fenced lock forever.
     residue: async () => (await residueOf(clients)).filter((key) => !key.startsWith("redisson_lock_token:")),
   };
 }

@@ -54,7 +54,7 @@ test.each(["ioredis", "node-redis"] as const)("a release by Redisson wakes a wai
   await until(async () => (await listeners(key)) === 0);
 });
 
-test("a claim asks once more when it joins a channel that is subscribed already", async () => {
+test("a claim retries once when it joins a channel that is already subscribed", async () => {
   const key = name();
   await heldByJava(client, key);
   const { claim } = open(redis.url, plain);
@@ -150,14 +150,14 @@ test("a hold of Redisson is shown and listed, and data of the application is not
   expect(await client.keys(`${namespace}*`)).toHaveLength(4);
 });
 
-test("a hold that no replica has acknowledged is taken back", async () => {
+test("a hold that no replica has acknowledged is rolled back", async () => {
   const key = name();
   const { claim } = open(redis.url, { ...plain, replicas: 1, replicaTimeout: 20 });
   await expect(claim(key).tryAcquire(soon())).rejects.toThrow("replicas");
   expect(await client.exists(key)).toBe(0);
 });
 
-test("a user without channels polls, and is told which rights to grant", async () => {
+test("a user without channels polls, and the warning names the permissions to grant", async () => {
   const key = name();
   await client.acl("SETUSER", "deaf", "on", ">secret", "~*", "resetchannels", "+@all");
   await heldByJava(client, key);

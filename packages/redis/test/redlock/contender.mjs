@@ -1,4 +1,5 @@
-// Runs sections under a lock of redlock 4, of redlock 5 or of this package, and prints "overlap" when somebody else is inside.
+// Runs critical sections under redlock 4, redlock 5 or this package, and prints "overlap" if another process is inside
+// one.
 import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster, Redis } from "ioredis";
 
@@ -36,7 +37,7 @@ for (let done = 0; done < Number(count); done++) {
   }
   await sleep(1);
   if (lock.expiration > Date.now()) await side.del(marker);
-  // Redlock 5 would ask 100 000 times to release a lock that is lost.
+  // Redlock 5 would retry the release of a lost lock 100,000 times.
   await (kind === "four" ? lock.unlock() : redlock.release(lock, { retryCount: 0 })).catch(() => {});
   console.log("done");
 }

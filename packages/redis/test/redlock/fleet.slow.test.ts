@@ -27,7 +27,7 @@ test.each([
       return child;
     };
     const lasting = ["ours", "four", "five"].map((kind) => once(start(kind, rounds), "exit"));
-    // Those who are killed are killed in any place, most often in a section or in a request.
+    // Processes are killed at arbitrary points, most often in a critical section or during a request.
     for (const kind of ["ours", "four", "five", "ours"]) {
       const killed = start(kind, 1_000_000);
       if (killed.stdout) await once(killed.stdout, "data");

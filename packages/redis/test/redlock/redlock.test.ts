@@ -100,7 +100,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
       await expect(call()).rejects.toBeInstanceOf(LockError);
       expect(tries).toHaveBeenCalledOnce();
     }
-    // Nobody reads the promises: an error must not end the process.
+    // The promises are ignored, and an error must not crash the process.
     for (const call of [
       (done: (error: unknown) => void) => lock.extend(1_000, done),
       (done: (error: unknown) => void) => redlock.release(lock, done),
@@ -142,7 +142,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
 
 const [one, , , three] = all;
 
-test("a dead holder is passed after its duration, and a lost lock is told before that", async () => {
+test("a dead holder's lock is taken over after its duration, and a lost lock is reported before that", async () => {
   const redlock = new Redlock(one?.connect() ?? [], {
     retryDelay: 20,
     retryJitter: 0,
@@ -164,7 +164,7 @@ test("a dead holder is passed after its duration, and a lost lock is told before
   await next.release();
 });
 
-test("a minority that agreed is free again at once", async () => {
+test("the locks on a minority that agreed are released immediately", async () => {
   const clients = (three?.connect() ?? []) as Redis[];
   const redlock = new Redlock(clients, once);
   const [resource] = pair();
@@ -200,7 +200,7 @@ test("clients of ioredis 5 and of node-redis 5 and 6 do as well", async () => {
   }
 });
 
-test("what cannot work is refused as by redlock", async () => {
+test("invalid arguments are rejected as in redlock", async () => {
   expect(() => new Redlock([])).toThrow("at least one redis client");
   expect(() => new Redlock([{} as never])).toThrow("clients of ioredis or node-redis");
   const redlock = new Redlock(one?.connect() ?? []);

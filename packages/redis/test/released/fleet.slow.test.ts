@@ -85,7 +85,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     for (const locks of [before, now]) await locks.withLock(key, { waitTimeout: patience }, async () => {});
   });
 
-  test.runIf(old)("a reader of the other version joins one that came first, where both are at home", async () => {
+  test.runIf(old)("a reader of the other version joins an earlier reader in a layout that both know", async () => {
     const reader = { mode: "shared", waitTimeout: patience } as const;
     for (const [first, second] of [
       ["old", "new"],
@@ -134,7 +134,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     }
   });
 
-  test.runIf(old)("on a majority of servers nobody overlaps, and tokens grow", async () => {
+  test.runIf(old)("holds on a quorum never overlap, and tokens increase", async () => {
     const group = await startRedisQuorum(3);
     onTestFinished(() => group.stop());
     const key = name();
@@ -154,7 +154,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       }
     });
     await Promise.all(turns);
-    // Free locks get proposed tokens. The old process follows at once, also on a key that it has never had.
+    // Free locks get proposed tokens. The old process follows immediately, even on a key that it has never locked.
     for (const free of Array.from({ length: 10 }, () => name())) {
       for (const place of [1, 1, 0, 1, 1, 0]) {
         await fleet[place]!.withLock(free, ({ fencingToken }) => void tokens.push(fencingToken));

@@ -17,13 +17,13 @@ const asFirst = () => open(redis.url.replace("//", "//first:secret@"));
 beforeAll(async () => void (await redis.client.acl("SETUSER", "first", "reset", "on", ">secret", ...firstRights)));
 
 test.each([{}, { mode: "shared" }] as const)(
-  "a user with the rights of the first release locks, and hears what to grant: %j",
+  "a user with the permissions of 0.1.0 can lock, and the warning names what to grant: %j",
   async (terms) => {
     const key = name();
     const holder = asFirst();
     const held = holder.claim(key, terms);
     const token = await win(held);
-    // Users with all rights keep out, and wait in the same order.
+    // Users with all permissions are excluded, and wait in the same order.
     const sides = [asFirst(), open(redis.url), asFirst()];
     const claims = sides.map((side) => side.claim(key));
     for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
@@ -37,14 +37,14 @@ test.each([{}, { mode: "shared" }] as const)(
   },
 );
 
-test("a user without any right to locks hears of the present ones only", async () => {
+test("a user without any lock permissions is only advised of the current ones", async () => {
   await redis.client.acl("SETUSER", "nobody", "reset", "on", ">secret", "~other:*", "&*", "+@all");
   const { claim, notices } = open(redis.url.replace("//", "//nobody:secret@"));
   await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("~{*}?dlock:*");
   expect(notices).toEqual([]);
 });
 
-test("a user with the rights of the first release sees its readers, also by several calls at once", async () => {
+test("a user with the permissions of 0.1.0 sees its readers, even in concurrent calls", async () => {
   const key = name();
   const token = await win(asFirst().claim(key, { mode: "shared" }));
   const { provider } = asFirst();
@@ -66,7 +66,7 @@ test("an error that is not about the keys of this release does not lead to those
   expect(notices).toEqual([]);
 });
 
-test("a claim that was made before the rights were known follows, and rights that are taken away are an error", async () => {
+test("a claim created before the fallback uses it too, and revoked permissions cause an error", async () => {
   await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...firstRights);
   const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
   for (const one of [claim(name()), claim(name())]) await win(one);

@@ -42,7 +42,7 @@ async function locksAt(where: string | Parameters<typeof createLocks>[0], option
   return locks;
 }
 
-/** Expects that every call is refused at once, the first one and later ones, and that nothing is written anywhere. */
+/** Expects the first and all later calls to be rejected immediately, without writing anything. */
 async function expectRefused(where: string, reason: Record<string, unknown>): Promise<void> {
   await expect(createLocks(where, { connect: true })).rejects.toMatchObject(reason);
   const locks = await locksAt(where);
@@ -65,7 +65,7 @@ describe("a database that cannot be selected is refused", () => {
     expect(await keysIn(redis, 0)).toEqual([]);
   });
 
-  test("because the user has no right to select: database 0 needs none", async () => {
+  test("because the user may not run SELECT, which database 0 does not need", async () => {
     const refused = { code: "LOCK_CONFIG", field: "database", value: 3, message: expect.stringContaining("+select") };
     await expectRefused(`${as("limited:secret", redis.url)}/3`, refused);
     expect([...(await keysIn(redis, 0)), ...(await keysIn(redis, 3))]).toEqual([]);
@@ -149,7 +149,7 @@ describe("of a quorum", () => {
   });
 });
 
-describe("a client that is lent", () => {
+describe("the application's client", () => {
   const lent = (options: object = {}) => {
     const client = new Redis({ port: redis.port, lazyConnect: true, ...options });
     client.on("error", () => {});
@@ -196,7 +196,7 @@ describe("a client that is lent", () => {
     await expectIn(lent({ username: "limited", password: "secret" }), 0);
   });
 
-  test("keeps its locks where it was when it was lent, whatever it selects later", async () => {
+  test("keeps its locks in the database that it had when it was passed in, whatever it selects later", async () => {
     const client = lent();
     await client.select(5);
     const { claim } = open(client);
@@ -254,8 +254,8 @@ describe.each(["ioredis", "node-redis"])("a cluster, by %s", (driver) => {
   });
 });
 
-describe("rights that are withdrawn while locks are held, and a connection that is cut then", () => {
-  test("the holder hears why, then that its lock is lost; waiters get the reason; nothing is in the wrong database", async () => {
+describe("permissions that are revoked while locks are held, followed by a reconnect", () => {
+  test("the holder gets the error and then loses its lock, waiters get the error, and nothing reaches the wrong database", async () => {
     await redis.client.acl("SETUSER", "limited", "+select");
     const failures: unknown[] = [];
     const on = { renewFailed: ({ error }: { readonly error: unknown }) => void failures.push(error) };
@@ -337,7 +337,7 @@ describe("the other steps of setting up a connection", () => {
     expect(warnings.join()).not.toMatch(/:wrong|:secret/);
   });
 
-  test("a server that asks for a password none was given for", async () => {
+  test("a server that requires a password when none was given", async () => {
     const server = await startRedis();
     onTestFinished(() => server.stop());
     await server.client.config("SET", "requirepass", "secret");
@@ -363,7 +363,7 @@ describe("the other steps of setting up a connection", () => {
       },
     ],
   ] as const)(
-    "each node of a cluster that does not let the user in is named once in a warning, and the others go on, with %s",
+    "each cluster node that rejects the login is named once in a warning, and the others keep working, with %s",
     async (_, where) => {
       const odd = cluster.nodes.slice(0, 2);
       for (const { client } of cluster.nodes.slice(2)) await client.acl("SETUSER", "limited", ...limited);
@@ -380,7 +380,7 @@ describe("the other steps of setting up a connection", () => {
       });
       expect(warnings).toHaveLength(2);
       expect(warnings).toEqual(expect.arrayContaining(named));
-      // Nobody connects again and again to a node that refuses.
+      // The provider does not keep reconnecting to a node that refuses it.
       const received = async () => Number((await odd[0]?.info("stats"))?.["total_connections_received"]);
       const before = await received();
       await sleep(500);
@@ -411,7 +411,7 @@ describe("the other steps of setting up a connection", () => {
     await win(open(client).claim(name()));
   });
 
-  test("a replica, also one that takes writes, is no place for locks; once it is promoted it is", async () => {
+  test("a replica is refused even if it is writable, and accepted once it is promoted", async () => {
     await replica.client.replicaof(redis.host, redis.port);
     await until(async () => (await replica.info("replication"))["master_link_status"] === "up");
     for (const readOnly of ["yes", "no"]) {
@@ -430,7 +430,7 @@ describe("the other steps of setting up a connection", () => {
     await (await waiting).release();
   });
 
-  test("a subscription whose password does not count any more is announced, and its claims poll", async () => {
+  test("a subscription whose password no longer works causes a warning, and its claims poll", async () => {
     await redis.client.acl("SETUSER", "limited", "+select");
     const { claim, notices } = open(as("limited:secret", redis.url));
     const key = name();

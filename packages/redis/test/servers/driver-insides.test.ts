@@ -57,7 +57,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     rests("client/ioredis/selected-database.ts", fact, selectedDatabase(client) === 5);
   });
 
-  test("sends a command that is no object of its own class", async () => {
+  test("sends a command that is not an instance of its own class", async () => {
     const client = await connected();
     const script = new Script({ lua: "return {KEYS[1], ARGV[1], 7}", argv: () => [], reply: (raw) => raw });
     await client.script("LOAD", script.lua);
@@ -67,7 +67,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     rests("client/ioredis/script-command.ts", fact, isSent && (await client.ping()) === "PONG");
   });
 
-  test("connects by a connector of dlock, reads by a listener, and writes each command as one text", async () => {
+  test("connects through dlock's connector, reads through a listener, and writes each command as one string", async () => {
     const added: unknown[] = [];
     class Watched extends ServerConnector {
       override async connect() {
@@ -90,7 +90,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     rests("client/sockets/batched-writes.ts", "a client writes each command as one text", isText);
   });
 
-  test("ends no process by an answer that nobody asked for", async () => {
+  test("does not crash the process on an unsolicited reply", async () => {
     let spoils = true;
     const mangle = (chunk: Buffer) => ({ chunk: spoils ? Buffer.concat([chunk, Buffer.from("$-1\r\n")]) : chunk });
     const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
@@ -110,7 +110,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     rests("client/sockets/catch-in-ticks.ts", fact, uncaught.length === 0);
   });
 
-  test("shows the nodes that a cluster begins with, with their own options, and connects to none", async () => {
+  test("exposes a cluster's seed nodes with their own options, without connecting", async () => {
     const nodes = [{ host: "127.0.0.1", port: redis.port, password: "own" }, `redis://:other@127.0.0.1:1`];
     const cluster = new driver.Cluster(nodes, { lazyConnect: true, redisOptions: { password: "all" } });
     onTestFinished(() => cluster.disconnect());
@@ -153,7 +153,7 @@ describe.each(copiesOf<NodeRedis>("redis", "redis-client-6.3", "redis-client-5")
     rests("client/node-redis/lent-client.ts", fact, isOld || sourceOf(sentinel) === "node-redis");
   });
 
-  test.skipIf(isOld)("has a place where its answers can be checked before it reads them", () => {
+  test.skipIf(isOld)("has a hook to validate replies before it parses them", () => {
     const client = driver.createClient() as unknown as NodeRedisClient;
     const isThere = typeof client._getQueue?.().decoder.write === "function";
     rests("client/node-redis/guard-answers.ts", "a client has its decoder in _getQueue().decoder", isThere);

@@ -42,7 +42,7 @@ try {
   console.log(code, message);
 }`;
 
-/** Runs an application with these packages. Resolves with what it says. */
+/** Runs an application with these packages, and resolves with its output. */
 async function saidWith(
   packages: Readonly<Record<string, keyof typeof versions>>,
   url: string = redis.url,
@@ -73,7 +73,7 @@ test("a URL takes a version that it can use, also beside an old one, and loads i
   expect(await saidWith({ redis: "redis3", "@redis/client": "client5" })).toBe("node-redis loaded at once");
 });
 
-test("a driver behind a link is loaded also when the application has just looked at a socket", async () => {
+test("a symlinked driver is loaded even if the application has just called stat on a socket", async () => {
   const first = `
 import { statSync } from "node:fs";
 import { createServer } from "node:net";
@@ -90,7 +90,7 @@ test("a host that has only an IPv6 address is found, also by the oldest version"
 });
 
 test.each([{ ioredis: "ioredis4" }, { redis: "redis3" }] as const)(
-  "an old version alone is one error with the line to type: %o",
+  "an old version alone gives one error with the install command: %o",
   async (old) => {
     expect(await saidWith(old)).toMatch(
       /^LOCK_CONFIG driver: "ioredis" is not accepted; expected version 5 or later to be installed: npm install ioredis@latest;/,

@@ -29,7 +29,7 @@ test("a healthy connection stays open, also with the oldest ioredis that is supp
   expect(await ids()).toEqual(before);
 });
 
-test("credentials that are renewed are not asked for any more when the connections are gone", async () => {
+test("rotating credentials are no longer requested after the connections have closed", async () => {
   const redis = await start();
   let subscriptions = 0;
   const credentialsProvider = {

@@ -188,7 +188,7 @@ describe("options that cannot work are refused by name", () => {
   });
 });
 
-test("a provider says that waiters poll without a queue, and which library a lent client is of", () => {
+test("a provider reports that waiters poll without a queue, and which library the application's client is from", () => {
   const { guarantees, driver } = open(createClient({ url: redis.url }), { order: "none" }).provider;
   expect([guarantees.waiting, driver]).toEqual(["poll", "node-redis"]);
 });
@@ -215,7 +215,7 @@ test("a client in the place of a URL, and what is no client, is refused by one s
   `);
 });
 
-describe("a client that is handed in", () => {
+describe("the application's client", () => {
   const lent = (options: object) => {
     const client = new Redis({ port: redis.port, lazyConnect: true, ...options });
     onTestFinished(() => client.disconnect());
@@ -269,7 +269,7 @@ describe("a client that is handed in", () => {
 });
 
 describe("a server that cannot be reached", () => {
-  test("is an error of the first call that needs it, which says why and may be tried again", async () => {
+  test("fails the first call that needs it with a retryable error that gives the cause", async () => {
     const { claim, provider } = open("redis://127.0.0.1:9");
     const error = await claim(name())
       .tryAcquire(soon())
@@ -290,7 +290,7 @@ describe("a server that cannot be reached", () => {
     expect(inspect(error, { depth: 10, showHidden: true })).not.toContain("wr0ng-secret");
   });
 
-  test("that is another kind of key is said as it is", async () => {
+  test("whose key has another type is reported as such", async () => {
     const key = name();
     await redis.client.hset(`dlock:${key}`, "a", "b");
     const error = await open(redis.url)
@@ -301,7 +301,7 @@ describe("a server that cannot be reached", () => {
     expect((error as Error).message).toContain("WRONGTYPE");
   });
 
-  test("comes back without anybody's help", async () => {
+  test("is reconnected automatically", async () => {
     const { claim } = open(redis.url);
     await win(claim(name()));
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
@@ -315,7 +315,7 @@ describe("a server that cannot be reached", () => {
   });
 });
 
-test("a closed provider says so, and connects to nothing any more", async () => {
+test("a closed provider rejects and never reconnects", async () => {
   const { claim, provider } = open(redis.url);
   await provider.close();
   await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("closed");

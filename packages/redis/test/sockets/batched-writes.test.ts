@@ -9,7 +9,7 @@ const open = opener((close) => onTestFinished(close));
 
 const reads = async () => Number((await redis.info("stats"))["total_reads_processed"]);
 
-test("requests of one step travel together, a few at a time", async () => {
+test("requests of the same tick are written in small batches", async () => {
   const { claim } = open(redis.url);
   await win(claim(name()));
   const claims = Array.from({ length: 64 }, () => claim(name()));

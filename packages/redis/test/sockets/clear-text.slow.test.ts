@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 const secret = "Sn1ffMe";
 const bait = ["+OK\r\n", "-NOAUTH Authentication required.\r\n", "-ERR unknown command\r\n", "", "hang up"] as const;
 
-/** Starts a listener in the place of the server. It records all that it hears, and answers everything with `answer`. */
+/** Starts a fake server that records everything it receives and always replies with `answer`. */
 async function listener(answer: string) {
   const heard: Buffer[] = [];
   const server = createServer((socket) => {
@@ -50,8 +50,8 @@ const ways = {
     ),
 } as const;
 
-describe.each(Object.entries(ways))("where TLS is asked for by %s", (_, entry) => {
-  test.each(bait)("no password is sent in clear text to a listener that answers %j", async (answer) => {
+describe.each(Object.entries(ways))("when TLS is requested by %s", (_, entry) => {
+  test.each(bait)("no password is sent in plaintext to a listener that replies %j", async (answer) => {
     const { port, heard, close } = await listener(answer);
     await using locks = await createLocks(entry(port), { backendTimeout: 700 });
     const error: unknown = await locks.tryAcquire("k").catch((reason: unknown) => reason);

@@ -22,10 +22,10 @@ const openers = {
   },
 };
 
-// An error that nobody can catch fails the run.
+// An uncaught error fails the test run.
 for (const [by, open] of Object.entries(openers)) {
   test.for(Object.entries(answers))(
-    `what nobody asked for, on any connection and at any time, ends no process, by ${by}: %s`,
+    `an unsolicited reply on any connection at any time does not crash the process, with ${by}: %s`,
     async ([, answer]) => {
       let spoils = true;
       const mangle = (chunk: Buffer) => ({ chunk: spoils ? Buffer.concat([chunk, Buffer.from(answer)]) : chunk });
@@ -36,7 +36,7 @@ for (const [by, open] of Object.entries(openers)) {
       const locks = await createLocks(provider, { backendTimeout: 500 });
       const held = await createLocks(redisProvider({ url: redis.url }));
       const lock = await held.acquire("key");
-      // This one also waits for messages, on a connection that gets such answers too.
+      // This provider also waits for notifications, on a connection that gets the same replies.
       await locks.acquire("key", { waitTimeout: 700 }).catch(() => {});
       spoils = false;
       await lock.release();

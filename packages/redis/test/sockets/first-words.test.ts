@@ -7,7 +7,7 @@ function refusalAfter(said: string): string | undefined {
   return first.refusal?.message;
 }
 
-test("the only reply of a server that lets nobody in is its refusal", () => {
+test("the only reply of a server that rejects all clients is its refusal", () => {
   expect(refusalAfter("-ERR max number of clients reached\r\n")).toBe("ERR max number of clients reached");
 });
 
@@ -15,6 +15,6 @@ test.each([
   "ERR unknown subcommand 'SETINFO'. Try CLIENT HELP.",
   "ERR Unknown subcommand or wrong number of arguments for 'SETINFO'. Try CLIENT HELP.",
   "ERR unknown command 'HELLO'",
-])("a server that does not know a command of the handshake has refused nobody: %s", (reply) => {
+])("an unknown handshake command is not a refusal: %s", (reply) => {
   expect(refusalAfter(`-${reply}\r\n`)).toBeUndefined();
 });

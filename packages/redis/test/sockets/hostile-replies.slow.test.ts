@@ -13,7 +13,7 @@ afterAll(() => redis.stop());
 const megabyte = 2 ** 20;
 const text = "A".repeat(megabyte);
 
-/** Answers of hostile servers: how each begins, and the part that it repeats until the connection ends. */
+/** Hostile replies: the start of each, and the part that the server repeats until the connection closes. */
 const answers: Readonly<Record<string, readonly [first: string, again?: string]>> = {
   "lists in lists, each with room for millions": ["*33554432\r\n".repeat(24)],
   "a list with room for millions": ["*200000000\r\n"],
@@ -50,7 +50,7 @@ async function hostile([first, again]: readonly [string, string?]): Promise<{ po
   return { port: (server.address() as { readonly port: number }).port, poured: () => most };
 }
 
-// In a process of its own, because such an answer could end this one.
+// This runs in a child process, because such a reply could crash this one.
 const program = `import { createLocks } from "@dlock/core";
   const codes = process.argv.slice(1).map(async (url) => {
     const locks = await createLocks(url, { backendTimeout: 1_000 });
@@ -60,10 +60,10 @@ const program = `import { createLocks } from "@dlock/core";
   });
   console.log(JSON.stringify(await Promise.all(codes)));`;
 
-// Version 5 of node-redis has no place for the check.
+// node-redis 5 has no hook for the validator.
 const checked = ["ioredis", ...(hasNodeRedis6 ? ["node-redis"] : [])];
 
-test.each(checked)("%s: no answer of a server takes the memory of a process", async (driver) => {
+test.each(checked)("%s: no reply exhausts the memory of the process", async (driver) => {
   const servers = await Promise.all(Object.values(answers).map(hostile));
   const urls = servers.flatMap(({ port }) =>
     ["redis", "redis+cluster"].map((scheme) => `${scheme}://127.0.0.1:${port}?driver=${driver}`),
@@ -78,7 +78,7 @@ test.each(checked)("%s: no answer of a server takes the memory of a process", as
   }
 });
 
-/** All kinds of answers. */
+/** Replies of every type. */
 const commands = `INFO
   PING
   GET nothing
@@ -92,22 +92,19 @@ const commands = `INFO
   SUBSCRIBE one two
   `;
 
-test.each([2, 3])(
-  "all that a server says in version %s is let through, in whatever pieces it comes",
-  async (version) => {
-    const socket = connect(redis.port, "127.0.0.1");
-    onTestFinished(() => void socket.destroy());
-    const parts: Buffer[] = [];
-    socket.on("data", (data) => parts.push(data));
-    socket.write(`HELLO ${version}\r\n${commands.replaceAll(/\n */g, "\r\n")}`);
-    await expect.poll(() => Buffer.concat(parts).toString().includes("$3\r\ntwo\r\n:2\r\n")).toBe(true);
-    const said = Buffer.concat(parts);
-    for (let size = 1; size < said.length; size = Math.ceil(size * 1.1)) {
-      const replies = new ReplyValidator();
-      for (let at = 0; at < said.length; at += size) replies.check(said.subarray(at, at + size));
-      // The validator knows that the last answer was complete.
-      expect(() => replies.check(Buffer.from("+OK\r\n*2\r\n+1\r\n+2\r\n"))).not.toThrow();
-      expect(() => replies.check(Buffer.from("oh"))).toThrow("not a Redis reply");
-    }
-  },
-);
+test.each([2, 3])("every valid reply in RESP%s passes, however it is split into chunks", async (version) => {
+  const socket = connect(redis.port, "127.0.0.1");
+  onTestFinished(() => void socket.destroy());
+  const parts: Buffer[] = [];
+  socket.on("data", (data) => parts.push(data));
+  socket.write(`HELLO ${version}\r\n${commands.replaceAll(/\n */g, "\r\n")}`);
+  await expect.poll(() => Buffer.concat(parts).toString().includes("$3\r\ntwo\r\n:2\r\n")).toBe(true);
+  const said = Buffer.concat(parts);
+  for (let size = 1; size < said.length; size = Math.ceil(size * 1.1)) {
+    const replies = new ReplyValidator();
+    for (let at = 0; at < said.length; at += size) replies.check(said.subarray(at, at + size));
+    // The validator knows that the last reply was complete.
+    expect(() => replies.check(Buffer.from("+OK\r\n*2\r\n+1\r\n+2\r\n"))).not.toThrow();
+    expect(() => replies.check(Buffer.from("oh"))).toThrow("not a Redis reply");
+  }
+});

@@ -29,7 +29,7 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof redisPro
 };
 
 test.runIf(process.platform === "linux").each(Object.entries(ways))(
-  "an idle connection shows that it is alive every ten seconds, with %s",
+  "an idle connection sends a TCP keepalive every ten seconds, with %s",
   async (_, way) => {
     const redis = await start();
     await win(open(way(redis.port) as never).claim(name()));
@@ -71,7 +71,7 @@ async function keepAliveSeconds(port: number): Promise<number[]> {
     .map((columns) => parseInt(columns[5]?.slice(3) ?? "", 16) / 100);
 }
 
-test("after a long time without questions, the first answer is waited for a second only", async () => {
+test("after a long idle period, the first reply times out after one second", async () => {
   vi.useFakeTimers();
   const silent = vi.fn();
   const server = new ReplyTimer(3_000, silent);

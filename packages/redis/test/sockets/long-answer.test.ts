@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest";
 const redis = await startRedis();
 afterAll(() => redis.stop());
 
-test("an answer that is longer than what is read at once comes whole", async () => {
+test("a reply larger than the read buffer arrives intact", async () => {
   await using locks = await createLocks(redis.url);
   const key = name();
   // Letters of three bytes, so that some are cut in two.

@@ -31,7 +31,7 @@ const rights = ["reset", "on", "~*", "&*", "+@all"];
 type Credentials = Pick<RedisOptions, "username" | "password">;
 const addresses = (servers: readonly Server[]) => servers.map(({ host, port }) => ({ host, port }));
 
-/** Changes the password of a user and cuts its connections, so that it has to log in with the new one at once. */
+/** Changes a user's password and kills its connections, so that it must log in again immediately. */
 async function rotate(servers: readonly Server[], user: string, password: string): Promise<void> {
   for (const { client } of servers) await client.acl("SETUSER", user, ...rights, `>${password}`);
   for (const { client } of servers) await client.client("KILL", "USER", user);
@@ -89,7 +89,7 @@ const kinds = {
 };
 
 describe.each(Object.entries(kinds))("%s", (_, { servers, lend }) => {
-  test("lets us in with the user and password that a lent client has by now", async () => {
+  test("accepts the current user and password of the application's client", async () => {
     const [first, second] = [name(), name()];
     await rotate(servers, first, "token1");
     await rotate(servers, second, "token2");
@@ -112,7 +112,7 @@ const urls = [
 describe.each(urls)("%s that a URL names", (_, url, servers) => {
   const withUser = (user: string) => url.replace("//", `//${user}@`);
 
-  test("is asked for a password before each connect", async () => {
+  test("gets a fresh password before each connect", async () => {
     const user = name();
     let current = "token1";
     await rotate(servers, user, current);
@@ -122,7 +122,7 @@ describe.each(urls)("%s that a URL names", (_, url, servers) => {
     });
   });
 
-  test("lets us in with what stands in a file by then", async () => {
+  test("accepts the current content of the password file", async () => {
     const folder = await mkdtemp(join(tmpdir(), "dlock-"));
     onTestFinished(() => rm(folder, { recursive: true }));
     const file = join(folder, "pass word");
@@ -143,7 +143,7 @@ describe.each(urls)("%s that a URL names", (_, url, servers) => {
   });
 });
 
-test("sentinels are asked with the password of now", async () => {
+test("sentinels get the current password", async () => {
   const user = name();
   let sentinelPassword = "token1";
   await rotate([sentinel.sentinel], user, sentinelPassword);

@@ -47,10 +47,10 @@ describe.each(places)("with %s", (_, start, isHere) => {
     }
   });
 
-  test("nor is there an error later: the driver destroys what does not end by itself", () => sleep(2_500));
+  test("no error follows later, when the driver destroys sockets that did not close", () => sleep(2_500));
 });
 
-describe("a lent client's own way to connect is kept", () => {
+describe("the custom connector of the application's client is kept", () => {
   /** Through a door that only the application knows. */
   function doorTo(port: number, opened: { count: number }) {
     return class extends AbstractConnector {

@@ -62,7 +62,7 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
       const error = (await givingUp) as Error;
       expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
       expect(String((error.cause as Error).message)).toContain("certificate has expired");
-      // Nobody who starts now ever saw another one.
+      // A provider that starts now has never seen a valid certificate.
       const late = (await open({})).acquire("k");
       if (topology === "a quorum") await expect(late).rejects.toMatchObject({ code: "LOCK_BACKEND" });
       else await expect(late).rejects.toMatchObject({ code: "LOCK_CONFIG" });
@@ -90,7 +90,7 @@ const places = Object.entries(topologies).map(([name, start], place) => [name, s
 
 describe.each(places)("with %s that is given a wrong certificate by mistake", (topology, start, isHere) => {
   test.each(mistakes.filter(([seen]) => isHere(seen)))(
-    "of %s: waiters hear of it, and are served once it is mended",
+    "of %s: waiters get the error, and are served once it is fixed",
     async (seen, issue) => {
       const [good, wrong] = [await ours.issue(), await issue()];
       const { config, extras } = redisTls(ca, good);

@@ -62,7 +62,7 @@ export const topologies: Readonly<Record<string, (tls: RedisTls) => Promise<Secu
 export const secured = (url: string): string => `${url}?tls=true`;
 export const inClear = (url: string): string => url.replace("rediss:", "redis:").replace("?tls=true", "");
 
-/** Resolves with the errors of all ways to ask, and with the ms that the slowest took. */
+/** Resolves with the error of each kind of call, and with the duration of the slowest. */
 export async function refusalsOf(
   entry: LockProvider | { readonly url: string; readonly driver?: string; readonly tls?: object },
 ) {

@@ -19,7 +19,7 @@ import { inClear, refusalsOf, secured, topologies, type Secured } from "./tls-si
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
 
-/** A refused connection is replaced at once, which may be before there is another certificate. */
+/** A refused connection is retried immediately, possibly before the certificate has been replaced. */
 const works = async (locks: Locks): Promise<boolean> => locks.withLock("k", () => true).catch(() => false);
 
 describe.each(Object.entries(topologies))("with %s", (topology, start) => {
@@ -56,7 +56,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
       await (await second).release();
     });
 
-    test("a lent client's options are kept", async () => {
+    test("the options of the application's client are kept", async () => {
       await using locks = await createLocks(servers.lend({ ca }));
       await locks.withLock("k", () => {});
       await locks.close();
@@ -66,7 +66,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     test.each([
       ["the public authorities", {}],
       ["another one", { tls: { ca: other.ca } }],
-    ])("whoever trusts only %s is told to name the authority", async (_, tls) => {
+    ])("a client that trusts only %s is advised to configure the authority", async (_, tls) => {
       await expectRefusal({ url: servers.secureUrl, ...tls }, ["unknown authority", "tls: { ca }", "self-signed"]);
     });
 
@@ -76,7 +76,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     });
 
     test.each(oddIdentityChecks)(
-      "a checkServerIdentity that %s takes no server, and ends no process",
+      "a checkServerIdentity that %s accepts no server and does not crash the process",
       async (_way, checkServerIdentity, said) => {
         for (const entry of [
           { url: servers.secureUrl, tls: { ca, checkServerIdentity } },
@@ -93,12 +93,12 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
       await locks.withLock("k", () => {});
     });
 
-    test("a port without TLS has another error than a silent one", async () => {
+    test("a port without TLS gives a different error than an unresponsive port", async () => {
       const reasons = ["a port without TLS", "the server's TLS port"];
       await expectRefusal({ url: secured(servers.url), tls: { ca } }, reasons, 6_000);
     });
 
-    test("a port with TLS has another error than a closed one", async () => {
+    test("a port with TLS gives a different error than a closed port", async () => {
       await expectRefusal({ url: inClear(servers.secureUrl) }, ["without TLS", "rediss: URL, ?tls=true"]);
     });
   });
@@ -150,7 +150,7 @@ test.each([
   await redis.client.config("SET", "requirepass", "s3cret");
   await redis.client.acl("SETUSER", "app", "on", ">s3cret", "~*", "&*", "+@all");
   const url = redis.secureUrl.replace("//", `//${user}`);
-  // Heroku's certificates are its own, and nobody gets the authority.
+  // Heroku uses its own certificate authority and does not publish it.
   for (const tls of [{ ca }, { rejectUnauthorized: false }]) {
     const locks = await createLocks({ url, tls });
     onTestFinished(() => locks.close());
@@ -160,7 +160,7 @@ test.each([
   expect(errors[0]?.message).toContain("rejectUnauthorized: false");
 });
 
-test("a lent client's certificate is the one that it has by now", async () => {
+test("the current certificate of the application's client is used", async () => {
   const { config, extras } = redisTls(ca, await ours.issue(), { clients: true });
   const redis = await startRedis(config, extras);
   onTestFinished(() => redis.stop());
@@ -186,7 +186,7 @@ test("a certificate that is not for servers is refused for that", async () => {
 });
 
 describe("behind a proxy that has a certificate for each name", () => {
-  /** Servers speak TLS through it to whoever names the host. */
+  /** Provides the certificate for clients that send the host name (SNI). */
   async function proxyTo(port: number) {
     const named = createSecureContext(await ours.issue({ hosts: ["localhost"] }));
     const { cert, key } = await ours.issue({ hosts: ["default.example"] });
@@ -302,7 +302,7 @@ test.each([
   ["a certificate that is none", { cert: "-----BEGIN CERTIFICATE-----\nx\n-----END CERTIFICATE-----\n" }],
   ["a key of another certificate", { cert: (await ours.issue()).cert, key: (await ours.issue()).key }],
   ["an authority that is a number", { ca: 5 }],
-])("%s is refused at once, and not shown", async (_, tls) => {
+])("%s is refused immediately, and not shown", async (_, tls) => {
   for (const url of ["rediss://h", "redis+sentinel://h/m", "redis+cluster://h", "redis+quorum://a,b,c"]) {
     const opened = createLocks({ url, tls });
     await expect(opened).rejects.toMatchObject({ code: "LOCK_CONFIG", message: expect.stringMatching(/node:tls|PEM/) });

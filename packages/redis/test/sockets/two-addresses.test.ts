@@ -13,7 +13,7 @@ const both = [
 ];
 
 test.each(["ioredis", "node-redis"])(
-  "%s: a process ends also where the first address of the host failed",
+  "%s: the process exits even if the host's first address failed",
   async (driver) => {
     const redis = await start();
     const program = `
@@ -30,14 +30,17 @@ test.each(["ioredis", "node-redis"])(
   },
 );
 
-test.each(["ioredis", "node-redis"])("%s: where no address of a host answers, the error says why", async (driver) => {
-  // To load the library may take longer than the timeout.
-  createRequire(import.meta.url)(driver === "ioredis" ? "ioredis" : "redis");
-  vi.spyOn(dns, "lookup").mockImplementation(
-    ((_host: string, _options: object, done: Function) => void done(null, both)) as never,
-  );
-  onTestFinished(() => void vi.restoreAllMocks());
-  const locks = await createLocks(`redis://two.example:1?driver=${driver}`, { backendTimeout: 500 });
-  onTestFinished(() => locks.close());
-  await expect(locks.tryAcquire("k")).rejects.toThrow("ECONNREFUSED 127.0.0.1:1");
-});
+test.each(["ioredis", "node-redis"])(
+  "%s: if no address of a host is reachable, the error gives the cause",
+  async (driver) => {
+    // To load the library may take longer than the timeout.
+    createRequire(import.meta.url)(driver === "ioredis" ? "ioredis" : "redis");
+    vi.spyOn(dns, "lookup").mockImplementation(
+      ((_host: string, _options: object, done: Function) => void done(null, both)) as never,
+    );
+    onTestFinished(() => void vi.restoreAllMocks());
+    const locks = await createLocks(`redis://two.example:1?driver=${driver}`, { backendTimeout: 500 });
+    onTestFinished(() => locks.close());
+    await expect(locks.tryAcquire("k")).rejects.toThrow("ECONNREFUSED 127.0.0.1:1");
+  },
+);
