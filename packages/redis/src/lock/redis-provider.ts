@@ -24,7 +24,7 @@ export interface RedisProvider extends LockProvider {
   close(): Promise<void>;
 }
 
-const accepted = '{ url: "redis://…" }, or a client of ioredis or node-redis';
+const acceptedTargets = '{ url: "redis://…" }, or a client of ioredis or node-redis';
 
 /**
  * Creates a lock provider for Redis or Valkey from a URL or from your application's client. The provider never sends
@@ -48,7 +48,7 @@ export function redisProvider(where: RedisClient | RedisServer, options: RedisOp
   if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     // Do not show a string, which may be a URL with a password.
-    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, accepted);
+    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, acceptedTargets);
   }
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);

@@ -340,7 +340,7 @@ test("tokens keep increasing after FLUSHALL, and beyond 2^53 if the counter is a
 const partitions = Number(process.env["DLOCK_REDIS_PARTITIONS"] ?? 5);
 
 test(`a holder behind a frozen link is notified before the second holder's acquire returns (${partitions} runs)`, async () => {
-  let [least, most] = [Number.POSITIVE_INFINITY, 0];
+  let [min, max] = [Number.POSITIVE_INFINITY, 0];
   const run = async () => {
     const { link, provider } = await linked();
     const [here, there] = [await createLocks(provider), await createLocks(open(redis.url).provider)];
@@ -354,7 +354,7 @@ test(`a holder behind a frozen link is notified before the second holder's acqui
     const enteredAt = performance.now();
     expect(toldAt).toBeLessThanOrEqual(enteredAt);
     expect(second.fencingToken).toBeGreaterThan(lock.fencingToken);
-    [least, most] = [Math.min(least, enteredAt - toldAt), Math.max(most, enteredAt - toldAt)];
+    [min, max] = [Math.min(min, enteredAt - toldAt), Math.max(max, enteredAt - toldAt)];
     link.heal();
     await second.release();
     await Promise.all([here.close(), there.close()]);
@@ -362,5 +362,5 @@ test(`a holder behind a frozen link is notified before the second holder's acqui
   for (let done = 0; done < partitions; done += 5) {
     await Promise.all(Array.from({ length: Math.min(5, partitions - done) }, run));
   }
-  console.log(`told ${least.toFixed(1)} to ${most.toFixed(1)} ms before the second holder`);
+  console.log(`told ${min.toFixed(1)} to ${max.toFixed(1)} ms before the second holder`);
 });

@@ -55,16 +55,16 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
     "a hold survives although no reply arrives within a third of its ttl",
     paced(async (pace, { onTestFinished }: TestContext) => {
       const { locks, delay } = await slow(onTestFinished);
-      const told: string[] = [];
-      for (const event of ["renewed", "renewFailed", "lost"] as const) locks.on(event, () => told.push(event));
+      const notified: string[] = [];
+      for (const event of ["renewed", "renewFailed", "lost"] as const) locks.on(event, () => notified.push(event));
       await locks.withLock(name(), async () => {});
       const lock = await locks.acquire(name(), { ttl: pace * ttl });
       delay(pace * roundTrip);
       await sleep(5 * lock.ttl);
       lock.throwIfLost();
-      expect(told.filter((event) => event === "renewed").length).toBeGreaterThan(8);
-      expect(told).toContain("renewFailed");
-      expect(told).not.toContain("lost");
+      expect(notified.filter((event) => event === "renewed").length).toBeGreaterThan(8);
+      expect(notified).toContain("renewFailed");
+      expect(notified).not.toContain("lost");
       delay(0);
       expect(await lock.release()).toBe(true);
     }),

@@ -7,9 +7,9 @@ const redis = await startRedis();
 afterAll(() => redis.stop());
 
 /** Returns locks behind a proxy that withholds the server's replies while `down.answers` is not 0. */
-async function behindProxy(said: string, driver: string) {
+async function behindProxy(reported: string, driver: string) {
   const down = { answers: 0 };
-  const mangle = (chunk: Buffer) => ({ chunk: down.answers-- > 0 ? Buffer.from(`-${said}\r\n`) : chunk });
+  const mangle = (chunk: Buffer) => ({ chunk: down.answers-- > 0 ? Buffer.from(`-${reported}\r\n`) : chunk });
   const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const locks = await createLocks(`redis://127.0.0.1:${link.port}?driver=${driver}`, {
@@ -25,16 +25,16 @@ async function behindProxy(said: string, driver: string) {
 describe.each(["ioredis", "node-redis"])("a proxy's error for a server that did not reply, with %s", (driver) => {
   const answers = ["upstream failure", "no upstream host", "ERR Connection timed out"];
 
-  test.each(answers)("%s: a waiter keeps waiting", async (said) => {
-    const { locks, down } = await behindProxy(said, driver);
+  test.each(answers)("%s: a waiter keeps waiting", async (reported) => {
+    const { locks, down } = await behindProxy(reported, driver);
     const key = name();
     down.answers = 3;
     await (await locks.acquire(key)).release();
     expect(down.answers).toBeLessThan(0);
   });
 
-  test.each(answers)("%s: an attempt that took effect anyway is undone", async (said) => {
-    const { locks, down } = await behindProxy(said, driver);
+  test.each(answers)("%s: an attempt that took effect anyway is undone", async (reported) => {
+    const { locks, down } = await behindProxy(reported, driver);
     const key = name();
     down.answers = 2;
     await expect(locks.tryAcquire(key)).rejects.toMatchObject({ retryable: true, noEffect: false });

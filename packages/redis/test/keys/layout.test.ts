@@ -108,18 +108,18 @@ describe("values", () => {
     await win(holder);
     // A process of another release, which receives the message and does nothing.
     const process = "dlock2.0123456789abcdef0123456789abcdef";
-    const [heard, ear] = [[] as string[], redis.client.duplicate()];
-    onTestFinished(() => ear.disconnect());
-    ear.on("message", (_channel, message: string) => void heard.push(message));
-    await ear.subscribe(process);
+    const [received, subscriber] = [[] as string[], redis.client.duplicate()];
+    onTestFinished(() => subscriber.disconnect());
+    subscriber.on("message", (_channel, message: string) => void received.push(message));
+    await subscriber.subscribe(process);
     await redis.client.zadd(queue, "1", `${process}:1:first`, "2", `${process}:2:second`);
     await holder.release();
     expect(await redis.client.get(lock)).toMatch(/^dlock2\.0123456789abcdef0123456789abcdef:1:first\|\d{16}\|g$/);
     expect(await redis.client.pttl(lock)).toBeGreaterThan(1_400);
     expect(await redis.client.pttl(lock)).toBeLessThanOrEqual(1_500);
     expect(await redis.client.zrange(queue, "0", "-1")).toEqual([`${process}:2:second`]);
-    await until(() => heard.length === 2);
-    expect(heard).toEqual([`0 ${process}:1:first ${lock}`, `1500 ${process}:2:second ${lock}`]);
+    await until(() => received.length === 2);
+    expect(received).toEqual([`0 ${process}:1:first ${lock}`, `1500 ${process}:2:second ${lock}`]);
   });
 });
 
@@ -170,9 +170,9 @@ describe("values of shared locks and semaphores", () => {
     for (const permit of permits) await win(permit);
     expect(await redis.client.get(lock)).toBe("dlock2.|p2");
     const process = "dlock2.0123456789abcdef0123456789abcdef";
-    const ear = redis.client.duplicate();
-    onTestFinished(() => ear.disconnect());
-    await ear.subscribe(process);
+    const subscriber = redis.client.duplicate();
+    onTestFinished(() => subscriber.disconnect());
+    await subscriber.subscribe(process);
     await redis.client.zadd(queue, "1", `${process}:p2.1:first`);
     await permits[0]?.release();
     expect(await redis.client.hget(fences, `${process}:p2.1:first`)).toMatch(/^\d{16}\|g$/);

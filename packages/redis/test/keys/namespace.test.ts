@@ -220,7 +220,7 @@ describe("a value of a later layout", () => {
 describe("an application's client with a key prefix", () => {
   const single = (keyPrefix: string | Buffer) =>
     new Redis({ port: redis.port, lazyConnect: true, keyPrefix: keyPrefix as string });
-  const lent = (keyPrefix: string | Buffer) => {
+  const externalClient = (keyPrefix: string | Buffer) => {
     const client = single(keyPrefix);
     onTestFinished(() => client.disconnect());
     return client;
@@ -242,10 +242,10 @@ describe("an application's client with a key prefix", () => {
     ["é", "🔒", "é🔒"],
     [Buffer.from("é"), "", "é"],
   ])("%s and the namespace %s are the namespace %s of a URL", async (keyPrefix, namespace, whole) => {
-    await meet(open(lent(keyPrefix), { namespace }), open(`${redis.url}`, { namespace: whole }));
+    await meet(open(externalClient(keyPrefix), { namespace }), open(`${redis.url}`, { namespace: whole }));
     await using locks = await createLocks(`${redis.url}?namespace=${encodeURIComponent(whole)}`);
     const key = name();
-    const held = open(lent(keyPrefix), { namespace }).claim(key);
+    const held = open(externalClient(keyPrefix), { namespace }).claim(key);
     await win(held);
     expect(await locks.tryAcquire(key)).toBeUndefined();
     await held.release();
@@ -262,7 +262,7 @@ describe("an application's client with a key prefix", () => {
   test.each([["a\0"], ["a\ud800"], [Buffer.from([0xff])], [1]])(
     "that cannot be a part of keys is refused: %s",
     (keyPrefix) => {
-      expect(() => redisProvider(lent(keyPrefix as string))).toThrow("keyPrefix");
+      expect(() => redisProvider(externalClient(keyPrefix as string))).toThrow("keyPrefix");
     },
   );
 

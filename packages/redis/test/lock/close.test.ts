@@ -3,14 +3,14 @@ import { name, sleep, took } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { start } from "../own-server.js";
 
-const places = {
+const topologies = {
   "a server": "redis://127.0.0.1:1",
   "a cluster": "redis+cluster://127.0.0.1:1",
   Sentinel: "redis+sentinel://127.0.0.1:1/m",
   "a quorum": "redis+quorum://127.0.0.1:1,127.0.0.1:2,127.0.0.1:3",
 };
 const drivers = ["ioredis", "node-redis"];
-const ways = Object.entries(places).flatMap(([place, url]) =>
+const ways = Object.entries(topologies).flatMap(([place, url]) =>
   drivers.map((driver) => [place, driver, `${url}?driver=${driver}`] as const),
 );
 

@@ -74,10 +74,10 @@ test("a slot that moves takes its lock along: the holder renews, the waiter is s
 
 test.each([{}, { mode: "shared" }, { limit: 3 }] as const)(
   "a hold (%j) is kept while its slot moves, before and after its keys have moved",
-  async (terms) => {
+  async (requestOptions) => {
     const locks = await createLocks(open(redis.url).provider);
     const key = name();
-    const lock = await locks.acquire(key, { ttl: 20_000, ...terms });
+    const lock = await locks.acquire(key, { ttl: 20_000, ...requestOptions });
     const slot = Number(await redis.nodes[0]?.client.cluster("KEYSLOT", `dlock:${key}`));
     await move(slot, undefined, redis.nodes, () => lock.extend());
     await lock.extend();

@@ -13,7 +13,7 @@ afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 const { client } = redis;
 
-const between = (least: number, most: number) => expect.toSatisfy((value) => value > least && value <= most);
+const between = (min: number, max: number) => expect.toSatisfy((value) => value > min && value <= max);
 const kinds = [
   [{}, "exclusive", 1],
   [{ mode: "shared" }, "shared", 2],
@@ -28,11 +28,11 @@ async function listed(provider: ReturnType<typeof open>["provider"], pattern: st
 
 test.each(kinds)(
   "holds of %j are shown, and can be ended by their token or all at once",
-  async (terms, mode, count) => {
+  async (requestOptions, mode, count) => {
     const { claim, provider } = open(redis.url);
     const key = name();
     expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
-    const claims = Array.from({ length: count }, () => claim(key, terms) as LeaseClaim);
+    const claims = Array.from({ length: count }, () => claim(key, requestOptions) as LeaseClaim);
     const tokens = await Promise.all(claims.map((one) => win(one)));
     const { holders } = await provider.inspect(key);
     const shown = { owner: "test", mode, since: expect.any(Number), expiresIn: between(1_000, 20_000) };
@@ -43,7 +43,7 @@ test.each(kinds)(
     expect(claims.map(({ revoked }) => revoked)).toEqual([true, false].slice(0, count));
     await provider.evict!(key, tokens[0]!);
     expect((await provider.inspect(key)).holders).toHaveLength(count - 1);
-    await win(claim(key, terms));
+    await win(claim(key, requestOptions));
     expect(await scriptsIn(redis, () => provider.evict!(key, tokens[0]!))).toBe(1);
     expect(await provider.forceRelease(key)).toBe(true);
     expect(await scriptsIn(redis, async () => expect(await provider.forceRelease(key)).toBe(false))).toBe(1);
@@ -65,7 +65,7 @@ test("waiters are shown in their order", async () => {
     { owner: "first", mode: "shared" },
     { owner: "second", mode: "exclusive" },
   ] as const;
-  for (const terms of waiters) await claim(key, terms).tryAcquire(soon());
+  for (const requestOptions of waiters) await claim(key, requestOptions).tryAcquire(soon());
   expect((await provider.inspect(key)).waiters).toEqual(waiters);
 });
 

@@ -33,7 +33,7 @@ type Side = Pick<
   | "persist"
   | "exists"
 >;
-const places: readonly (readonly [string, string, Side])[] = [
+const topologies: readonly (readonly [string, string, Side])[] = [
   ["one server", redis.url, redis.client],
   ["a cluster", cluster.url, across],
 ];
@@ -82,7 +82,7 @@ async function failureOf(call: Promise<unknown>): Promise<unknown> {
   );
 }
 
-describe.each(places)("on %s, a counter of tokens that is", (_, url, side) => {
+describe.each(topologies)("on %s, a counter of tokens that is", (_, url, side) => {
   test.each(poisons)("%s grants nothing to anybody, says so, and stays as it is", async (text, poison) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
@@ -91,14 +91,14 @@ describe.each(places)("on %s, a counter of tokens that is", (_, url, side) => {
     await poison(side, counter);
     onTestFinished(async () => void (await side.del(counter)));
     const before = await dumpOf(side, counter);
-    for (const terms of [
+    for (const requestOptions of [
       { join: false },
       { join: true },
       { join: true, mode: "shared" },
       { join: true, limit: 3 },
     ] as const) {
       const { claim } = open(url);
-      const one = claim(lock, terms);
+      const one = claim(lock, requestOptions);
       expectDiagnosis(await failureOf(one.tryAcquire(soon())), lock, counter);
       await one.release();
     }
@@ -152,12 +152,12 @@ const twoYears = 2 * 365 * 24 * 3_600_000;
 const endless: readonly (readonly [string, Terms, (side: Side, keys: LockKeys) => Promise<unknown>])[] = [
   ["alone, never", {}, (side, { lock }) => side.persist(lock)],
   ["alone, in two years", {}, (side, { lock }) => side.pexpire(lock, twoYears)],
-  ...several.flatMap((terms) =>
+  ...several.flatMap((requestOptions) =>
     ["inf", "1e18"].map(
       (score) =>
         [
-          `of ${JSON.stringify(terms)}, at ${score}`,
-          terms,
+          `of ${JSON.stringify(requestOptions)}, at ${score}`,
+          requestOptions,
           async (side: Side, { holders }: LockKeys) => {
             const [owner = ""] = await side.zrange(holders, "0", "0");
             await side.zadd(holders, score, owner);
@@ -167,11 +167,11 @@ const endless: readonly (readonly [string, Terms, (side: Side, keys: LockKeys) =
   ),
 ];
 
-describe.each(places)("on %s, a hold that ends too late or never,", (_, url, side) => {
-  const held = async (terms: Terms, poison: (typeof endless)[number][2]) => {
+describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url, side) => {
+  const held = async (requestOptions: Terms, poison: (typeof endless)[number][2]) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
-    const holder = open(url).claim(lock, terms) as LeaseClaim;
+    const holder = open(url).claim(lock, requestOptions) as LeaseClaim;
     await win(holder);
     await poison(side, keys);
     return { lock, keys, holder, other: open(url) };
@@ -179,8 +179,8 @@ describe.each(places)("on %s, a hold that ends too late or never,", (_, url, sid
 
   test.each(endless)(
     "%s, is an error for every other claim, and is repaired by its holder",
-    async (_end, terms, poison) => {
-      const { lock, keys, holder, other } = await held(terms, poison);
+    async (_end, requestOptions, poison) => {
+      const { lock, keys, holder, other } = await held(requestOptions, poison);
       for (const wanted of [{}, { join: false }, ...several]) {
         const one = other.claim(lock, wanted);
         const error = await failureOf(one.tryAcquire(soon()));
@@ -196,23 +196,26 @@ describe.each(places)("on %s, a hold that ends too late or never,", (_, url, sid
     },
   );
 
-  test.each(endless)("%s, by a process that died, is over once it is repaired", async (_end, terms, poison) => {
-    for (const repair of ["DEL", "forceRelease"]) {
-      const { lock, keys, other } = await held(terms, poison);
-      if (repair === "DEL") await side.del(keys.lock);
-      else expect(await other.provider.forceRelease(lock)).toBe(true);
-      for (const wanted of [{}, ...several]) {
-        const next = other.claim(lock, wanted);
-        expect(await next.tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
-        await next.release();
+  test.each(endless)(
+    "%s, by a process that died, is over once it is repaired",
+    async (_end, requestOptions, poison) => {
+      for (const repair of ["DEL", "forceRelease"]) {
+        const { lock, keys, other } = await held(requestOptions, poison);
+        if (repair === "DEL") await side.del(keys.lock);
+        else expect(await other.provider.forceRelease(lock)).toBe(true);
+        for (const wanted of [{}, ...several]) {
+          const next = other.claim(lock, wanted);
+          expect(await next.tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
+          await next.release();
+        }
       }
-    }
-  });
+    },
+  );
 
-  test.each(several)("does not affect the other holders: %j", async (terms) => {
+  test.each(several)("does not affect the other holders: %j", async (requestOptions) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
-    const [one, other] = [open(url).claim(lock, terms) as LeaseClaim, open(url).claim(lock, terms)];
+    const [one, other] = [open(url).claim(lock, requestOptions) as LeaseClaim, open(url).claim(lock, requestOptions)];
     await win(one);
     const [first = ""] = await side.zrange(keys.holders, "0", "0");
     await win(other);
@@ -226,12 +229,12 @@ describe.each(places)("on %s, a hold that ends too late or never,", (_, url, sid
   });
 
   test.each(["missing", "nan"])("whose token is %s, can be released by force, and once only", async (token) => {
-    for (const terms of several) {
-      const { lock, keys, holder, other } = await held(terms, async (_side, { holders, fences }) => {
+    for (const requestOptions of several) {
+      const { lock, keys, holder, other } = await held(requestOptions, async (_side, { holders, fences }) => {
         const [owner = ""] = await side.zrange(holders, "0", "0");
         await (token === "missing" ? side.hdel(fences, owner) : side.hset(fences, owner, token));
       });
-      const beside = other.claim(lock, terms);
+      const beside = other.claim(lock, requestOptions);
       await win(beside);
       expect((await other.provider.inspect(lock)).holders).toHaveLength(2);
       expect(await holder.renew(20_000)).toBe(true);
@@ -250,8 +253,8 @@ test("a script that fails midway may have taken effect, and its writes are undon
   onTestFinished(async () => void (await redis.client.acl("DELUSER", "halfway")));
   const lock = name();
   const keys = lockKeysOf(`dlock:${lock}`);
-  for (const terms of several) {
-    const claim = open(redis.url.replace("//", "//halfway:x@")).claim(lock, terms);
+  for (const requestOptions of several) {
+    const claim = open(redis.url.replace("//", "//halfway:x@")).claim(lock, requestOptions);
     const error = await failureOf(claim.tryAcquire(soon()));
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: false });
     expect(await redis.client.zcard(keys.holders)).toBe(1);

@@ -479,10 +479,10 @@ test("readers behind an expired writer enter together, whichever of them retries
   await claim(key, { ttl: 200 }).tryAcquire(soon());
   const [first, second] = [1, 2].map(() => claim(key, { mode: "shared" })) as [Claim, Claim];
   for (const reader of [first, second]) expect(await reader.tryAcquire(soon())).toBeUndefined();
-  const told = second.waitTurn?.(AbortSignal.timeout(10_000));
+  const notified = second.waitTurn?.(AbortSignal.timeout(10_000));
   await sleep(250);
   expect(await first.tryAcquire(soon())).toBeTypeOf("bigint");
-  expect(await took(Promise.resolve(told))).toBeLessThan(1_000);
+  expect(await took(Promise.resolve(notified))).toBeLessThan(1_000);
   expect(await second.tryAcquire(soon())).toBeTypeOf("bigint");
   await Promise.all([first.release(), second.release()]);
 });

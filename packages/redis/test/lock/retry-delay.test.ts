@@ -24,8 +24,8 @@ test.each([
   ["it is far back in the queue", { rank: 500 }, 2_500, 5_000],
   ["the lease ends now", { pttl: 0, rank: 0 }, 1, 1],
   ["the lock has no end", { pttl: -1, rank: 0 }, 2_500, 5_000],
-])("a claim retries in time when %s", (_, said, least, most) => {
-  const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false, ...said };
+])("a claim retries in time when %s", (_, reported, min, max) => {
+  const refusal = { pttl: 1_000, polling: false, publishFailure: "", foreign: false, unconfirmed: false, ...reported };
   const [random, clock] = [vi.spyOn(Math, "random"), vi.spyOn(performance, "now")];
   onTestFinished(() => void vi.restoreAllMocks());
   // Polls that others have planned are over by then.
@@ -34,5 +34,5 @@ test.each([
     random.mockReturnValue(chance);
     return retryDelay(refusal as Parameters<typeof retryDelay>[0]);
   });
-  expect(delays.map(Math.round)).toEqual([least, most]);
+  expect(delays.map(Math.round)).toEqual([min, max]);
 });

@@ -7,9 +7,9 @@ const redis = await startRedis();
 afterAll(() => redis.stop());
 
 test("only a positive integer that resources can compare is accepted as a fencing token", async () => {
-  let said = "";
+  let reported = "";
   const mangle = (chunk: Buffer) => {
-    const answer = chunk.toString("latin1").replace(/\$16\r\n\d{16}\r\n/, `$${said.length}\r\n${said}\r\n`);
+    const answer = chunk.toString("latin1").replace(/\$16\r\n\d{16}\r\n/, `$${reported.length}\r\n${reported}\r\n`);
     return { chunk: Buffer.from(answer, "latin1") };
   };
   const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
@@ -18,12 +18,12 @@ test("only a positive integer that resources can compare is accepted as a fencin
     // close() waits until no attempt can take effect.
     backendTimeout: 1_500,
   });
-  for (said of ["-5", "0", "007", "0x10", " 7 ", "1e3", "7.5", "", "9".repeat(40)]) {
-    await expect(locks.tryAcquire(crypto.randomUUID()), said).rejects.toMatchObject({
+  for (reported of ["-5", "0", "007", "0x10", " 7 ", "1e3", "7.5", "", "9".repeat(40)]) {
+    await expect(locks.tryAcquire(crypto.randomUUID()), reported).rejects.toMatchObject({
       code: "LOCK_BACKEND",
       retryable: false,
     });
   }
-  said = "7";
+  reported = "7";
   expect(await locks.tryAcquire("key")).toMatchObject({ fencingToken: 7n });
 });

@@ -167,14 +167,14 @@ test.each([
   ["a later layout", "dlock3.theirs|1", {}, {}, ["OTHER_LAYOUT"]],
 ] as const)(
   "behind %s (%s), a process with %j and a claim with %j gets the warnings %j",
-  async (_, value, options, terms, codes) => {
+  async (_, value, options, requestOptions, codes) => {
     const key = name();
     await client.set(`dlock:${key}`, value);
     const first = open(redis.url);
     await refused(first.claim(key));
     expect(first.notices).toHaveLength(1);
     const { claim, notices } = open(redis.url, options);
-    await refused(claim(key, terms));
+    await refused(claim(key, requestOptions));
     expect(notices).toMatchObject(codes.map((code) => ({ code, key })));
   },
 );

@@ -138,9 +138,9 @@ test.each([
 ] as const)("version %s: after a damaged reply, no claim gets another claim's reply", async (_, create) => {
   let damages = 0;
   const mangle = (chunk: Buffer) => {
-    const said = chunk.toString("latin1");
-    const damaged = damages > 0 ? said.replace(/^\$\d+\r\n\d+\r\n/, "?12x\r\n") : said;
-    if (damaged !== said) damages--;
+    const reported = chunk.toString("latin1");
+    const damaged = damages > 0 ? reported.replace(/^\$\d+\r\n\d+\r\n/, "?12x\r\n") : reported;
+    if (damaged !== reported) damages--;
     return { chunk: Buffer.from(damaged, "latin1"), delay: 100 };
   };
   const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });

@@ -41,13 +41,13 @@ test("mistakes with TLS have the errors that they have with ioredis", async () =
     ["a port without TLS", secured(servers.url), { ca }],
     ["a connection without TLS", inClear(servers.secureUrl), undefined],
   ] as const) {
-    const said = [];
+    const reported = [];
     for (const driver of ["ioredis", "node-redis"]) {
       const { errors } = await refusalsOf({ url, driver, ...(tls && { tls }) });
-      said.push(errors.map((error) => `${error?.code} ${error?.message.split("; the handshake")[0]}`));
+      reported.push(errors.map((error) => `${error?.code} ${error?.message.split("; the handshake")[0]}`));
     }
-    expect(said[1]).toEqual(said[0]);
-    expect(said[0]?.[0]).toMatch(new RegExp(`^LOCK_CONFIG .*${wanted}`));
+    expect(reported[1]).toEqual(reported[0]);
+    expect(reported[0]?.[0]).toMatch(new RegExp(`^LOCK_CONFIG .*${wanted}`));
   }
 });
 

@@ -76,7 +76,7 @@ async function handOver(holder: Side, waiters: readonly [Side, Side]): Promise<v
   await held.release();
 }
 
-const told = (side: Side, reason: RegExp) =>
+const warned = (side: Side, reason: RegExp) =>
   until(() => side.notices.some(({ code, message }) => code === "NO_CHANNEL" && reason.test(message)));
 
 withLibraries("if clients may publish but scripts may not, waiters poll and get a warning", async (open) => {
@@ -84,7 +84,7 @@ withLibraries("if clients may publish but scripts may not, waiters poll and get 
   const url = await proxy(redis, (sent) => sent.replaceAll(/publish\r\n/gi, "publisx\r\n"));
   const sides = [open(url), open(url), open(url)] as const;
   await handOver(sides[0], [sides[1], sides[2]]);
-  for (const side of sides) await told(side, /[Uu]nknown.*command/);
+  for (const side of sides) await warned(side, /[Uu]nknown.*command/);
 });
 
 withLibraries(
@@ -95,7 +95,7 @@ withLibraries(
     const mute = open(redis.url.replace("//", "//mute:secret@"));
     const others = [open(redis.url), open(redis.url)] as const;
     await handOver(mute, others);
-    for (const side of [mute, ...others]) await told(side, /\+publish/);
+    for (const side of [mute, ...others]) await warned(side, /\+publish/);
   },
 );
 
@@ -108,7 +108,7 @@ withLibraries("where a proxy answers commands, but no subscription, claims poll,
   await win(open(redis.url).claim(key));
   for (const side of waiters) {
     expect(await side.claim(key).tryAcquire(soon())).toBeUndefined();
-    await told(side, /SUBSCRIBE/);
+    await warned(side, /SUBSCRIBE/);
   }
 });
 
@@ -127,7 +127,7 @@ withLibraries("a silently dropped subscription is detected and restored while cl
   expect(await claim.tryAcquire(soon())).toBeUndefined();
   const won = win(claim, 20_000);
   isDead = true;
-  await told(waiter, /dropped/);
+  await warned(waiter, /dropped/);
   isDead = false;
   const watch = new Stopwatch();
   await held.release();

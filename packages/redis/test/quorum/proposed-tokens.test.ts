@@ -73,9 +73,9 @@ describe("a server", () => {
   test("has always reached the time that its claims report", async () => {
     const { claim, take } = await open();
     for (let round = 0; round < 20; round++) {
-      const told = BigInt(claim().tokenClock!);
-      expect(told).toBeLessThanOrEqual(await serverMicros());
-      await take(told);
+      const reported = BigInt(claim().tokenClock!);
+      expect(reported).toBeLessThanOrEqual(await serverMicros());
+      await take(reported);
     }
   });
 });

@@ -99,9 +99,9 @@ describe("with three of five servers", () => {
   test("killed while a lock is held, its holder learns of the loss within the ttl", async () => {
     const locks = await createLocks(open());
     const lock = await locks.acquire(name(), { ttl: 900 });
-    const told = new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
+    const notified = new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
     await kill(0, 1, 2);
-    expect(await took(told)).toBeLessThan(900 + 200);
+    expect(await took(notified)).toBeLessThan(900 + 200);
     expect(await lock.release()).toBe(false);
   });
 
@@ -197,15 +197,15 @@ describe("when a server that forgets its locks restarts", () => {
     onTestFinished(() => resume(3, 4));
     await pause(3, 4);
     const holder = claimOf(first, key, { ttl: pace * ttl });
-    const askedAt = performance.now();
+    const sentAt = performance.now();
     expect(await holder.tryAcquire(soon())).toBeTypeOf("bigint");
     // The others may join for as long again as the call took, and 5 ms.
-    await sleep(performance.now() - askedAt + 20);
+    await sleep(performance.now() - sentAt + 20);
     await resume(3, 4);
     await until(async () => (await holders(key)).join() === "true,true,true,false,false");
     const rival = claimOf(second, key, { ttl: pace * ttl });
     expect(await rival.tryAcquire(soon())).toBeUndefined();
-    return { key, holder, rival, end: askedAt + pace * ttl };
+    return { key, holder, rival, end: sentAt + pace * ttl };
   }
 
   const atOnce = async (pace: number) => {

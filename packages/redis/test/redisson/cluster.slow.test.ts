@@ -25,11 +25,11 @@ test.each(["ioredis", "node-redis"] as const)(
       await win(ours);
       const java = client.duplicate();
       onTestFinished(() => java.disconnect());
-      const heard: string[] = [];
-      java.on("smessage", (_: string, text: string) => heard.push(text));
+      const received: string[] = [];
+      java.on("smessage", (_: string, text: string) => received.push(text));
       await java.ssubscribe(channelOf(key));
       await ours.release();
-      await expect.poll(() => heard).toEqual(["0"]);
+      await expect.poll(() => received).toEqual(["0"]);
       // The JVM still waits, and goes first.
       expect(await claim(key).tryAcquire(soon())).toBeUndefined();
     }

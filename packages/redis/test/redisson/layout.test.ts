@@ -94,8 +94,8 @@ test("a release and a shorter lease publish 0, and a stale release does nothing"
   const key = name();
   const java = client.duplicate();
   onTestFinished(() => java.disconnect());
-  const heard: string[] = [];
-  java.on("message", (_: string, text: string) => heard.push(text));
+  const received: string[] = [];
+  java.on("message", (_: string, text: string) => received.push(text));
   await java.subscribe(channelOf(key));
   const { claim } = open(redis.url, plain);
   const [first, stale] = [claim(key), claim(key)];
@@ -108,7 +108,7 @@ test("a release and a shorter lease publish 0, and a stale release does nothing"
   expect(await renew(stale, 20_000)).toBe(false);
   await stale.release();
   await client.publish(channelOf(key), "end");
-  await expect.poll(() => heard).toEqual(["0", "0", "end"]);
+  await expect.poll(() => received).toEqual(["0", "0", "end"]);
   expect(await client.hgetall(key)).toEqual({ [thread]: "1" });
 });
 

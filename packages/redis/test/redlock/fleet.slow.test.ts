@@ -18,12 +18,12 @@ test.each([
   `processes with redlock 4, with redlock 5 and with this class never overlap on %s, and each has ${rounds} sections`,
   async (deployment, ports) => {
     const resource = name();
-    const said: string[] = [];
+    const reported: string[] = [];
     const start = (kind: string, count: number): ChildProcess => {
       const child = spawn(process.execPath, [program, kind, deployment, ports.join(), resource, String(count)], {
         stdio: ["ignore", "pipe", "inherit"],
       });
-      child.stdout?.on("data", (data) => said.push(...String(data).trim().split("\n")));
+      child.stdout?.on("data", (data) => reported.push(...String(data).trim().split("\n")));
       return child;
     };
     const lasting = ["ours", "four", "five"].map((kind) => once(start(kind, rounds), "exit"));
@@ -35,7 +35,7 @@ test.each([
       await once(killed, "exit");
     }
     expect(await Promise.all(lasting)).toEqual(Array.from({ length: 3 }, () => [0, null]));
-    expect(said.filter((line) => line === "overlap")).toEqual([]);
-    expect(said.filter((line) => line === "done").length).toBeGreaterThanOrEqual(3 * rounds);
+    expect(reported.filter((line) => line === "overlap")).toEqual([]);
+    expect(reported.filter((line) => line === "done").length).toBeGreaterThanOrEqual(3 * rounds);
   },
 );

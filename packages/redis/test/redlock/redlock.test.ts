@@ -61,8 +61,8 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
 
   test("a refused call of version 5 has the votes of each try", async () => {
     const redlock = new Redlock(connect(), { retryCount: 2, retryDelay: 10, retryJitter: 0 });
-    const heard: unknown[] = [];
-    redlock.on("error", (error: unknown) => heard.push(error));
+    const received: unknown[] = [];
+    redlock.on("error", (error: unknown) => received.push(error));
     const [resource] = pair();
     const lock = await redlock.acquire([resource], 10_000);
     const error: unknown = await redlock.acquire([resource], 1_000).catch((reason: unknown) => reason);
@@ -73,7 +73,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
       expect(votesAgainst.size).toBe(membershipSize);
       for (const reason of votesAgainst.values()) expect(reason).toBeInstanceOf(ResourceLockedError);
     }
-    expect(heard).toHaveLength(3 * redlock.clients.size);
+    expect(received).toHaveLength(3 * redlock.clients.size);
     await lock.release();
   });
 
@@ -150,9 +150,9 @@ test("a dead holder's lock is taken over after its duration, and a lost lock is 
   });
   const [resource] = pair();
   const [client] = redlock.clients as Set<Redis>;
-  let told = 0;
+  let abortedAt = 0;
   const section = redlock.using([resource], 600, async (signal) => {
-    signal.addEventListener("abort", () => (told = Date.now()));
+    signal.addEventListener("abort", () => (abortedAt = Date.now()));
     await client?.set(resource, "somebody else", "PX", 900);
     await sleep(800);
     expect(signal.error).toBeInstanceOf(ExecutionError);
@@ -160,7 +160,7 @@ test("a dead holder's lock is taken over after its duration, and a lost lock is 
   await expect(section).rejects.toBeInstanceOf(ExecutionError);
   expect(await client?.get(resource)).toBe("somebody else");
   const next = await redlock.acquire([resource], 500, { retryCount: -1 });
-  expect(told).toBeLessThan(Date.now());
+  expect(abortedAt).toBeLessThan(Date.now());
   await next.release();
 });
 

@@ -35,7 +35,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       ["alone", {}, {}, 1],
       ["for one of two permits", { limit: 2 }, { limit: 2 }, 2],
       ["alone, among readers", { mode: "shared" }, {}, 4],
-    ] as const)("%s, and tokens grow", async (_title, theirs, its, most) => {
+    ] as const)("%s, and tokens grow", async (_title, theirs, its, max) => {
       const key = name();
       const busy = await Promise.all(Array.from({ length: 4 }, () => opened(versions[many], url)));
       const one = await opened(versions[few], url);
@@ -44,7 +44,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       const section = async ({ fencingToken, mode }: Pick<Lock, "fencingToken" | "mode">) => {
         tokens.push(fencingToken);
         together = Math.max(together, ++holding);
-        if (mode === "exclusive" && most !== 2) assertNoOverlap(holding);
+        if (mode === "exclusive" && max !== 2) assertNoOverlap(holding);
         await sleep(5);
         holding--;
       };
@@ -63,9 +63,9 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       await until(() => tokens.length > before + 20);
       over = true;
       await Promise.all(loops);
-      assertNoOverlap(together, most);
+      assertNoOverlap(together, max);
       expect(Math.max(...waits)).toBeLessThan(patience);
-      if (most === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
+      if (max === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
     });
   });
 
@@ -104,12 +104,12 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   test.runIf(old)("permits count together, and every one is used", async () => {
     const key = name();
     const [before, now] = [await opened(versions.old), await opened(versions.new)];
-    const terms = { limit: 3 };
+    const requestOptions = { limit: 3 };
     const permits = [];
     for (const locks of [before, now, before]) {
-      permits.push(await locks.acquire(key, { ...terms, waitTimeout: patience }));
+      permits.push(await locks.acquire(key, { ...requestOptions, waitTimeout: patience }));
     }
-    for (const locks of [before, now]) expect(await locks.tryAcquire(key, terms)).toBeUndefined();
+    for (const locks of [before, now]) expect(await locks.tryAcquire(key, requestOptions)).toBeUndefined();
     for (const lock of permits) await lock.release();
   });
 
@@ -166,9 +166,9 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   test.runIf(old)("a hold of either version is shown, and can be ended by force", async () => {
     const before = await opened(versions.old);
     const { provider } = open(redis.url);
-    for (const terms of [{}, { mode: "shared" }, { limit: 2 }] as const) {
+    for (const requestOptions of [{}, { mode: "shared" }, { limit: 2 }] as const) {
       const key = name();
-      const lock = await before.acquire(key, terms);
+      const lock = await before.acquire(key, requestOptions);
       expect((await provider.inspect(key)).holders).toMatchObject([
         { fencingToken: lock.fencingToken, mode: lock.mode },
       ]);

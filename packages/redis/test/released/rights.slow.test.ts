@@ -18,10 +18,10 @@ beforeAll(async () => void (await redis.client.acl("SETUSER", "first", "reset", 
 
 test.each([{}, { mode: "shared" }] as const)(
   "a user with the permissions of 0.1.0 can lock, and the warning names what to grant: %j",
-  async (terms) => {
+  async (requestOptions) => {
     const key = name();
     const holder = asFirst();
-    const held = holder.claim(key, terms);
+    const held = holder.claim(key, requestOptions);
     const token = await win(held);
     // Users with all permissions are excluded, and wait in the same order.
     const sides = [asFirst(), open(redis.url), asFirst()];
@@ -32,8 +32,8 @@ test.each([{}, { mode: "shared" }] as const)(
       expect(await win(claim, 10_000)).toBeGreaterThan(token);
       await claim.release();
     }
-    const told = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
-    expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([told, told, [], told]);
+    const warned = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
+    expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([warned, warned, [], warned]);
   },
 );
 

@@ -150,7 +150,7 @@ describe("of a quorum", () => {
 });
 
 describe("the application's client", () => {
-  const lent = (options: object = {}) => {
+  const externalClient = (options: object = {}) => {
     const client = new Redis({ port: redis.port, lazyConnect: true, ...options });
     client.on("error", () => {});
     onTestFinished(() => client.disconnect());
@@ -168,20 +168,20 @@ describe("the application's client", () => {
     for (let other = 0; other < 16; other++) if (other !== database) expect(await keysIn(redis, other)).toEqual([]);
   };
 
-  test("has its locks in the database of its options", async () => expectIn(lent({ db: 2 }), 2));
+  test("has its locks in the database of its options", async () => expectIn(externalClient({ db: 2 }), 2));
 
   test("has its locks in the database that its application selected, before or after it was connected", async () => {
-    const client = lent({ db: 2 });
+    const client = externalClient({ db: 2 });
     await client.select(5);
     await expectIn(client, 5);
     await redis.client.flushall();
-    const waiting = lent();
+    const waiting = externalClient();
     void waiting.select(6);
     await expectIn(waiting, 6);
   });
 
   test("has its locks in the database that it comes back to when it is reconnecting", async () => {
-    const client = lent({ retryStrategy: () => 300 });
+    const client = externalClient({ retryStrategy: () => 300 });
     await client.select(7);
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
     await until(() => client.status === "reconnecting");
@@ -189,15 +189,15 @@ describe("the application's client", () => {
   });
 
   test("may be back in database 0, with a user who may not select", async () => {
-    const client = lent({ db: 4 });
+    const client = externalClient({ db: 4 });
     await client.select(0);
     await expectIn(client, 0);
     await redis.client.flushall();
-    await expectIn(lent({ username: "limited", password: "secret" }), 0);
+    await expectIn(externalClient({ username: "limited", password: "secret" }), 0);
   });
 
   test("keeps its locks in the database that it had when it was passed in, whatever it selects later", async () => {
-    const client = lent();
+    const client = externalClient();
     await client.select(5);
     const { claim } = open(client);
     await client.select(6);
@@ -206,7 +206,7 @@ describe("the application's client", () => {
   });
 
   test("is refused at connect when its database cannot be selected, also where the driver hid that from the application", async () => {
-    const client = lent({ username: "limited", password: "secret", db: 3 });
+    const client = externalClient({ username: "limited", password: "secret", db: 3 });
     await client.connect();
     expect(await client.ping()).toBe("PONG");
     const { provider } = open(client);

@@ -118,9 +118,9 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const before = await received();
     const found = (await resolveSeedNodes(cluster)).map(({ options: { port, password } }) => `${port} ${password}`);
     const fact = "a cluster that connects shows a client for each start-up node by the event +node";
-    rests("client/ioredis/start-nodes.ts", fact, found.join() === `${redis.port} own,1 other`);
+    rests("client/ioredis/seed-nodes.ts", fact, found.join() === `${redis.port} own,1 other`);
     rests(
-      "client/ioredis/start-nodes.ts",
+      "client/ioredis/seed-nodes.ts",
       "these clients connect by the option Connector",
       (await received()) === before,
     );
@@ -149,13 +149,13 @@ describe.each(copiesOf<NodeRedis>("redis", "redis-client-6.3", "redis-client-5")
         return String(error);
       }
     };
-    rests("client/node-redis/lent-client.ts", fact, sourceOf(cluster) === "node-redis");
-    rests("client/node-redis/lent-client.ts", fact, isOld || sourceOf(sentinel) === "node-redis");
+    rests("client/node-redis/node-redis-source.ts", fact, sourceOf(cluster) === "node-redis");
+    rests("client/node-redis/node-redis-source.ts", fact, isOld || sourceOf(sentinel) === "node-redis");
   });
 
   test.skipIf(isOld)("has a hook to validate replies before it parses them", () => {
     const client = driver.createClient() as unknown as NodeRedisClient;
     const isThere = typeof client._getQueue?.().decoder.write === "function";
-    rests("client/node-redis/guard-answers.ts", "a client has its decoder in _getQueue().decoder", isThere);
+    rests("client/node-redis/guard-replies.ts", "a client has its decoder in _getQueue().decoder", isThere);
   });
 });

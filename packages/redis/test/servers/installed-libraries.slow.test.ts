@@ -43,7 +43,7 @@ try {
 }`;
 
 /** Runs an application with these packages, and resolves with its output. */
-async function saidWith(
+async function outputWith(
   packages: Readonly<Record<string, keyof typeof versions>>,
   url: string = redis.url,
   first = "",
@@ -68,9 +68,9 @@ async function saidWith(
 }
 
 test("a URL takes a version that it can use, also beside an old one, and loads it before the first call", async () => {
-  expect(await saidWith({ ioredis: "ioredis5", redis: "redis6" })).toBe("ioredis loaded at once");
-  expect(await saidWith({ ioredis: "ioredis4", redis: "redis6" })).toBe("node-redis loaded at once");
-  expect(await saidWith({ redis: "redis3", "@redis/client": "client5" })).toBe("node-redis loaded at once");
+  expect(await outputWith({ ioredis: "ioredis5", redis: "redis6" })).toBe("ioredis loaded at once");
+  expect(await outputWith({ ioredis: "ioredis4", redis: "redis6" })).toBe("node-redis loaded at once");
+  expect(await outputWith({ redis: "redis3", "@redis/client": "client5" })).toBe("node-redis loaded at once");
 });
 
 test("a symlinked driver is loaded even if the application has just called stat on a socket", async () => {
@@ -81,18 +81,18 @@ createRequire(import.meta.url).resolve("@dlock/redis");
 const server = createServer().listen("app.sock");
 statSync("app.sock");
 server.close();`;
-  expect(await saidWith({ redis: "redis6" }, redis.url, first)).toBe("node-redis loaded at once");
+  expect(await outputWith({ redis: "redis6" }, redis.url, first)).toBe("node-redis loaded at once");
 });
 
 test("a host that has only an IPv6 address is found, also by the oldest version", async () => {
   const url = `redis://six.example:${redis.port}`;
-  expect(await saidWith({ ioredis: "ioredis5.4" }, url)).toBe("ioredis loaded at once");
+  expect(await outputWith({ ioredis: "ioredis5.4" }, url)).toBe("ioredis loaded at once");
 });
 
 test.each([{ ioredis: "ioredis4" }, { redis: "redis3" }] as const)(
   "an old version alone gives one error with the install command: %o",
   async (old) => {
-    expect(await saidWith(old)).toMatch(
+    expect(await outputWith(old)).toMatch(
       /^LOCK_CONFIG driver: "ioredis" is not accepted; expected version 5 or later to be installed: npm install ioredis@latest;/,
     );
   },

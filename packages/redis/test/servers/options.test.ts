@@ -15,29 +15,29 @@ const open = opener((close) => onTestFinished(close));
 const emit = () => {};
 
 /** Returns the deployment that a URL names. */
-const told = (url: string, beside: object = {}) => parseDeployment({ url, ...beside }).address;
+const addressIn = (url: string, beside: object = {}) => parseDeployment({ url, ...beside }).address;
 
 describe("URLs", () => {
   test("name a server, a user, a database and TLS", () => {
-    expect(told("redis://localhost")).toEqual({
+    expect(addressIn("redis://localhost")).toEqual({
       kind: "server",
       hosts: [{ host: "localhost", port: 6379 }],
       database: 0,
       user: {},
     });
-    expect(told("redis://me:p%40ss:w%2Ford@[::1]:7000/3")).toMatchObject({
+    expect(addressIn("redis://me:p%40ss:w%2Ford@[::1]:7000/3")).toMatchObject({
       hosts: [{ host: "::1", port: 7000 }],
       database: 3,
       user: { username: "me", password: "p@ss:w/ord" },
     });
-    expect(told("redis://:only@h").user).toEqual({ password: "only" });
-    expect(told("REDISS://h:1").tls).toBeDefined();
-    expect(told("rediss://h", { tls: { servername: "x" } }).tls).toMatchObject({ servername: "x" });
-    expect(told("redis://h?tls=true").tls).toBeDefined();
+    expect(addressIn("redis://:only@h").user).toEqual({ password: "only" });
+    expect(addressIn("REDISS://h:1").tls).toBeDefined();
+    expect(addressIn("rediss://h", { tls: { servername: "x" } }).tls).toMatchObject({ servername: "x" });
+    expect(addressIn("redis://h?tls=true").tls).toBeDefined();
   });
 
   test("name sentinels and the primary that they watch", () => {
-    expect(told("redis+sentinel://me:secret@a,b:1,[::2]:3/main/4", { sentinelPassword: "other" })).toMatchObject({
+    expect(addressIn("redis+sentinel://me:secret@a,b:1,[::2]:3/main/4", { sentinelPassword: "other" })).toMatchObject({
       kind: "sentinel",
       hosts: [
         { host: "a", port: 26379 },
@@ -52,7 +52,7 @@ describe("URLs", () => {
   });
 
   test("name nodes of a cluster", () => {
-    expect(told("redis+cluster://:secret@a:7000,b")).toMatchObject({
+    expect(addressIn("redis+cluster://:secret@a:7000,b")).toMatchObject({
       kind: "cluster",
       hosts: [
         { host: "a", port: 7000 },
@@ -111,7 +111,7 @@ describe("URLs", () => {
     const notices: string[] = [];
     const context = { emit: ({ message }: ProviderNotice) => void notices.push(message) };
     const old = { prefix: "app:" };
-    const places = [
+    const factories = [
       () => createProvider({ url: redis.url, ...old }, context),
       () => createProvider({ url: `${redis.url}?prefix=app:` }, context),
       () => createProvider({ url: `${redis.url}?prefix=app:`, namespace: "app:" }, context),
@@ -123,8 +123,8 @@ describe("URLs", () => {
     ];
     const holder = createProvider({ url: redis.url, namespace: "app:" }, { emit }).claim(requestFor("held"));
     await win(holder);
-    for (const place of places) {
-      const provider = place();
+    for (const factory of factories) {
+      const provider = factory();
       expect(notices.splice(0)).toEqual([expect.stringContaining('namespace: "app:"')]);
       expect((await provider.inspect?.("held"))?.holders).toHaveLength(1);
       await provider.close?.();
@@ -216,14 +216,14 @@ test("a client in the place of a URL, and what is no client, is refused by one s
 });
 
 describe("the application's client", () => {
-  const lent = (options: object) => {
+  const externalClient = (options: object) => {
     const client = new Redis({ port: redis.port, lazyConnect: true, ...options });
     onTestFinished(() => client.disconnect());
     return client;
   };
 
   test("is never used, and left alone when the provider closes", async () => {
-    const client = lent({ maxRetriesPerRequest: null });
+    const client = externalClient({ maxRetriesPerRequest: null });
     const { claim, provider } = open(client);
     await win(claim(name()));
     expect(client.status).toBe("wait");
@@ -233,7 +233,7 @@ describe("the application's client", () => {
   });
 
   test("may have a key prefix, which stays before the keys", async () => {
-    const client = lent({ keyPrefix: "app:{x" });
+    const client = externalClient({ keyPrefix: "app:{x" });
     const { claim } = open(client, { namespace: "}" });
     const [held, waiter] = [claim("a"), claim("a")];
     await win(held);
@@ -246,7 +246,7 @@ describe("the application's client", () => {
 
   test("may queue and resend for its own purposes: our connections do not", async () => {
     const { claim } = open(
-      lent({ enableOfflineQueue: true, autoResendUnfulfilledCommands: true, maxRetriesPerRequest: 20 }),
+      externalClient({ enableOfflineQueue: true, autoResendUnfulfilledCommands: true, maxRetriesPerRequest: 20 }),
     );
     await win(claim(name()));
     const clients = String(await redis.client.client("LIST")).split("\n").length;
@@ -259,7 +259,7 @@ describe("the application's client", () => {
     [{ sentinels: [{ host: "127.0.0.1", port: 1 }], name: "x", role: "slave" }, "replica"],
     [{ sentinels: [{ host: "127.0.0.1", port: 1 }], name: "x", role: "slave-master" }, "replica"],
   ])("is refused with a reason: %j", (options, reason) => {
-    expect(() => redisProvider(lent(options))).toThrow(reason);
+    expect(() => redisProvider(externalClient(options))).toThrow(reason);
   });
 
   test("of another version is refused", () => {

@@ -9,17 +9,17 @@ const bait = ["+OK\r\n", "-NOAUTH Authentication required.\r\n", "-ERR unknown c
 
 /** Starts a fake server that records everything it receives and always replies with `answer`. */
 async function listener(answer: string) {
-  const heard: Buffer[] = [];
+  const received: Buffer[] = [];
   const server = createServer((socket) => {
     socket.on("error", () => {});
     socket.on("data", (data) => {
-      heard.push(data);
+      received.push(data);
       if (answer === "hang up") socket.destroy();
       else if (answer !== "") socket.write(answer);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  return { port: (server.address() as AddressInfo).port, heard, close: () => server.close() };
+  return { port: (server.address() as AddressInfo).port, received, close: () => server.close() };
 }
 
 const ways = {
@@ -52,14 +52,14 @@ const ways = {
 
 describe.each(Object.entries(ways))("when TLS is requested by %s", (_, entry) => {
   test.each(bait)("no password is sent in plaintext to a listener that replies %j", async (answer) => {
-    const { port, heard, close } = await listener(answer);
+    const { port, received, close } = await listener(answer);
     await using locks = await createLocks(entry(port), { backendTimeout: 700 });
     const error: unknown = await locks.tryAcquire("k").catch((reason: unknown) => reason);
     expect(error).toMatchObject({ code: expect.stringMatching(/^LOCK_(CONFIG|BACKEND)$/) });
     await locks.close();
     close();
-    expect(heard.length).toBeGreaterThan(0);
-    expect(Buffer.concat(heard).toString("latin1")).not.toMatch(new RegExp(`${secret}|AUTH`, "i"));
+    expect(received.length).toBeGreaterThan(0);
+    expect(Buffer.concat(received).toString("latin1")).not.toMatch(new RegExp(`${secret}|AUTH`, "i"));
   });
 });
 

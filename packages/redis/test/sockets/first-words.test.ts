@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { FirstReply } from "../../src/client/sockets/first-words.js";
 
-function refusalAfter(said: string): string | undefined {
+function refusalAfter(reported: string): string | undefined {
   const first = new FirstReply();
-  first.record(Buffer.from(said));
+  first.record(Buffer.from(reported));
   return first.refusal?.message;
 }
 

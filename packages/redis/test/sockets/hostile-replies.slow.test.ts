@@ -31,12 +31,12 @@ const answers: Readonly<Record<string, readonly [first: string, again?: string]>
 
 async function hostile([first, again]: readonly [string, string?]): Promise<{ port: number; poured: () => number }> {
   const sockets = new Set<Socket>();
-  let most = 0;
+  let max = 0;
   const server = createServer((socket) => {
     sockets.add(socket);
     const pour = () => {
       while (again !== undefined && !socket.destroyed && socket.write(again));
-      most = Math.max(most, socket.bytesWritten);
+      max = Math.max(max, socket.bytesWritten);
     };
     socket.on("error", () => {}).on("drain", pour);
     socket.once("data", () => (socket.write(first), pour()));
@@ -47,7 +47,7 @@ async function hostile([first, again]: readonly [string, string?]): Promise<{ po
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { readonly port: number }).port, poured: () => most };
+  return { port: (server.address() as { readonly port: number }).port, poured: () => max };
 }
 
 // This runs in a child process, because such a reply could crash this one.
@@ -99,10 +99,10 @@ test.each([2, 3])("every valid reply in RESP%s passes, however it is split into 
   socket.on("data", (data) => parts.push(data));
   socket.write(`HELLO ${version}\r\n${commands.replaceAll(/\n */g, "\r\n")}`);
   await expect.poll(() => Buffer.concat(parts).toString().includes("$3\r\ntwo\r\n:2\r\n")).toBe(true);
-  const said = Buffer.concat(parts);
-  for (let size = 1; size < said.length; size = Math.ceil(size * 1.1)) {
+  const reported = Buffer.concat(parts);
+  for (let size = 1; size < reported.length; size = Math.ceil(size * 1.1)) {
     const replies = new ReplyValidator();
-    for (let at = 0; at < said.length; at += size) replies.check(said.subarray(at, at + size));
+    for (let at = 0; at < reported.length; at += size) replies.check(reported.subarray(at, at + size));
     // The validator knows that the last reply was complete.
     expect(() => replies.check(Buffer.from("+OK\r\n*2\r\n+1\r\n+2\r\n"))).not.toThrow();
     expect(() => replies.check(Buffer.from("oh"))).toThrow("not a Redis reply");

@@ -38,8 +38,8 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
     const servers = await start({ config, extras: { files } });
     const { open, stop } = clientsOf(servers);
     try {
-      const told: string[] = [];
-      const on = { renewFailed: ({ error }: { readonly error: Error }) => void told.push(error.message) };
+      const notified: string[] = [];
+      const on = { renewFailed: ({ error }: { readonly error: Error }) => void notified.push(error.message) };
       const held = await (await open({ ttl: pace * 9_000, on })).acquire("k");
       const waiting = (await open({ backendTimeout: pace * 60_000 })).acquire("k", { waitTimeout: pace * 60_000 });
       // It is awaited later. If the test ends before that, closing rejects it.
@@ -53,7 +53,7 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
       await sleep(expiry - performance.now() + 1_000);
       await Promise.all(servers.servers.map(({ server }) => server.restart({ keepData: true })));
       await until(() => held.signal.aborted, pace * 20_000);
-      expect(told.join()).toContain("certificate has expired");
+      expect(notified.join()).toContain("certificate has expired");
       expect(await hasty.tryAcquire("other").catch((error: unknown) => error)).toMatchObject({
         code: "LOCK_BACKEND",
         message: expect.stringContaining("certificate has expired"),
@@ -119,12 +119,12 @@ describe.each(places)("with %s that is given a wrong certificate by mistake", (t
         await (await hasty.acquire("other")).release();
         await show("wrong");
         await until(() => held.signal.aborted, 30_000);
-        const heard = async () => {
+        const received = async () => {
           const error = await hasty.tryAcquire("other").catch((reason: unknown) => reason);
           return error instanceof Error ? error : new Error("nothing is wrong");
         };
-        await until(async () => (await heard()).message.includes(seen), 30_000);
-        expect(await heard()).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+        await until(async () => (await received()).message.includes(seen), 30_000);
+        expect(await received()).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
         await show("right");
         await (await waiting).release();
       } finally {

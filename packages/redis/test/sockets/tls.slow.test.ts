@@ -77,13 +77,13 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
 
     test.each(oddIdentityChecks)(
       "a checkServerIdentity that %s accepts no server and does not crash the process",
-      async (_way, checkServerIdentity, said) => {
+      async (_way, checkServerIdentity, reported) => {
         for (const entry of [
           { url: servers.secureUrl, tls: { ca, checkServerIdentity } },
           servers.lend({ ca, checkServerIdentity }),
         ]) {
           await using locks = await createLocks(entry);
-          await expect(locks.tryAcquire("k")).rejects.toThrow(said);
+          await expect(locks.tryAcquire("k")).rejects.toThrow(reported);
         }
       },
     );
@@ -233,14 +233,14 @@ describe("behind a proxy that has a certificate for each name", () => {
         { host: "localhost", port: ports[at] ?? 0 },
       ]),
     );
-    const lent = new Cluster([{ host: "localhost", port: ports[0] ?? 0 }], {
+    const externalClient = new Cluster([{ host: "localhost", port: ports[0] ?? 0 }], {
       lazyConnect: true,
       natMap,
       dnsLookup: (host, found) => found(null, host),
       redisOptions: { tls: { ca } },
     });
-    onTestFinished(() => lent.disconnect());
-    await using locks = await createLocks(redisProvider(lent));
+    onTestFinished(() => externalClient.disconnect());
+    await using locks = await createLocks(redisProvider(externalClient));
     await locks.withLock("k", () => {});
   });
 
@@ -249,7 +249,7 @@ describe("behind a proxy that has a certificate for each name", () => {
     onTestFinished(() => all.stop());
     const { sentinel, primary, name } = all;
     const tls = { ca };
-    const lent = new Redis({
+    const externalClient = new Redis({
       sentinels: [{ host: "localhost", port: await proxyTo(sentinel.port) }],
       name,
       natMap: { [`${primary.host}:${primary.peerPort}`]: { host: "localhost", port: await proxyTo(primary.port) } },
@@ -258,7 +258,7 @@ describe("behind a proxy that has a certificate for each name", () => {
       enableTLSForSentinelMode: true,
       lazyConnect: true,
     });
-    await using locks = await createLocks(redisProvider(lent));
+    await using locks = await createLocks(redisProvider(externalClient));
     await locks.withLock("k", () => {});
   });
 });
