@@ -56,7 +56,10 @@ async function diagnoseServer(server: ServerConnection, namespace: string): Prom
   }
 }
 
-/** Other implementations report a `redis_version` that says little about their commands: Kvrocks always reports 4.0.0. */
+/**
+ * Tests for the needed commands if `redis_version` looks too old, because other implementations report a misleading
+ * one. Kvrocks always reports 4.0.0.
+ */
 async function versionFinding(server: ServerConnection, info: string, namespace: string): Promise<Finding> {
   const check = "version";
   const product = ["Valkey", "Kvrocks"].find((name) => fieldOf(info, `${name.toLowerCase()}_version`)) ?? "Redis";

@@ -140,8 +140,9 @@ export class Acquisition {
     const args = { claimName, ttl: this.#request.ttl, deadline: serverDeadline, mode, ticket, polls, proposed };
     return deployment.tryAcquire(keys, args, deadline).then(
       (reply) => {
-        if (reply.outcome !== "held" || reply.fence === this.#rolledBackFence)
+        if (reply.outcome !== "held" || reply.fence === this.#rolledBackFence) {
           return this.#handleNotHeld(reply, request);
+        }
         if (this.requestCount === 1) queueEntry?.discard(identity);
         if (reply.serverMicros !== undefined) {
           deployment.connections.clockOf(keys.slot).learn(reply.serverMicros, request.sentAt);

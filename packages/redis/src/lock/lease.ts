@@ -51,9 +51,9 @@ export class Lease {
     // still find the lease alive.
     const shortenBy = now + Math.min(ttl / 2, maxRenewalTimeoutMs);
     const shortening = ttl < this.#maxRemainingMs ? { ttl, effectiveUntil: shortenBy + clockUncertaintyMs } : undefined;
-    if (shortening)
+    if (shortening) {
       this.#unconfirmed = [...this.#unconfirmed.filter(({ effectiveUntil }) => effectiveUntil > now), shortening];
-    else this.#maxRemainingMs = ttl;
+    } else this.#maxRemainingMs = ttl;
     const send = () => {
       const shortenUntil = shortening ? connections.serverTime(keys.slot, shortenBy) : "";
       return renewals.renew(keys, { claimName, ttl, shortenUntil, isSoleHolder }, deadline);
@@ -65,8 +65,9 @@ export class Lease {
       connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
       reply = await send();
     }
-    if (reply.outcome === "late")
+    if (reply.outcome === "late") {
       throw claimError(this.#key, "received a renewal after its deadline", { noEffect: true });
+    }
     if (shortening) {
       this.#unconfirmed = this.#unconfirmed.filter((pending) => pending !== shortening);
       this.#maxRemainingMs = ttl;

@@ -23,11 +23,13 @@ export function scriptError(
   { key, limit }: { readonly key: string; readonly limit?: number | undefined },
 ): LockError {
   const serverMessage = isNativeError(error) ? error.message : "";
-  if (serverMessage.startsWith(`${noTimeError} `))
+  if (serverMessage.startsWith(`${noTimeError} `)) {
     return timeError(key, serverMessage.slice(noTimeError.length + 1), error);
+  }
   // Servers that replicate scripts verbatim, rather than their effects, reject the first write after TIME.
-  if (serverMessage.includes("not allowed after non deterministic commands"))
+  if (serverMessage.includes("not allowed after non deterministic commands")) {
     return timeError(key, serverMessage, error);
+  }
   const [, code, detail = ""] = scriptErrorPattern.exec(serverMessage) ?? [];
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, detail, error);
   if (code === brokenCounterError) return counterError(key, keys.fence, detail, error);

@@ -65,8 +65,8 @@ export class Ballots {
   }
 
   /**
-   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has rejected, if errors of other servers
-   * arrived first. Returns a function that removes the listener.
+   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has
+   * rejected, if errors from other servers arrived first. Returns a function that removes the listener.
    */
   onLoss(value: string, listener: (error: ExecutionError) => void): () => void {
     this.#lossListeners.set(value, listener);

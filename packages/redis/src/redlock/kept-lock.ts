@@ -61,8 +61,9 @@ export class AutoExtendedLock {
       if (!this.#isStopped && !this.signal.aborted) this.#track(extended);
     } catch (error) {
       this.#failure = error as Error;
-      if (!this.#isStopped && monotonicNow() + retryDelayMs < this.#validUntil)
+      if (!this.#isStopped && monotonicNow() + retryDelayMs < this.#validUntil) {
         this.#extensionTimer.set(monotonicNow() + retryDelayMs);
+      }
     }
   }
 

@@ -151,7 +151,10 @@ export abstract class Redlock5 extends Emitter {
     await Promise.all([...this.clients].map((client) => (client as { quit?(): unknown }).quit?.()));
   }
 
-  /** The rejection alone is easy to miss: a renewal on a timer often ignores errors, and the lock then expires under the holder. */
+  /**
+   * The rejection alone is easy to miss, because code that extends on a timer often ignores errors. The lock would then
+   * expire while it is in use.
+   */
   #warnOfSuperseded({ resources }: Lock): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;

@@ -37,8 +37,9 @@ function selectError(database: number, error: Error, hasSingleDatabase: boolean)
 }
 
 function describeAccepted(error: unknown, hasSingleDatabase: boolean): string {
-  if (hasSingleDatabase)
+  if (hasSingleDatabase) {
     return "0, because only clusters of Valkey 9 and later have more databases (see the setting `cluster-databases`)";
+  }
   return isNotPermitted(error)
     ? "0, or a user with permission to run SELECT (ACL SETUSER … +select)"
     : "a database that exists (see the setting `databases`) and that this user may select";

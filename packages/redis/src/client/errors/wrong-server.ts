@@ -27,8 +27,9 @@ const mismatchReplies: readonly (readonly [RegExp, () => LockConfigError])[] = [
 
 /** Returns a `LockConfigError` if `error` shows that the URL or client points at the wrong kind of server. */
 export function wrongServerError(error: unknown): LockConfigError | undefined {
-  if (error instanceof ProtocolError)
+  if (error instanceof ProtocolError) {
     return serverKindError("not Redis", `the port of a Redis server (${error.message})`);
+  }
   return isErrorReply(error) ? mismatchReplies.find(([pattern]) => pattern.test(error.message))?.[1]() : undefined;
 }
 

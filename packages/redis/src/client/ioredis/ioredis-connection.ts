@@ -40,8 +40,9 @@ class IoredisConnection implements SingleConnection {
   ) {
     const failed = (error: unknown): void => {
       // A server that refuses a connection may also reset it, and the refusal is the more useful error.
-      if (this.#failure === undefined || /^(?:ECONNRESET|EPIPE)$/.test(systemCodeOf(this.#failure)))
+      if (this.#failure === undefined || /^(?:ECONNRESET|EPIPE)$/.test(systemCodeOf(this.#failure))) {
         this.#failure = error;
+      }
       events.failed(error);
     };
     this.#client = newClient({

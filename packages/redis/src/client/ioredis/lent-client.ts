@@ -21,8 +21,9 @@ export function ioredisSource(client: IoredisClient): ConnectionSource {
   if ("dropBufferSupport" in options) throw unsupportedClientError("version 5 or 6");
   if (options.monitor === true) throw unsupportedClientError("a client without the option monitor");
   const { role = "master" } = options;
-  if (options.readOnly === true || role !== "master")
+  if (options.readOnly === true || role !== "master") {
     throw unsupportedClientError("a client that connects to the primary, not to a replica");
+  }
   return sourceFromServerClient(client as unknown as Redis);
 }
 

@@ -33,8 +33,9 @@ interface GroupOptions {
  */
 export function nodeRedisSource(client: object): ConnectionSource {
   if (!("destroy" in client)) throw unsupportedClientError("of version 5 or later");
-  if ("totalClients" in client)
+  if ("totalClients" in client) {
     throw unsupportedClientError("made by createClient, not a pool: dlock opens its own connections");
+  }
   if ("options" in client) return sourceFromServerClient(client as NodeRedisClient);
   const { rootNodes, defaults = {}, sentinelRootNodes, nodeClientOptions = {}, ...options } = optionsOf(client);
   const { keyPrefix = "", name = "", sentinelClientOptions = {}, nodeAddressMap } = options;

@@ -179,8 +179,9 @@ export class Subscription {
           : error;
       },
     );
-    if ((await this.#countSubscribers()) === 0)
+    if ((await this.#countSubscribers()) === 0) {
       throw new Error("the server that holds the locks does not see this subscriber");
+    }
   }
 
   /** Resolves with true if the server replies to commands, even with an error. */

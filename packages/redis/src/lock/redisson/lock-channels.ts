@@ -32,8 +32,9 @@ export class LockChannels {
     const connection = this.#connectionTo(this.#deployment.connections.serverOf(slot));
     // Unsubscribe on other nodes. A server drops the subscriptions of a slot that moves away, and our record would be
     // stale if the slot came back.
-    for (const otherConnection of this.#connections.values())
+    for (const otherConnection of this.#connections.values()) {
       if (otherConnection !== connection) otherConnection.unsubscribe(channel);
+    }
     const isSubscribed = connection?.ensureSubscribed(channel);
     if (!isSubscribed) {
       wakeUp.in(pollDelay(50 * (1 + Math.random())));

@@ -3,7 +3,9 @@ import type { Script } from "../scripts.js";
 
 export type EvalArg = string | number;
 
-/** A client of ioredis or node-redis, or a stub. It also needs `evalsha`, which `@types/redlock` does not declare either. */
+/**
+ * An ioredis or node-redis client, or a stub. It also needs `evalsha`, which `@types/redlock` does not declare either.
+ */
 export interface CompatibleRedisClient {
   // oxlint-disable-next-line typescript/no-explicit-any -- A stub may declare any type for its reply.
   eval(args: EvalArg[], callback?: (error: Error | null, reply: any) => void): any;

@@ -166,7 +166,10 @@ export class Redlock extends Emitter {
     return Redlock.prototype.unlock.call(this, lock, callback);
   }
 
-  /** Renews the lock for `ttl` ms from now, and resolves with the same object. Rejects with `LockError` if the lock is lost. */
+  /**
+   * Renews the lock for `ttl` ms from now, and resolves with the same object. Rejects with `LockError` if the lock is
+   * lost.
+   */
   extend(lock: Lock, ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
     if (lock.expiration < Date.now()) {
       const message = `Cannot extend lock on resource "${lock.resource}" because the lock has already expired.`;
@@ -181,7 +184,10 @@ export class Redlock extends Emitter {
       .nodeify(callback as Callback<Lock>);
   }
 
-  /** Calls `quit` of each client, and resolves with an array of the replies. `@types/redlock` declares `void`, and `any` fits both. */
+  /**
+   * Calls `quit` on each client, and resolves with an array of the replies. `@types/redlock` declares `void`, and `any`
+   * fits both.
+   */
   // oxlint-disable-next-line typescript/no-explicit-any
   quit(callback?: Callback<any>): BluebirdPromise<any> {
     const quit = (server: object): unknown => (server as { quit(): unknown }).quit();

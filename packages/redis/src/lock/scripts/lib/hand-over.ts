@@ -40,8 +40,8 @@ end
 
 -- True if the claim's process is no longer subscribed. Always false for a user who may not run PUBSUB.
 local function isGone(claim)
-  local heard = redis.pcall('PUBSUB', 'NUMSUB', (string.match(claim, '^[^:]+')))
-  return not isError(heard) and heard[2] == 0
+  local counts = redis.pcall('PUBSUB', 'NUMSUB', (string.match(claim, '^[^:]+')))
+  return not isError(counts) and counts[2] == 0
 end
 
 -- Returns the head of the neighbouring layout's queue and its ticket, after removing dead waiters in front of it. A
