@@ -1,6 +1,6 @@
 import { Redis } from "ioredis";
 // From the source: the package does not export them, and the build takes them along.
-import { presentLayout } from "../../../../../packages/redis/src/client/keys/layout.js";
+import { currentLayout } from "../../../../../packages/redis/src/client/keys/layout.js";
 import { lockKeysOf } from "../../../../../packages/redis/src/client/keys/lock-keys.js";
 import { newClaimName, newProcessName } from "../../../../../packages/redis/src/lock/names/claim-name.js";
 import { releaseScript } from "../../../../../packages/redis/src/lock/scripts/release.js";
@@ -19,7 +19,7 @@ export const open: OpenLocker = async (url) => {
   // Later than any clock: the scripts refuse what comes after its deadline.
   const request = { ttl: 30_000, deadline: "9000000000000000", mode: "join", ticket: "", polls: false } as const;
   const [process, owned] = [
-    presentLayout.mark + newProcessName(),
+    currentLayout.mark + newProcessName(),
     { owner: "bench", mode: "exclusive", limit: 1 } as const,
   ];
   const turns = await openTurns(redis, process);
