@@ -10,8 +10,8 @@ import {
 import type { ConnectionSource, DriverClient, ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isUnknownScript } from "./errors/error-reply.js";
-import { noAnswerError, notConnectedError, toLockError } from "./errors/lock-error.js";
-import { isOutOfDate } from "./errors/tls-error.js";
+import { connectTimeoutError, notConnectedError, toLockError } from "./errors/lock-error.js";
+import { isCertificateDateError } from "./errors/tls-error.js";
 import { wrongServerError } from "./errors/wrong-server.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script } from "./driver/script.js";
@@ -22,33 +22,33 @@ import { setUpConnection } from "./connection-setup.js";
 import { KnownScripts } from "./known-scripts.js";
 import { ServerClocks } from "./server-clocks.js";
 
-/** ms between two requests for the slots of a cluster, if commands fail for want of a connection. */
-const refreshPause = 250;
+/** Throttles the reloads of a cluster's slot map that connection failures trigger. */
+const minRefreshIntervalMs = 250;
 
 interface ReadyOptions {
-  /** Returns true for a failed attempt after which the call goes on waiting. Default: none is tolerated. */
+  /** Decides whether to keep waiting after a failed connection attempt. By default the first failure rejects. */
   readonly toleratesFailure?: (error: unknown) => boolean;
-  /** True if the call does not keep the process alive. Default: false. */
+  /** If true, the wait does not keep the process alive. Default: false. */
   readonly background?: boolean;
 }
 
-/** Hears what happens to the connections. Its methods must not throw. */
+/** Receives connection events. Its methods must not throw. */
 interface ConnectionsListener {
-  /** Called after every connect. `isFirst`: there was none before. */
+  /** Called after every successful connect, including reconnects. */
   connected(isFirst: boolean): void;
-  /** The servers may be others than before. */
+  /** The set of primaries may have changed. */
   serversChanged(): void;
-  /** A server refuses the connection because the configuration is wrong. */
+  /** A server refused the connection because of a configuration error. */
   refused(message: string, server: ServerName): void;
 }
 
-/** Connections for commands to one deployment. They are made when a call needs them. */
+/** The command connections to one deployment. They are opened lazily, when a call needs them. */
 export class CommandConnections implements Connectable {
-  /** Monotonic ms of the last attempt to connect; 0: there was none. */
+  /** Monotonic time of the last connection attempt, or 0 before the first. */
   triedAt = 0;
   readonly topology: ClusterTopology;
-  /** true: the present attempt to connect has named a server that refused. */
-  #hasNamed = false;
+  /** True if the current connection attempt has already reported a refusal by a specific node. */
+  #hasReportedNode = false;
   readonly #client: DriverClient;
   readonly #database: number;
   readonly #clocks = new ServerClocks();
@@ -63,9 +63,8 @@ export class CommandConnections implements Connectable {
   readonly #history: ConnectionHistory;
   readonly #listener: ConnectionsListener | undefined;
   #connecting: Promise<void> | undefined;
-  /** Monotonic ms. */
   #refreshedAt = Number.NEGATIVE_INFINITY;
-  #closed = false;
+  #isClosed = false;
 
   /** `history` is shared by all connections to the same servers. */
   constructor(source: ConnectionSource, history: ConnectionHistory, listener?: ConnectionsListener) {
@@ -77,50 +76,57 @@ export class CommandConnections implements Connectable {
       failed: (error) => this.#diagnosis.failed(error),
       hungUp: (peer, tls) => this.#diagnosis.hungUp(peer, tls),
       nodeFailed: (error, server) => this.#nodeFailed(error, server),
-      nodeFound: (node) => void this.#nodes.connect(node),
+      nodeFound: (node) => {
+        void this.#nodes.connect(node);
+      },
       serversChanged: () => listener?.serversChanged(),
     });
     this.topology = new ClusterTopology(this.#client);
   }
 
   get closed(): boolean {
-    return this.#closed;
+    return this.#isClosed;
   }
 
   /**
-   * Resolves when connected. Rejects with the error of the first failed attempt that is not tolerated, or, at `deadline` (monotonic ms), with
-   * that of the last attempt.
+   * Resolves once connected. Rejects with the first connection error that the caller does not tolerate, or at
+   * `deadline` with the most recent one.
    */
   async ready(
     deadline: number,
     { toleratesFailure = () => false, background = false }: ReadyOptions = {},
   ): Promise<void> {
-    let reason: unknown;
-    while (!this.#usable) {
-      if (this.#closed) throw new LockBackendError("the provider is closed", { noEffect: true });
-      this.#connecting ??= this.#backoff.connect(this).finally(() => (this.#connecting = undefined));
+    let lastError: unknown;
+    while (!this.#isUsable) {
+      if (this.#isClosed) throw new LockBackendError("the provider is closed", { noEffect: true });
+      this.#connecting ??= this.#backoff.connect(this).finally(() => {
+        this.#connecting = undefined;
+      });
       const connecting = this.#connecting;
       try {
-        await withDeadline(() => connecting, deadline, noAnswerError, { background });
+        await withDeadline(() => connecting, deadline, connectTimeoutError, { background });
       } catch (error) {
-        if (monotonicNow() >= deadline) throw reason ?? error;
+        if (monotonicNow() >= deadline) throw lastError ?? error;
         if (!isRetryable(error) || !toleratesFailure(error)) throw error;
-        reason = error;
+        lastError = error;
       }
     }
   }
 
-  /** True if keys of different hash slots are on different servers. */
+  /** True in a cluster, where different hash slots can be on different servers. */
   get isSharded(): boolean {
     return this.#client.isCluster;
   }
 
-  /** True if a script can be sent without a wait. */
+  /** True if a script for this slot can be sent immediately. */
   isReady(slot: number): boolean {
-    return this.#usable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
+    return this.#isUsable && (!this.isSharded || this.#nodes.isReady(this.serverOf(slot)));
   }
 
-  /** Resolves with the decoded reply of the script. Connects before, until `deadline` (monotonic ms). Rejects with the driver's error. */
+  /**
+   * Runs a script and resolves with its decoded reply. `deadline` limits only the wait for a connection. Rejects with
+   * the driver's error.
+   */
   run<Args, Reply>(script: Script<Args, Reply>, keys: LockKeys, args: Args, deadline: number): Promise<Reply> {
     return this.isReady(keys.slot) ? this.#send(script, keys, args) : this.#connectAndRun(script, keys, args, deadline);
   }
@@ -132,9 +138,9 @@ export class CommandConnections implements Connectable {
     deadline: number,
   ): Promise<Reply> {
     await this.ready(deadline);
-    await this.#nodes.settled(this.serverOf(keys.slot));
-    // By now the slot may belong to another node.
-    this.#nodes.check(this.serverOf(keys.slot));
+    await this.#nodes.whenSettled(this.serverOf(keys.slot));
+    // Look the node up again, because the slot may have moved while we waited.
+    this.#nodes.throwIfDown(this.serverOf(keys.slot));
     return this.#send(script, keys, args);
   }
 
@@ -142,44 +148,48 @@ export class CommandConnections implements Connectable {
     this.checkUsable();
     const call = script.call(keys, args);
     const server = this.serverOf(keys.slot);
-    const mark = this.#scripts.sending(server, script);
-    return this.#client.run(call, mark === undefined).then(
+    const uploadId = this.#scripts.beforeSend(server, script);
+    return this.#client.run(call, uploadId === undefined).then(
       (raw) => script.decode(raw, args),
       (error: unknown) => {
-        if (mark === undefined || !isUnknownScript(error)) throw this.explain(error);
-        this.#scripts.lost(server, script, mark);
+        if (uploadId === undefined || !isUnknownScript(error)) throw this.translateError(error);
+        this.#scripts.invalidate(server, script, uploadId);
         return this.#send(script, keys, args);
       },
     );
   }
 
-  /** Returns the error to reject with, where the driver rejected with `error`. */
-  explain(error: unknown): unknown {
-    // So answers a primary that was cut off from the others, which may have chosen another one.
-    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshSometimes();
-    // On a connection that worked, anything but an error reply is damage on the way.
+  /** Maps a driver error to the error that the caller should see, and reloads the slot map if it may be stale. */
+  translateError(error: unknown): unknown {
+    // CLUSTERDOWN can come from a partitioned primary that the other nodes have already replaced.
+    if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshThrottled();
+    // This connection has worked before, so a malformed reply means corruption in transit rather than the wrong kind of
+    // server.
     return this.#client.isCluster || !isErrorReply(error) ? error : (wrongServerError(error) ?? error);
   }
 
-  /** Call it before a command about locks. Throws `LockBackendError` while the connection may be in another database. */
+  /**
+   * Call this before every lock command. It throws until the connection is set up, because the command could otherwise
+   * run in the wrong database.
+   */
   checkUsable(): void {
-    if (!this.#usable) throw notConnectedError();
+    if (!this.#isUsable) throw notConnectedError();
   }
 
-  get #usable(): boolean {
-    return this.#client.connected && this.#connecting === undefined && !this.#closed;
+  get #isUsable(): boolean {
+    return this.#client.connected && this.#connecting === undefined && !this.#isClosed;
   }
 
   serverOf(slot: number): ServerName {
     return this.#client.serverOf(slot);
   }
 
-  /** Returns the clock of the server that has the slot at present. */
+  /** Returns the clock of the server that currently owns the slot. */
   clockOf(slot: number): ServerClock {
     return this.#clocks.of(this.serverOf(slot));
   }
 
-  /** Returns the server's time at the monotonic time `at` (ms), in µs, or a little earlier. */
+  /** Converts a local monotonic time to the server's time in µs. The result may be slightly early, but never late. */
   serverTime(slot: number, at: number): string {
     return this.#clocks.timeAt(this.serverOf(slot), at);
   }
@@ -189,63 +199,64 @@ export class CommandConnections implements Connectable {
     return this.#client.primaries();
   }
 
-  /** Returns the connection to one primary; `undefined` if the cluster has no such node. */
+  /** Returns the connection to a primary, or `undefined` if the cluster has no such node. */
   primaryAt(server: ServerName): ServerConnection | undefined {
     return this.primaries().find(({ address }) => !this.isSharded || address === server);
   }
 
-  /** Makes the driver ask a cluster which node has which slots. */
+  /** Reloads a cluster's slot map in the background. */
   refresh(): void {
     this.#client.refresh();
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#client.close();
   }
 
-  /** The driver makes a connection for each refresh, and each claim that waits for a node may ask for one. */
-  refreshSometimes(): void {
+  /** A throttled `refresh`. A reload can open a connection, and every claim that waits for a node may trigger one. */
+  refreshThrottled(): void {
     const now = monotonicNow();
-    if (now < this.#refreshedAt + refreshPause) return;
+    if (now < this.#refreshedAt + minRefreshIntervalMs) return;
     this.#refreshedAt = now;
     this.refresh();
   }
 
   #nodeFailed(error: unknown, server: ServerName): void {
     this.#diagnosis.failed(error);
-    this.#nodes.failed(error, server);
-    // The other nodes go on, and a call for this one may hear no more than that its connection is closed.
-    const problem = toLockError(error);
-    if (!(problem instanceof LockConfigError || isOutOfDate(error))) return;
-    this.#hasNamed = true;
-    this.#listener?.refused(`${server}: ${problem.message}`, server);
+    this.#nodes.recordFailure(error, server);
+    // Report configuration errors here. The other nodes keep working, and a call to this node may only see "connection
+    // closed".
+    const lockError = toLockError(error);
+    if (!(lockError instanceof LockConfigError || isCertificateDateError(error))) return;
+    this.#hasReportedNode = true;
+    this.#listener?.refused(`${server}: ${lockError.message}`, server);
   }
 
-  /** Makes one attempt, at once. Rejects with an error of dlock. */
+  /** Makes one connection attempt, without backoff. Rejects with a `LockError`. */
   async connect(): Promise<void> {
     this.triedAt = monotonicNow();
-    this.#hasNamed = false;
-    this.#diagnosis.forget();
-    this.#clocks.forget();
-    this.#scripts.forget();
+    this.#hasReportedNode = false;
+    this.#diagnosis.reset();
+    this.#clocks.clear();
+    this.#scripts.clear();
     try {
       await this.#client.connect();
-      // The driver may have ended an earlier connection before it made this one.
-      if (this.#closed) throw notConnectedError();
+      // `close` may have run before the driver opened this connection, and then did not close it.
+      if (this.#isClosed) throw notConnectedError();
       const primaries = this.#client.primaries();
       if (this.#client.isCluster) await this.#nodes.connectAll(primaries);
       else for (const server of primaries) await setUpConnection(server, this.#database, this.#clocks.of(""));
     } catch (error) {
       await this.#client.disconnect();
       const reason = await this.#diagnosis.explain(error, this.#history);
-      const refused = [reason, reason.cause].find((one) => one instanceof LockConfigError);
-      if (refused && !this.#hasNamed) this.#listener?.refused(refused.message, "");
+      const configError = [reason, reason.cause].find((candidate) => candidate instanceof LockConfigError);
+      if (configError && !this.#hasReportedNode) this.#listener?.refused(configError.message, "");
       throw reason;
     }
-    const isFirst = !this.#history.connected;
-    this.#history.connected = true;
+    const isFirst = !this.#history.hasConnected;
+    this.#history.hasConnected = true;
     this.#listener?.connected(isFirst);
     this.#listener?.serversChanged();
   }

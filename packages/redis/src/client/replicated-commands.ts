@@ -6,24 +6,24 @@ import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script, ScriptCall, ScriptSource } from "./driver/script.js";
 import type { CommandConnections } from "./command-connections.js";
 
-/** ms for which a node of a cluster is looked for whose connection broke. */
-const searchTimeout = 1_000;
-const searchPause = 10;
+/** How long a call waits for the connection to a cluster node to come back. */
+const primaryWaitMs = 1_000;
+const primaryPollMs = 10;
 
-/** The replicas that have to acknowledge a write. */
+/** How many replicas must acknowledge a write, and how quickly. */
 export interface Replication {
   readonly replicas: number;
-  /** ms that they have for that. */
+  /** In milliseconds. */
   readonly replicaTimeout: number;
 }
 
-/** The reply of a script that wrote to a primary. */
+/** A script's reply, together with the result of the WAIT that followed it. */
 export interface ReplicatedReply<Reply> {
   readonly reply: Reply;
-  /** False if too few replicas have the write. */
+  /** False if too few replicas acknowledged the write in time. */
   readonly acknowledged: boolean;
-  /** What the server said if it does not let this user ask the replicas. */
-  readonly refusal?: unknown;
+  /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
+  readonly waitError?: unknown;
 }
 
 interface Request {
@@ -33,22 +33,24 @@ interface Request {
 }
 
 /**
- * Runs scripts and waits until replicas have acknowledged their writes. WAIT counts the writes of its own connection only, and blocks it:
- * calls that come meanwhile are sent together afterwards, with one WAIT for all.
+ * Runs scripts and waits for replicas to acknowledge their writes. WAIT only covers writes on its own connection, and
+ * it blocks that connection. Calls that arrive in the meantime are therefore batched and share the next WAIT.
  */
 export class ReplicatedCommands {
   readonly #connections: CommandConnections;
   readonly #replication: Replication;
-  /** The requests that wait, for each server that is being served. */
+  /** The queued requests of each server. A server has an entry only while `#drain` is running for it. */
   readonly #pending = new Map<ServerName, Request[]>();
 
-  /** `connections` may be used for nothing else. */
+  /** `connections` must be dedicated to this object. */
   constructor(connections: CommandConnections, replication: Replication) {
     this.#connections = connections;
     this.#replication = replication;
   }
 
-  /** Resolves with the decoded reply. Connects before, until `deadline` (monotonic ms). Rejects with the driver's error. */
+  /**
+   * Runs a script followed by WAIT. `deadline` limits only the wait for a connection. Rejects with the driver's error.
+   */
   async run<Args, Reply>(
     script: Script<Args, Reply>,
     keys: LockKeys,
@@ -56,12 +58,12 @@ export class ReplicatedCommands {
     deadline: number,
   ): Promise<ReplicatedReply<Reply>> {
     await this.#connections.ready(deadline);
-    await this.#foundPrimary(keys.slot, deadline);
+    await this.#waitForPrimary(keys.slot, deadline);
     const server = this.#connections.serverOf(keys.slot);
     const { reply, ...replication } = await new Promise<ReplicatedReply<unknown>>((resolve, reject) => {
       const request = { call: script.call(keys, args), resolve, reject };
       const pending = this.#pending.get(server);
-      if (pending === undefined) void this.#serve(server, [request]);
+      if (pending === undefined) void this.#drain(server, [request]);
       else pending.push(request);
     });
     return { reply: script.decode(reply, args), ...replication };
@@ -71,26 +73,29 @@ export class ReplicatedCommands {
     this.#connections.close();
   }
 
-  /** Resolves when the primary of the slot is connected, and after a while in any case: a driver has to find the node again whose connection broke. */
-  async #foundPrimary(slot: number, deadline: number): Promise<void> {
+  /**
+   * Waits briefly for the slot's primary to be connected, because a cluster client needs time to rediscover a node. On
+   * timeout it resolves anyway.
+   */
+  async #waitForPrimary(slot: number, deadline: number): Promise<void> {
     const connections = this.#connections;
-    const end = Math.min(deadline, monotonicNow() + searchTimeout);
-    const isFound = () => !connections.isSharded || connections.primaryAt(connections.serverOf(slot))?.connected;
-    while (!isFound() && monotonicNow() < end) {
-      connections.refreshSometimes();
-      await delay(searchPause, { background: true });
+    const waitUntil = Math.min(deadline, monotonicNow() + primaryWaitMs);
+    const isConnected = () => !connections.isSharded || connections.primaryAt(connections.serverOf(slot))?.connected;
+    while (!isConnected() && monotonicNow() < waitUntil) {
+      connections.refreshThrottled();
+      await delay(primaryPollMs, { background: true });
     }
   }
 
-  async #serve(server: ServerName, pending: Request[]): Promise<void> {
+  async #drain(server: ServerName, pending: Request[]): Promise<void> {
     this.#pending.set(server, pending);
-    // Requests of the same step go together.
+    // Yield once, so that requests made in the same tick join the first batch.
     await Promise.resolve();
     while (pending.length > 0) await this.#send(pending.splice(0), server);
     this.#pending.delete(server);
   }
 
-  async #send(batch: readonly Request[], server: ServerName, inFull = false): Promise<void> {
+  async #send(batch: readonly Request[], server: ServerName, withSource = false): Promise<void> {
     const { replicas, replicaTimeout } = this.#replication;
     let results: readonly PromiseSettledResult<unknown>[];
     let count: unknown;
@@ -102,30 +107,30 @@ export class ReplicatedCommands {
       const replies = batch.map(({ call }) => {
         const isFirst = !sent.has(call.script);
         sent.add(call.script);
-        // The first call teaches the server the script, and the others go behind it.
-        return primary.run(call, inFull && isFirst);
+        // The first call uploads the source, and the other calls are pipelined behind it.
+        return primary.run(call, withSource && isFirst);
       });
-      const waited = primary.send("wait", replicas, replicaTimeout).catch((error: unknown) => error);
+      const waitReply = primary.send("wait", replicas, replicaTimeout).catch((error: unknown) => error);
       results = await Promise.allSettled(replies);
-      count = await waited;
+      count = await waitReply;
     } catch (error) {
-      // The cluster may have another node in its place by now.
-      for (const request of batch) request.reject(this.#connections.explain(error));
+      // `explain` also reloads the slot map, in case the cluster has replaced this node.
+      for (const request of batch) request.reject(this.#connections.translateError(error));
       return;
     }
     const acknowledged = Number(count) >= replicas;
-    const refusal = isErrorReply(count) && !isTransient(count) ? count : undefined;
-    const unknown: Request[] = [];
-    for (const [place, request] of batch.entries()) {
-      const result = results[place];
-      if (result?.status === "fulfilled") request.resolve({ reply: result.value, acknowledged, refusal });
-      else if (isUnknownScript(result?.reason)) unknown.push(request);
-      else request.reject(this.#connections.explain(result?.reason));
+    const waitError = isErrorReply(count) && !isTransient(count) ? count : undefined;
+    const uncached: Request[] = [];
+    for (const [index, request] of batch.entries()) {
+      const result = results[index];
+      if (result?.status === "fulfilled") request.resolve({ reply: result.value, acknowledged, waitError });
+      else if (isUnknownScript(result?.reason)) uncached.push(request);
+      else request.reject(this.#connections.translateError(result?.reason));
     }
     if (results.some((result) => result.status === "rejected" && errorCodeOf(result.reason) === "MOVED")) {
       this.#connections.refresh();
     }
-    // Sent again, a script runs after this WAIT, which says nothing about it: so it gets another WAIT.
-    if (unknown.length > 0) await this.#send(unknown, server, true);
+    // A resent script runs after this batch's WAIT, so it needs a WAIT of its own.
+    if (uncached.length > 0) await this.#send(uncached, server, true);
   }
 }

@@ -5,10 +5,10 @@ import { ReplicatedCommands, type ReplicatedReply } from "../client/replicated-c
 import { warnOfEviction } from "../client/server-findings.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import type { ServerName } from "../client/driver/server-name.js";
-import { isNotPermitted, wasStoppedMidway } from "../client/errors/error-reply.js";
+import { isNotPermitted, failedMidScript } from "../client/errors/error-reply.js";
 import { type LockKeys, lockKeysOf } from "../client/keys/lock-keys.js";
 import { markOf, newProcessName } from "./names/claim-name.js";
-import { firstLayout, firstLayoutAlone, type Layout, presentLayout } from "../client/keys/layout.js";
+import { legacyLayout, legacyOnlyLayout, type Layout, currentLayout } from "../client/keys/layout.js";
 import { Channel } from "./notifications/channel.js";
 import { inspectScript } from "./scripts/inspect.js";
 import type { ClaimScripts } from "./scripts/claim-scripts.js";
@@ -17,63 +17,70 @@ import type { TryArgs } from "./scripts/try.js";
 import { Renewals } from "./renewals.js";
 import { checkNamespace, type Settings } from "../config/redis-options.js";
 
-/** ms until a server that still refuses us is named again. */
-const refusalPause = 3_600_000;
+/** The REFUSED warning is repeated at most this often for each server. */
+const refusalWarningIntervalMs = 3_600_000;
 
-/** ms for which a process of the first release is expected to come again. */
-const memoryOfFirst = 60_000;
+/** After we meet a process that uses the legacy layout, we expect more of them for this long. */
+const legacyPreferenceMs = 60_000;
 
-/** ms for which claims that wait keep in mind that nobody notifies them, at least. */
-const shortestSilence = 60_000;
+/** The minimum TTL of the key that tells waiters to poll because this process cannot publish. */
+const minPublishFailureTtlMs = 60_000;
 
-const formerRights =
-  "the redis user has only the rights that the first release of dlock needs, so this process keeps its locks as that release does; " +
-  "grant those of this release: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
+const legacyPermissionsMessage =
+  "the redis user only has the permissions that dlock 0.1.0 needed, so this process uses the storage layout of that version. " +
+  "Grant the new permissions: ACL SETUSER … ~{*}?dlock:* &dlock2.* +type";
 
-/** The claim holds the lock at the primary, but too few replicas have acknowledged it. */
+/** The primary granted the lock, but too few replicas acknowledged the write. */
 export interface Unacknowledged {
   readonly outcome: "unacknowledged";
   readonly fence: string;
-  /** What the server said if it does not let this user ask the replicas. */
-  readonly refusal: unknown;
+  /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
+  readonly waitError: unknown;
 }
 
-/** One Redis server, a Sentinel group or a cluster, as one process talks to it. */
+/**
+ * The state that all claims of a provider share for one server, Sentinel group or cluster: connections, scripts,
+ * channels and warnings.
+ */
 export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly scripts: Scripts;
   readonly connections: CommandConnections;
   readonly renewals: Renewals;
   readonly settings: Settings;
-  /** Behind the mark of a layout, it starts every claim name of this process, and is the name of its channel. */
+  /**
+   * A random ID. Prefixed with a layout mark, it is this process's channel name and the start of each of its claim
+   * names.
+   */
   readonly process: string = newProcessName();
   #layout: Layout;
-  /** Monotonic ms. */
-  #besideFirstUntil = 0;
+  #preferLegacyUntil = 0;
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
-  /** The marks of the layouts in which scripts of this process may publish: each has channels of its own. */
+  /**
+   * The marks of the layouts in which our scripts are known to be allowed to publish. Each layout has its own channels,
+   * and so its own ACL rule.
+   */
   readonly #mayPublish = new Set<string>();
-  /** Codes of the notices that were emitted. */
-  readonly #noticed = new Set<string>();
-  /** Monotonic ms at which a refusal was told last, by the node of a cluster; others have no name. */
-  readonly #refusals = new Map<string, number>();
+  readonly #emittedCodes = new Set<string>();
+  /** When REFUSED was last emitted for each cluster node. The key is `""` for the deployment as a whole. */
+  readonly #refusalWarnedAt = new Map<string, number>();
 
-  /** `layout`: that in which claims begin. */
+  /** `layout` is the default layout for new claims. */
   constructor(source: ConnectionSource, settings: Settings, layout: Layout, scriptsFor: (sharded: boolean) => Scripts) {
     this.#layout = layout;
     this.settings = { ...settings, namespace: checkNamespace(source.keyPrefix + settings.namespace, "keyPrefix") };
-    const history = { connected: false };
+    const history = { hasConnected: false };
     this.connections = new CommandConnections(source, history, {
       connected: (isFirst) => {
-        this.#refusals.delete("");
-        // The user of a new connection may have other rights.
+        this.#refusalWarnedAt.delete("");
+        // The user's permissions may have changed since the last connection.
         this.#mayPublish.clear();
         if (isFirst) {
           warnOfEviction(this.connections.primaries(), (message) => settings.emit({ code: "EVICTION", message }));
         }
       },
       serversChanged: () => this.#channels.forEach((channel) => channel.serversChanged()),
-      refused: (message, server) => this.#refused(message, server),
+      refused: (message, server) => this.#warnOfRefusal(message, server),
     });
     this.scripts = scriptsFor(this.connections.isSharded);
     this.renewals = new Renewals(this.connections, this.scripts);
@@ -83,75 +90,79 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   }
 
   /**
-   * The layout in which claims begin. For a while after a process of the first release was met, that is its layout: its readers can join those of
-   * their own layout only.
+   * The layout for new claims. For a while after we meet a 0.1.0 process, this is the legacy layout, because that
+   * version's readers can only share a lock that is held in their own layout.
    */
   get layout(): Layout {
-    return monotonicNow() < this.#besideFirstUntil ? firstLayout : this.#layout;
+    return monotonicNow() < this.#preferLegacyUntil ? legacyLayout : this.#layout;
   }
 
-  /** A claim had to go to this layout. */
-  wentTo(layout: Layout): void {
-    this.#besideFirstUntil = layout === firstLayout ? monotonicNow() + memoryOfFirst : 0;
+  /** Records that the server redirected a claim to this layout. */
+  recordRedirect(layout: Layout): void {
+    this.#preferLegacyUntil = layout === legacyLayout ? monotonicNow() + legacyPreferenceMs : 0;
   }
 
-  /** True once the channel of this layout was opened, or could not be. */
+  /** True once the first attempt to subscribe in this layout has finished, even if it failed. */
   hasOpenedChannel(layout: Layout): boolean {
-    return this.#channels.get(layout)?.attempted === true;
+    return this.#channels.get(layout)?.hasAttempted === true;
   }
 
-  /** Returns the channel on which claims hear from processes that use this layout. */
+  /** Returns the channel on which our claims receive notifications in this layout. */
   channelIn(layout: Layout): Channel {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
-    const warn = (message: string) => this.notice("NO_CHANNEL", message);
+    const warn = (message: string) => this.warnOnce("NO_CHANNEL", message);
     const channel = new Channel(layout.mark + this.process, this.connections, warn);
     this.#channels.set(layout, channel);
     return channel;
   }
 
   /**
-   * Resolves with true if a claim was refused for want of rights that the first release did not need. From then on, claims begin in the layout of
-   * that release.
+   * Resolves with true if `error` means that the user only has the permissions that version 0.1.0 needed. In that case
+   * all new claims use the legacy layout, and the caller should retry.
    */
-  async lacksNewRights(error: unknown, layout: Layout, lock: string): Promise<boolean> {
-    if (layout !== presentLayout || !isNotPermitted(error) || wasStoppedMidway(error)) return false;
-    if (this.#layout === firstLayoutAlone) return true;
+  async fallBackToLegacy(error: unknown, layout: Layout, lock: string): Promise<boolean> {
+    if (layout !== currentLayout || !isNotPermitted(error) || failedMidScript(error)) return false;
+    if (this.#layout === legacyOnlyLayout) return true;
     try {
-      await this.connections.run(inspectScript, lockKeysOf(lock, firstLayoutAlone), undefined, monotonicNow() + 1_000);
+      await this.connections.run(inspectScript, lockKeysOf(lock, legacyOnlyLayout), undefined, monotonicNow() + 1_000);
     } catch {
       return false;
     }
-    this.#layout = firstLayoutAlone;
-    this.notice("FORMER_RIGHTS", formerRights);
+    this.#layout = legacyOnlyLayout;
+    this.warnOnce("FORMER_RIGHTS", legacyPermissionsMessage);
     return true;
   }
 
   /**
-   * Runs the script `try`. Where replicas are asked for, it runs on a connection of its own, because WAIT blocks all later commands of a
-   * connection. Rejects with the driver's error.
+   * Runs the `try` script. With the `replicas` option it uses a dedicated connection, because WAIT blocks all later
+   * commands on its connection. Rejects with the driver's error.
    */
   tryAcquire(keys: LockKeys, args: TryArgs, deadline: number): Promise<TryReply | Unacknowledged> {
     this.testPublishing(keys, args.claimName, args.ttl);
     if (this.#replicated === undefined) return this.connections.run(this.scripts.try, keys, args, deadline);
     return this.#replicated
       .run(this.scripts.try, keys, args, deadline)
-      .then(({ reply, acknowledged, refusal }) =>
-        acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", refusal },
+      .then(({ reply, acknowledged, waitError }) =>
+        acknowledged || reply.outcome !== "held" ? reply : { ...reply, outcome: "unacknowledged", waitError },
       );
   }
 
   /**
-   * A claim is about to hold a lock for `ttl` ms. While it is not certain that its scripts may publish, a test goes ahead of the request: it tells
-   * those who wait that they have to ask by themselves. So they also learn when the right was granted.
+   * Call this before a request that acquires or renews a lock. Until we know that our scripts may publish, it pipelines
+   * a test ahead of the request. A failed test leaves a key that tells waiters to poll. That key expires, so waiters
+   * stop polling once the permission has been granted.
    */
   testPublishing(keys: LockKeys, claimName: string, ttl: number): void {
     const [mark, script] = [markOf(claimName), this.scripts.testPublishing];
     if (script === undefined || this.#mayPublish.has(mark)) return;
-    const args = { claimName, period: Math.max(ttl, shortestSilence) };
+    const args = { claimName, failureTtlMs: Math.max(ttl, minPublishFailureTtlMs) };
     this.connections.run(script, keys, args, monotonicNow() + 1_000).then(
-      (reason) => (reason === "" ? this.#mayPublish.add(mark) : this.silent(reason)),
-      // The request behind it fails too, and says why.
+      (reason) => {
+        if (reason === "") this.#mayPublish.add(mark);
+        else this.warnOfPolling(reason);
+      },
+      // The request that follows fails too, and reports the error.
       () => {},
     );
   }
@@ -167,26 +178,29 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     return { reply: await this.connections.run(script, keys, args, deadline), acknowledged: true };
   }
 
-  /** Emits a notice, once for each code. */
-  notice(code: string, message: string, key?: string): void {
-    if (this.#noticed.has(code)) return;
-    this.#noticed.add(code);
+  /** Emits a warning, at most once for each code. */
+  warnOnce(code: string, message: string, key?: string): void {
+    if (this.#emittedCodes.has(code)) return;
+    this.#emittedCodes.add(code);
     this.settings.emit({ code, message, key });
   }
 
-  /** Nobody notifies claims that wait. `reason`: as the script `test-publishing` replied, perhaps to another process. */
-  silent(reason: string): void {
+  /**
+   * Warns that waiters must poll. `reason` is the reply of the `test-publishing` script, which another process may have
+   * run.
+   */
+  warnOfPolling(reason: string): void {
     const [channels = ""] = reason.split(" ", 1);
-    const said = reason.slice(channels.length + 1);
-    const message = `scripts of a process that takes locks here may not publish, so waiting claims poll: ${said}; if a right is missing, grant it: ACL SETUSER … +publish ${channels}`;
-    this.notice("NO_CHANNEL", message);
+    const serverMessage = reason.slice(channels.length + 1);
+    const message = `a process that uses these locks may not publish from its scripts, so waiters must poll: ${serverMessage}; if a permission is missing, grant it: ACL SETUSER … +publish ${channels}`;
+    this.warnOnce("NO_CHANNEL", message);
   }
 
-  /** A server may refuse us again long after it was mended. */
-  #refused(message: string, server: ServerName): void {
+  /** Throttled instead of emitted once, because a server may refuse us again long after it was fixed. */
+  #warnOfRefusal(message: string, server: ServerName): void {
     const now = monotonicNow();
-    if (now - (this.#refusals.get(server) ?? Number.NEGATIVE_INFINITY) < refusalPause) return;
-    this.#refusals.set(server, now);
+    if (now - (this.#refusalWarnedAt.get(server) ?? Number.NEGATIVE_INFINITY) < refusalWarningIntervalMs) return;
+    this.#refusalWarnedAt.set(server, now);
     this.settings.emit({ code: "REFUSED", message });
   }
 

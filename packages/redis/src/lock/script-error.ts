@@ -9,80 +9,90 @@ import { noTimeError } from "./scripts/lib/server-time.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";
 import { toLockError } from "../client/errors/lock-error.js";
 
-const ownErrors = new RegExp(
+const scriptErrorPattern = new RegExp(
   `^(${otherLimitError}|${otherTypeError}|${brokenCounterError}|${endlessHoldError}) (\\S+)`,
 );
 
-/** Returns what a script or the driver rejected with as an error of dlock. A script refuses if a key of the lock is in use for something else. */
+/**
+ * Converts a script or driver error to a `LockError`. Our scripts return their own error codes when one of a lock's
+ * keys holds unexpected data.
+ */
 export function scriptError(
   error: unknown,
   keys: LockKeys,
   { key, limit }: { readonly key: string; readonly limit?: number | undefined },
 ): LockError {
-  const said = isNativeError(error) ? error.message : "";
-  if (said.startsWith(`${noTimeError} `)) return timeError(key, said.slice(noTimeError.length + 1), error);
-  // Servers that replicate the text of a script, and not its effects, refuse the first write after TIME.
-  if (said.includes("not allowed after non deterministic commands")) return timeError(key, said, error);
-  const [, code, found = ""] = ownErrors.exec(said) ?? [];
-  if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, found, error);
-  if (code === brokenCounterError) return counterError(key, keys.fence, found, error);
-  if (code === endlessHoldError) return endlessHold(key, keys.lock, error);
-  if (errorCodeOf(error) === "WRONGTYPE") return companionTypeError(key, keys, error);
+  const serverMessage = isNativeError(error) ? error.message : "";
+  if (serverMessage.startsWith(`${noTimeError} `)) {
+    return timeError(key, serverMessage.slice(noTimeError.length + 1), error);
+  }
+  // Servers that replicate scripts verbatim, rather than their effects, reject the first write after TIME.
+  if (serverMessage.includes("not allowed after non deterministic commands")) {
+    return timeError(key, serverMessage, error);
+  }
+  const [, code, detail = ""] = scriptErrorPattern.exec(serverMessage) ?? [];
+  if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, detail, error);
+  if (code === brokenCounterError) return counterError(key, keys.fence, detail, error);
+  if (code === endlessHoldError) return noExpiryError(key, keys.lock, error);
+  if (errorCodeOf(error) === "WRONGTYPE") return auxiliaryTypeError(key, keys, error);
   if (code !== otherTypeError) return toLockError(error, key);
-  const message = `there is no lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${found} of somebody else (WRONGTYPE), which stays as it is; another namespace keeps them apart`;
+  const message = `Cannot use the lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${detail} with other data (WRONGTYPE), and was left unchanged. Use another lock name or namespace.`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
 }
 
-/** Returns the error that `redis <what> about "<key>"`. */
+/** Returns an error about one request of a claim. It is retryable by default. */
 export function claimError(
   key: string,
   what: string,
   { retryable = true, noEffect = false }: { readonly retryable?: boolean; readonly noEffect?: boolean } = {},
 ): LockBackendError {
-  return new LockBackendError(`redis ${what} about "${key}"`, { key, retryable, noEffect });
+  return new LockBackendError(`redis ${what} for "${key}"`, { key, retryable, noEffect });
 }
 
-function timeError(key: string, said: string, cause: unknown): LockBackendError {
+function timeError(key: string, serverMessage: string, cause: unknown): LockBackendError {
   const message =
     `Cannot use the lock "${key}": redis refuses the command TIME in scripts, and dlock needs it for leases and fencing tokens. ` +
-    `Allow the command, or use another server. The server said: ${said}`;
+    `Allow the command, or use another server. The server replied: ${serverMessage}`;
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** No token can follow the counter. Only people can repair it: they have to know how large the tokens were. */
-function counterError(key: string, counter: string, found: string, cause: unknown): LockBackendError {
+/** The counter is damaged. Only an operator can repair it, because that requires knowing the largest token issued. */
+function counterError(key: string, counter: string, detail: string, cause: unknown): LockBackendError {
   const name = quoted(counter);
-  const what = found === "string" ? "text that no token can follow" : `a ${found}`;
-  // The counter of Redisson belongs to one lock, and does not follow the clock.
+  const what = detail === "string" ? "an invalid string" : `a ${detail}`;
+  // Redisson's counter belongs to a single lock and does not follow the clock.
   const isOurs = counter.startsWith("{");
   const message =
-    `no token for "${key}": the counter${isOurs ? " of its slot" : ""}, ${name} in redis, is ${what} instead of a whole number from 0 to 2^63 - 2; ` +
-    `nothing was granted, and it stays as it is. To repair it, SET it to the largest token that any resource has seen` +
-    (isOurs ? `; where none has seen a larger one than the clock in microseconds, DEL ${name} is enough` : "");
+    `Cannot acquire "${key}": its fencing token counter, ${name} in redis, is ${what} instead of an integer from 0 to 2^63 - 2. ` +
+    `Nothing was changed. To repair it, SET it to the largest token that any resource has seen` +
+    (isOurs ? `. If no token has exceeded the current time in microseconds, DEL ${name} is enough.` : ".");
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** Only people can repair it: they have to know if somebody holds the lock. */
-function endlessHold(key: string, lock: string, cause: unknown): LockBackendError {
+/** Only an operator can repair this, because that requires knowing whether the holder is still running. */
+function noExpiryError(key: string, lock: string, cause: unknown): LockBackendError {
   const message =
-    `no token for "${key}": ${quoted(lock)} in redis is held for more than a year or for ever, as by nobody of ours; nothing was granted, and it stays as it is. ` +
-    `To repair it, see that nobody holds the lock, and DEL that key, or forceRelease("${key}")`;
+    `Cannot acquire "${key}": ${quoted(lock)} in redis expires in more than a year or never, which no dlock lease does. Nothing was changed. ` +
+    `To repair it, make sure that no process holds the lock, then DEL that key or call forceRelease("${key}").`;
   return new LockBackendError(message, { key, cause, retryable: false, noEffect: true });
 }
 
-/** A key that we keep beside the lock has another type than we gave it. The script may have done a part of its work before. */
-function companionTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
+/**
+ * One of the lock's auxiliary keys has the wrong type. The error lacks `noEffect`, because the script may already have
+ * written other keys.
+ */
+function auxiliaryTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
   const names = [queue, holders, fences].map(quoted).join(", ");
-  const message = `what is kept for "${key}" in redis is not what dlock put there (WRONGTYPE): one of ${names} has another type, and stays as it is. To repair it, DEL that key while nobody holds the lock`;
+  const message = `Cannot use the lock "${key}": one of the redis keys ${names} has the wrong type (WRONGTYPE), and was left unchanged. To repair it, DEL that key while the lock is not held.`;
   return new LockBackendError(message, { key, cause, retryable: false });
 }
 
-/** As redis-cli takes it. */
+/** Quotes a key so that it can be pasted into redis-cli. */
 function quoted(name: string): string {
   return JSON.stringify(name).replaceAll(String.raw`\u0000`, String.raw`\x00`);
 }
 
-/** True if the lock's name has a value that is nobody's lock. */
+/** True if the lock's key holds data that is not a lock. */
 export function isOtherType(error: unknown): boolean {
   return isNativeError(error) && error.message.startsWith(`${otherTypeError} `);
 }

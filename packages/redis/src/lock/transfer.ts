@@ -20,7 +20,7 @@ export async function transferHold(
 ): Promise<FencingToken | undefined> {
   const { connections, settings } = deployment;
   const { fromTicket, toTicket, owner, ttl } = transfer;
-  const { keys, layout, claimName } = acquisition.standing;
+  const { keys, layout, claimName } = acquisition.identity;
   const ownPrefix = `${claimName.slice(layout.mark.length)}|`;
   const args = {
     targetName: toTicket === undefined ? claimName : layout.mark + ticketName(toTicket, owner),
@@ -31,12 +31,12 @@ export async function transferHold(
   await connections.ready(deadline);
   if (toTicket === undefined) deployment.testPublishing(keys, claimName, ttl);
   // From here on the claim may hold the lock, so its release has to reach the server.
-  acquisition.requests += 1;
+  acquisition.requestCount += 1;
   try {
     for (let lateReplies = 0; lateReplies < maxLateReplies; lateReplies++) {
       const sentAt = monotonicNow();
       const timedArgs = { ...args, deadline: connections.serverTime(keys.slot, deadline) };
-      const { reply, acknowledged, refusal } = await deployment.runReplicated(
+      const { reply, acknowledged, waitError } = await deployment.runReplicated(
         transferScript,
         keys,
         timedArgs,
@@ -47,16 +47,16 @@ export async function transferHold(
         connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
         continue;
       }
-      if (acknowledged) return acquisition.tokenOf(reply.fence);
-      if (refusal !== undefined) throw toLockError(refusal, key);
-      throw claimError(key, `has fewer than ${settings.replicas} replicas that acknowledged the transfer in time`);
+      if (acknowledged) return acquisition.parseToken(reply.fence);
+      if (waitError !== undefined) throw toLockError(waitError, key);
+      throw claimError(key, `did not get ${settings.replicas} replicas to acknowledge a transfer in time`);
     }
   } catch (error) {
-    if (acquisition.requests > 1 || !(await deployment.lacksNewRights(error, layout, keys.lock))) throw error;
+    if (acquisition.requestCount > 1 || !(await deployment.fallBackToLegacy(error, layout, keys.lock))) throw error;
     // The server rejected the claim's only request, so the claim can start over in the layout that the user may access.
-    acquisition.requests = 0;
-    acquisition.joins(deployment.layout);
+    acquisition.requestCount = 0;
+    acquisition.tryUseLayout(deployment.layout);
     return transferHold(deployment, acquisition, key, transfer, deadline);
   }
-  throw claimError(key, "got the request after its deadline", { noEffect: true });
+  throw claimError(key, "received a transfer after its deadline", { noEffect: true });
 }

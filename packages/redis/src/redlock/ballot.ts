@@ -1,23 +1,23 @@
 import { ResourceLockedError } from "./errors.js";
 import type { Client, ClientExecutionResult, ExecutionStats } from "./stats.js";
 
-/** One try: all servers are asked at once, and a majority decides. */
+/** One attempt. The request goes to all servers in parallel, and the majority decides. */
 export class Ballot {
   /** Resolves when all servers have voted. */
   readonly stats: Promise<ExecutionStats>;
-  /** Resolves as soon as a majority is certain, or can no longer be reached. */
+  /** Resolves with true as soon as a majority agrees, or with false as soon as that becomes impossible. */
   readonly passed: Promise<boolean>;
-  /** Resolves as soon as `isLocked` is true, which may be after `passed`, or never. */
+  /** Resolves as soon as `isLocked` becomes true, which may be after `passed` has resolved, or never. */
   readonly locked: Promise<void>;
   readonly #stats: ExecutionStats;
   readonly #votes: readonly Promise<ClientExecutionResult>[];
 
-  constructor(clients: readonly Client[], ask: (client: Client) => Promise<ClientExecutionResult>) {
+  constructor(clients: readonly Client[], send: (client: Client) => Promise<ClientExecutionResult>) {
     const membershipSize = clients.length;
     const quorumSize = Math.floor(membershipSize / 2) + 1;
     const stats = { membershipSize, quorumSize, votesFor: new Set<Client>(), votesAgainst: new Map<Client, Error>() };
     this.#stats = stats;
-    this.#votes = clients.map(ask);
+    this.#votes = clients.map(send);
     this.passed = new Promise((resolve) => {
       for (const pending of this.#votes) {
         void pending.then((result) => {
@@ -38,15 +38,18 @@ export class Ballot {
     this.stats = Promise.all(this.#votes).then(() => stats);
   }
 
-  /** True if so many servers have said that somebody else has a resource that no majority is left. */
+  /** True if so many servers report that the lock is not ours that a majority is impossible. */
   get isLocked(): boolean {
     const { membershipSize, quorumSize, votesAgainst } = this.#stats;
     const locked = [...votesAgainst.values()].filter((error) => error instanceof ResourceLockedError);
     return locked.length > membershipSize - quorumSize;
   }
 
-  /** Calls `undo` for each server that has done what was asked, or may have: an error does not say that the script did not run. */
-  withdraw(undo: (client: Client) => unknown): void {
+  /**
+   * Calls `undo` for each server that ran the script or may have run it. A connection error does not prove that it did
+   * not.
+   */
+  rollBack(undo: (client: Client) => unknown): void {
     for (const pending of this.#votes) {
       void pending.then((result) => {
         if (result.vote === "for" || !(result.error instanceof ResourceLockedError)) undo(result.client);

@@ -4,66 +4,69 @@ import { Ballot } from "./ballot.js";
 import type { Emitting } from "./emitter.js";
 import { ExecutionError, ResourceLockedError } from "./errors.js";
 import type { Script, Scripts } from "./scripts.js";
-import { pauseOf, type Settings, validityMsOf } from "./settings.js";
+import { nextRetryDelayMs, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
 import { voteOf } from "./vote.js";
 
-/** What a majority has agreed to. */
+/** The result of a successful majority vote. */
 interface Agreement {
-  /** The text that stands for the lock on the servers. */
+  /** The random string that identifies this lock on the servers. */
   readonly value: string;
-  /** The votes of each try. */
+  /** The votes of each attempt. */
   readonly attempts: readonly Promise<ExecutionStats>[];
-  /** Monotonic ms up to which the lock is certain. */
-  readonly end: number;
+  /** The monotonic time until which the lock is guaranteed. */
+  readonly validUntil: number;
 }
 
 const noMajority = "The operation was unable to achieve a quorum during its retry window.";
 
-/** Asks all servers of a `Redlock`, once for each try. Its calls reject with `ExecutionError` when the tries are over. */
+/**
+ * Runs the voting and retry loops of a `Redlock`. Its methods reject with `ExecutionError` when the retries are
+ * exhausted.
+ */
 export class Ballots {
   readonly #clients: ReadonlySet<Client>;
   readonly #scripts: Scripts;
   readonly #events: Pick<Emitting, "emit">;
-  /** By the value of a lock. */
+  /** Keyed by the lock's value. */
   readonly #lossListeners = new Map<string, (error: ExecutionError) => void>();
 
-  /** `events` hears of each vote against. */
+  /** Each negative vote is emitted on `events` as an error. */
   constructor(clients: ReadonlySet<Client>, scripts: Scripts, events: Pick<Emitting, "emit">) {
     this.#clients = clients;
     this.#scripts = scripts;
     this.#events = events;
   }
 
-  /** Each try has a value of its own: what is undone late must not take a later try with it. */
+  /** Each attempt uses a new value, so that a delayed rollback cannot release the lock of a later attempt. */
   async acquire(resources: readonly string[], duration: number, settings: Settings): Promise<Agreement> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
       const value = randomBytes(16).toString("hex");
-      const end = endOf(duration, settings);
-      const ballot = this.#ask(this.#scripts.acquireScript, resources, [value, duration]);
+      const validUntil = validUntilOf(duration, settings);
+      const ballot = this.#vote(this.#scripts.acquireScript, resources, [value, duration]);
       attempts.push(ballot.stats);
-      if ((await ballot.passed) && monotonicNow() < end) return { value, attempts, end };
-      ballot.withdraw((client) => voteOf(client, this.#scripts.releaseScript, resources, [value]));
-      await pauseOrFail(attempts, settings);
+      if ((await ballot.passed) && monotonicNow() < validUntil) return { value, attempts, validUntil };
+      ballot.rollBack((client) => voteOf(client, this.#scripts.releaseScript, resources, [value]));
+      await delayOrFail(attempts, settings);
     }
   }
 
   async extend(resources: readonly string[], value: string, duration: number, settings: Settings): Promise<Agreement> {
-    let end = 0;
-    const attempts = await this.#change(settings, (earlier) => {
-      end = endOf(duration, settings);
-      const ballot = this.#ask(this.#scripts.extendScript, resources, [value, duration]);
-      const tried = [...earlier, ballot.stats];
-      void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, tried)));
+    let validUntil = 0;
+    const attempts = await this.#voteWithRetries(settings, (earlier) => {
+      validUntil = validUntilOf(duration, settings);
+      const ballot = this.#vote(this.#scripts.extendScript, resources, [value, duration]);
+      const allAttempts = [...earlier, ballot.stats];
+      void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, allAttempts)));
       return ballot;
     });
-    return { value, attempts, end };
+    return { value, attempts, validUntil };
   }
 
   /**
-   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has rejected, if errors of other servers
-   * arrived first. Returns a function that removes the listener.
+   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has
+   * rejected, if errors from other servers arrived first. Returns a function that removes the listener.
    */
   onLoss(value: string, listener: (error: ExecutionError) => void): () => void {
     this.#lossListeners.set(value, listener);
@@ -71,23 +74,26 @@ export class Ballots {
   }
 
   release(resources: readonly string[], value: string, settings: Settings): Promise<Agreement["attempts"]> {
-    return this.#change(settings, () => this.#ask(this.#scripts.releaseScript, resources, [value]));
+    return this.#voteWithRetries(settings, () => this.#vote(this.#scripts.releaseScript, resources, [value]));
   }
 
-  /** Does not ask again where a majority has said that the lock is somebody else's. */
-  async #change(settings: Settings, ask: (earlier: Agreement["attempts"]) => Ballot): Promise<Agreement["attempts"]> {
+  /** Retries until a majority agrees, but stops early once a majority reports that the lock is no longer ours. */
+  async #voteWithRetries(
+    settings: Settings,
+    vote: (earlier: Agreement["attempts"]) => Ballot,
+  ): Promise<Agreement["attempts"]> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
-      const ballot = ask(attempts);
+      const ballot = vote(attempts);
       attempts.push(ballot.stats);
       if (await ballot.passed) return attempts;
-      if (!ballot.isLocked) await pauseOrFail(attempts, settings);
+      if (!ballot.isLocked) await delayOrFail(attempts, settings);
       // The deciding reply may have arrived during the delay.
       if (ballot.isLocked) throw new ExecutionError(noMajority, attempts);
     }
   }
 
-  #ask(script: Script, resources: readonly string[], args: readonly (string | number)[]): Ballot {
+  #vote(script: Script, resources: readonly string[], args: readonly (string | number)[]): Ballot {
     return new Ballot([...this.#clients], async (client) => {
       const result = await voteOf(client, script, resources, args);
       if (result.vote === "against") {
@@ -99,14 +105,14 @@ export class Ballots {
   }
 }
 
-/** Returns the monotonic ms up to which a lock is certain that is asked for now. */
-function endOf(duration: number, settings: Settings): number {
+/** Returns the monotonic time until which a lock that is requested now is guaranteed. */
+function validUntilOf(duration: number, settings: Settings): number {
   return monotonicNow() + validityMsOf(duration, settings);
 }
 
-/** Waits for the next try. Throws `ExecutionError` when there is none. */
-async function pauseOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
+/** Waits before the next attempt, or throws `ExecutionError` if the retries are exhausted. */
+async function delayOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
   const { retryCount } = settings;
   if (retryCount !== -1 && attempts.length > retryCount) throw new ExecutionError(noMajority, attempts);
-  await new Promise((resolve) => setTimeout(resolve, pauseOf(settings)));
+  await new Promise((resolve) => setTimeout(resolve, nextRetryDelayMs(settings)));
 }

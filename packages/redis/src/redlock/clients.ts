@@ -12,17 +12,17 @@ export interface PromiseNodeRedis {
   eval(script: string, options: ScriptOptions): Promise<unknown>;
 }
 
-/** False in the `legacyMode` of version 4, where the commands take callbacks. */
+/** False for node-redis 4 in `legacyMode`, whose commands take callbacks. */
 export function isPromiseNodeRedis(client: unknown): client is PromiseNodeRedis {
   return isNodeRedis(client) && "evalSha" in client && !isCallbackNodeRedis(client);
 }
 
 /** True for node-redis up to version 3, and for version 4 in `legacyMode`. */
 export function isCallbackNodeRedis(client: unknown): boolean {
-  const known = client as { command_queue?: unknown; options?: { legacyMode?: boolean } } | undefined;
-  if (known?.command_queue !== undefined) return true;
+  const candidate = client as { command_queue?: unknown; options?: { legacyMode?: boolean } } | undefined;
+  if (candidate?.command_queue !== undefined) return true;
   // Later versions keep a leftover `legacyMode` in their options, but ignore it. They have no `v4`.
-  return known?.options?.legacyMode === true && "v4" in known;
+  return candidate?.options?.legacyMode === true && "v4" in candidate;
 }
 
 /** Resolves with the reply of the script. */

@@ -5,25 +5,29 @@ import { ExecutionError } from "./errors.js";
 import type { Lock } from "./lock.js";
 import type { Settings } from "./settings.js";
 
-/** The signal of a section of `using`. `error`: why the lock is lost. */
+/** The signal that `using` passes to its routine. It aborts when the lock is lost, and `error` then holds the cause. */
 export type RedlockAbortSignal = Signal & { error?: Error };
 
-/** ms between two tries to extend a lock that is certain for some time yet. */
-const pause = 20;
+/** The delay before a failed extension is retried, while the lock is still valid. */
+const retryDelayMs = 20;
 
-/** The lock of one section of `using`: extends it, and tells when it ends nevertheless. */
-export class KeptLock {
+/** The lock of one `using` call. It is extended automatically, and aborts its signal if it is lost anyway. */
+export class AutoExtendedLock {
   readonly signal: RedlockAbortSignal;
   readonly #controller = new AbortController();
   readonly #duration: number;
   readonly #settings: Settings;
-  readonly #extensionTimer = new DeadlineTimer(() => void this.#extend(), { background: false });
-  readonly #endTimer = new DeadlineTimer(() => this.#lose(this.#failure), { background: false });
+  readonly #extensionTimer = new DeadlineTimer(
+    () => {
+      void this.#extend();
+    },
+    { background: false },
+  );
+  readonly #expiryTimer = new DeadlineTimer(() => this.#abort(this.#failure), { background: false });
   readonly #removeLossListener: () => void;
   #lock: Lock;
-  /** Monotonic ms up to which the lock is certain. */
-  #end = 0;
-  #stopped = false;
+  #validUntil = 0;
+  #isStopped = false;
   #failure: Error = new ExecutionError("The lock expired before it was extended.", []);
 
   constructor(lock: Lock, duration: number, settings: Settings, ballots: Pick<Ballots, "onLoss">) {
@@ -31,37 +35,39 @@ export class KeptLock {
     this.#duration = duration;
     this.#settings = settings;
     this.#lock = lock;
-    this.#removeLossListener = ballots.onLoss(lock.value, (error) => this.#lose(error));
-    this.#keep(lock);
+    this.#removeLossListener = ballots.onLoss(lock.value, (error) => this.#abort(error));
+    this.#track(lock);
   }
 
-  /** Returns the lock, which is not extended any more. */
+  /** Stops extending, and returns the current lock for the caller to release. */
   stop(): Lock {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#removeLossListener();
     this.#extensionTimer.clear();
-    this.#endTimer.clear();
+    this.#expiryTimer.clear();
     return this.#lock;
   }
 
-  #keep(lock: Lock): void {
+  #track(lock: Lock): void {
     this.#lock = lock;
-    this.#end = monotonicNow() + lock.expiration - Date.now();
-    this.#endTimer.set(this.#end);
-    this.#extensionTimer.set(this.#end - this.#settings.automaticExtensionThreshold);
+    this.#validUntil = monotonicNow() + lock.expiration - Date.now();
+    this.#expiryTimer.set(this.#validUntil);
+    this.#extensionTimer.set(this.#validUntil - this.#settings.automaticExtensionThreshold);
   }
 
   async #extend(): Promise<void> {
     try {
       const extended = await this.#lock.extend(this.#duration);
-      if (!this.#stopped && !this.signal.aborted) this.#keep(extended);
+      if (!this.#isStopped && !this.signal.aborted) this.#track(extended);
     } catch (error) {
       this.#failure = error as Error;
-      if (!this.#stopped && monotonicNow() + pause < this.#end) this.#extensionTimer.set(monotonicNow() + pause);
+      if (!this.#isStopped && monotonicNow() + retryDelayMs < this.#validUntil) {
+        this.#extensionTimer.set(monotonicNow() + retryDelayMs);
+      }
     }
   }
 
-  #lose(error: Error): void {
+  #abort(error: Error): void {
     this.stop();
     this.signal.error = error;
     this.#controller.abort(error);

@@ -5,28 +5,31 @@ import { type RedisProvider, redisProvider } from "../lock/redis-provider.js";
 import { Ballots } from "./ballots.js";
 import { Emitter } from "./emitter.js";
 import { ExecutionError } from "./errors.js";
-import { KeptLock, type RedlockAbortSignal } from "./kept-lock.js";
+import { AutoExtendedLock, type RedlockAbortSignal } from "./kept-lock.js";
 import { type Callback, Lock } from "./lock.js";
 import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
 import { type Settings, settingsFrom } from "./settings.js";
-import type { Client, ExecutionResult, GivenClient } from "./stats.js";
+import type { Client, ExecutionResult, AnyClient } from "./stats.js";
 import { checkClient } from "./vote.js";
 
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
-/** The class of redlock 5. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
+/** The redlock 5 API. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
 export abstract class Redlock5 extends Emitter {
-  readonly clients: Set<GivenClient>;
+  readonly clients: Set<AnyClient>;
   readonly settings: Settings;
   readonly scripts: Scripts;
   readonly #ballots: Ballots;
-  /** Locks whose resource was given as a string. Only programs for redlock 4 do that, and they extend the same object again and again. */
+  /**
+   * Locks whose resource was passed as a string. Only redlock 4 programs do that, and they extend the same object
+   * repeatedly.
+   */
   readonly #renewedInPlace = new WeakSet<Lock>();
   /** Locks that `extend` has replaced with a new object. */
   readonly #superseded = new WeakSet<Lock>();
   #hasWarned = false;
   #locks: Promise<Locks> | undefined;
-  /** Those of `locks`, which do not close them. */
+  /** The providers behind `locks`. We must close them ourselves, because `Locks.close` does not. */
   #providers: readonly RedisProvider[] = [];
 
   constructor(
@@ -35,7 +38,7 @@ export abstract class Redlock5 extends Emitter {
     scripts: ScriptSettings = {},
   ) {
     super();
-    // An event "error" that nobody hears would end the process.
+    // An "error" event without a listener would crash the process.
     this.on("error", () => {});
     this.clients = new Set(Array.from(clients, checkClient));
     if (this.clients.size === 0) throw new Error("Redlock must be instantiated with at least one redis client.");
@@ -44,46 +47,56 @@ export abstract class Redlock5 extends Emitter {
     this.#ballots = new Ballots(this.clients, this.scripts, this);
   }
 
-  /** The locks of dlock on the same keys, for code that is written anew. `quit` closes them. */
+  /** The dlock API on the same keys, so that you can migrate one call site at a time. `quit` closes it. */
   get locks(): Promise<Locks> {
-    return (this.#locks ??= this.#openLocks());
+    this.#locks ??= this.#openLocks();
+    return this.#locks;
   }
 
-  /** Resolves with the lock of all resources. Rejects with `ExecutionError` when the tries are over. */
+  /** Locks all resources for `duration` ms. Rejects with `ExecutionError` when the retries are exhausted. */
   async acquire(resources: string | string[], duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
-    const all = [resources].flat();
-    const { value, attempts, end } = await this.#ballots.acquire(all, duration, this.#settingsWith(settings));
-    const lock = new Lock(this, all, value, attempts, epochOf(end));
+    const resourceList = [resources].flat();
+    const { value, attempts, validUntil } = await this.#ballots.acquire(
+      resourceList,
+      duration,
+      this.#settingsWith(settings),
+    );
+    const lock = new Lock(this, resourceList, value, attempts, toEpochMs(validUntil));
     if (typeof resources === "string") this.#renewedInPlace.add(lock);
     return lock;
   }
 
-  /** Gives the lock up. Rejects with `ExecutionError` unless a majority had it. */
+  /** Releases the lock. Rejects with `ExecutionError` unless a majority of the servers still had it. */
   async release(lock: Lock, settings?: Partial<Settings>): Promise<ExecutionResult> {
     lock.expiration = 0;
     return { attempts: await this.#ballots.release(lock.resources, lock.value, this.#settingsWith(settings)) };
   }
 
-  /** Resolves with a lock that lasts for `duration` ms from now. Rejects with `ExecutionError` when the lock is lost. */
+  /** Resolves with a lock that lasts for `duration` ms from now. Rejects with `ExecutionError` if the lock is lost. */
   async extend(lock: Lock, duration: number, settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
     if (this.#superseded.has(lock)) this.#warnOfSuperseded(lock);
     if (lock.expiration < Date.now()) throw new ExecutionError("Cannot extend an already-expired lock.", []);
     const { resources, value } = lock;
-    const { attempts, end } = await this.#ballots.extend(resources, value, duration, this.#settingsWith(settings));
+    const { attempts, validUntil } = await this.#ballots.extend(
+      resources,
+      value,
+      duration,
+      this.#settingsWith(settings),
+    );
     if (this.#renewedInPlace.has(lock)) {
-      // A release during the extension has ended the lock.
-      return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: epochOf(end) });
+      // Do not revive a lock that was released during the extension.
+      return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: toEpochMs(validUntil) });
     }
     lock.expiration = 0;
     this.#superseded.add(lock);
-    return new Lock(this, resources, value, attempts, epochOf(end));
+    return new Lock(this, resources, value, attempts, toEpochMs(validUntil));
   }
 
   /**
-   * Runs the routine while it has the lock, which is extended before it ends. The signal aborts when the lock ends nevertheless. Rejects with
-   * `ExecutionError` when the lock was lost, also after a routine that did not look at the signal.
+   * Runs the routine under the lock, and extends the lock automatically. If the lock is lost anyway, the signal aborts
+   * and the call rejects with `ExecutionError`, even if the routine ignored the signal.
    */
   using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
   using<Result>(
@@ -95,45 +108,53 @@ export abstract class Redlock5 extends Emitter {
   async using<Result>(
     resources: string[],
     duration: number,
-    given: Partial<Settings> | Routine<Result>,
-    last?: Routine<Result>,
+    settingsOrRoutine: Partial<Settings> | Routine<Result>,
+    lastArgument?: Routine<Result>,
   ): Promise<Result> {
     checkDuration(duration);
-    const routine = last ?? given;
+    const routine = lastArgument ?? settingsOrRoutine;
     if (typeof routine !== "function") throw new Error("INVARIANT: routine is not a function.");
-    const settings = this.#settingsWith(typeof given === "function" ? {} : given);
+    const settings = this.#settingsWith(typeof settingsOrRoutine === "function" ? {} : settingsOrRoutine);
     if (settings.automaticExtensionThreshold > duration - 100) {
       throw new Error(
         "A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.",
       );
     }
-    const kept = new KeptLock(await this.acquire(resources, duration, settings), duration, settings, this.#ballots);
+    const section = new AutoExtendedLock(
+      await this.acquire(resources, duration, settings),
+      duration,
+      settings,
+      this.#ballots,
+    );
     let result: Result;
     try {
-      result = await routine(kept.signal);
+      result = await routine(section.signal);
     } catch (error) {
-      // The error of the routine says more than that of the release.
-      await kept
+      // The routine's error matters more than a failed release.
+      await section
         .stop()
         .release()
         .catch(() => {});
       throw error;
     }
-    await kept.stop().release();
+    await section.stop().release();
     return result;
   }
 
-  /** A call of redlock 4, which locks have too. */
+  /** The redlock 4 way to release, which `Lock.unlock` delegates to. */
   abstract unlock(lock: Lock, callback?: Callback<void>): Promise<void>;
 
-  /** Closes the clients. */
+  /** Closes `locks` and the clients that were passed to the constructor. */
   async quit(): Promise<void> {
     await (await this.#locks)?.close();
     await Promise.all(this.#providers.map((provider) => provider.close()));
     await Promise.all([...this.clients].map((client) => (client as { quit?(): unknown }).quit?.()));
   }
 
-  /** The rejection alone is easy to miss: a renewal on a timer often ignores errors, and the lock then expires under the holder. */
+  /**
+   * The rejection alone is easy to miss, because code that extends on a timer often ignores errors. The lock would then
+   * expire while it is in use.
+   */
   #warnOfSuperseded({ resources }: Lock): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
@@ -150,8 +171,8 @@ export abstract class Redlock5 extends Emitter {
     return createLocks(this.#providers.length === 1 && first !== undefined ? first : quorum(this.#providers));
   }
 
-  #settingsWith(given: Partial<Settings> | undefined): Settings {
-    return settingsFrom(given, this.settings);
+  #settingsWith(overrides: Partial<Settings> | undefined): Settings {
+    return settingsFrom(overrides, this.settings);
   }
 }
 
@@ -159,7 +180,7 @@ function checkDuration(duration: number): void {
   if (!Number.isSafeInteger(duration)) throw new Error("Duration must be an integer value in milliseconds.");
 }
 
-/** Returns a monotonic time as of `Date.now()`. */
-function epochOf(end: number): number {
-  return Math.floor(Date.now() + end - monotonicNow());
+/** Converts a monotonic time to the `Date.now()` scale. */
+function toEpochMs(validUntil: number): number {
+  return Math.floor(Date.now() + validUntil - monotonicNow());
 }

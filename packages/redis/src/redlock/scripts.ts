@@ -1,23 +1,26 @@
 import { createHash } from "node:crypto";
 
-/** A script, and the name by which servers know it. */
+/** A script's source and its SHA-1 digest. */
 export interface Script {
   readonly value: string;
   readonly hash: string;
 }
 
-type Change = string | ((script: string) => string) | undefined;
+type ScriptOverride = string | ((script: string) => string) | undefined;
 
-/** Changes of the scripts, by their names in redlock 5 and 4. */
+/** Functions that customize the Lua scripts, under their names in redlock 5 and redlock 4. */
 export interface ScriptSettings {
-  readonly acquireScript?: Change;
-  readonly extendScript?: Change;
-  readonly releaseScript?: Change;
-  readonly lockScript?: Change;
-  readonly unlockScript?: Change;
+  readonly acquireScript?: ScriptOverride;
+  readonly extendScript?: ScriptOverride;
+  readonly releaseScript?: ScriptOverride;
+  readonly lockScript?: ScriptOverride;
+  readonly unlockScript?: ScriptOverride;
 }
 
-/** The scripts of one `Redlock`. KEYS: the resources. ARGV: the value, the duration in ms. Each returns the number of resources that it changed. */
+/**
+ * The scripts of one `Redlock`. KEYS are the resources, and ARGV is the lock's value and the duration in ms. Each
+ * script returns the number of resources that it changed.
+ */
 export interface Scripts {
   readonly acquireScript: Script;
   readonly extendScript: Script;
@@ -51,28 +54,28 @@ for _, key in ipairs(KEYS) do
 end
 return count`;
 
-/** Returns the scripts with the changes of the application. */
-export function scriptsOf(changes: ScriptSettings): Scripts {
+/** Returns the scripts with the application's overrides applied. */
+export function scriptsOf(overrides: ScriptSettings): Scripts {
   return {
-    acquireScript: changed(acquire, changes.acquireScript ?? changes.lockScript),
-    extendScript: changed(extend, changes.extendScript),
-    releaseScript: changed(release, changes.releaseScript ?? changes.unlockScript),
+    acquireScript: applyOverride(acquire, overrides.acquireScript ?? overrides.lockScript),
+    extendScript: applyOverride(extend, overrides.extendScript),
+    releaseScript: applyOverride(release, overrides.releaseScript ?? overrides.unlockScript),
   };
 }
 
-/** Returns the scripts under their names in redlock 4, with the changes of the application. */
+/** Returns the scripts under their redlock 4 names, with the application's overrides applied. */
 export function version4ScriptsOf(
-  changes: ScriptSettings,
+  overrides: ScriptSettings,
 ): Record<"lockScript" | "unlockScript" | "extendScript", Script> {
   return {
-    lockScript: changed(lock, changes.lockScript),
-    unlockScript: changed(release, changes.unlockScript),
-    extendScript: changed(extend, changes.extendScript),
+    lockScript: applyOverride(lock, overrides.lockScript),
+    unlockScript: applyOverride(release, overrides.unlockScript),
+    extendScript: applyOverride(extend, overrides.extendScript),
   };
 }
 
-/** Both versions of redlock take no notice of a change that is no function. */
-function changed(script: string, change: Change): Script {
-  const value = typeof change === "function" ? change(script) : script;
+/** Like both redlock versions, ignores an override that is not a function. */
+function applyOverride(script: string, override: ScriptOverride): Script {
+  const value = typeof override === "function" ? override(script) : script;
   return { value, hash: createHash("sha1").update(value).digest("hex") };
 }

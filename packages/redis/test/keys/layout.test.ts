@@ -4,7 +4,7 @@ import { soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { hashSlotCount, hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { hashTagOf } from "../../src/client/keys/hash-tag.js";
-import { firstLayout, firstLayoutAlone } from "../../src/client/keys/layout.js";
+import { legacyLayout, legacyOnlyLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { opener } from "../side.js";
 
@@ -27,14 +27,14 @@ describe("keys", () => {
     const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", fence: "{30a}:dlock:fence" };
     const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, silence, neighbour: first };
     expect(lockKeysOf(lock)).toEqual(present);
-    expect(lockKeysOf(lock, firstLayout)).toEqual({
+    expect(lockKeysOf(lock, legacyLayout)).toEqual({
       ...present,
       ...first,
       holders: "{30a}:dlock:holders:1:dlock:stock:42",
       fences: "{30a}:dlock:fences:1:dlock:stock:42",
       neighbour: { queue, fence },
     });
-    expect(lockKeysOf(lock, firstLayoutAlone)).toMatchObject({ silence: "{30a}:dlock:silence", neighbour: first });
+    expect(lockKeysOf(lock, legacyOnlyLayout)).toMatchObject({ silence: "{30a}:dlock:silence", neighbour: first });
     const names = ["a", "{a}", "}{", "{}", "{}{a}", "a{b}c", "{{a}}", "dlock:é", "dlock:🔒{x"].map(
       (name) => lockKeysOf(name).fence,
     );
@@ -77,7 +77,7 @@ describe("values", () => {
     expect(await redis.client.pttl(fence)).toBe(-1);
   });
 
-  test("of a queue: owners, scored with the µs at which they joined, gone a minute after the last look", async () => {
+  test("of a queue: owners, scored with the µs at which they joined, expiring a minute after the last attempt", async () => {
     const { claim } = open(redis.url);
     await win(claim("stock:42"));
     const [one, two] = [claim("stock:42", request), claim("stock:42", request)];
@@ -108,25 +108,25 @@ describe("values", () => {
     await win(holder);
     // A process of another release, which receives the message and does nothing.
     const process = "dlock2.0123456789abcdef0123456789abcdef";
-    const [heard, ear] = [[] as string[], redis.client.duplicate()];
-    onTestFinished(() => ear.disconnect());
-    ear.on("message", (_channel, message: string) => void heard.push(message));
-    await ear.subscribe(process);
+    const [received, subscriber] = [[] as string[], redis.client.duplicate()];
+    onTestFinished(() => subscriber.disconnect());
+    subscriber.on("message", (_channel, message: string) => void received.push(message));
+    await subscriber.subscribe(process);
     await redis.client.zadd(queue, "1", `${process}:1:first`, "2", `${process}:2:second`);
     await holder.release();
     expect(await redis.client.get(lock)).toMatch(/^dlock2\.0123456789abcdef0123456789abcdef:1:first\|\d{16}\|g$/);
     expect(await redis.client.pttl(lock)).toBeGreaterThan(1_400);
     expect(await redis.client.pttl(lock)).toBeLessThanOrEqual(1_500);
     expect(await redis.client.zrange(queue, "0", "-1")).toEqual([`${process}:2:second`]);
-    await until(() => heard.length === 2);
-    expect(heard).toEqual([`0 ${process}:1:first ${lock}`, `1500 ${process}:2:second ${lock}`]);
+    await until(() => received.length === 2);
+    expect(received).toEqual([`0 ${process}:1:first ${lock}`, `1500 ${process}:2:second ${lock}`]);
   });
 });
 
-describe("values of several who hold", () => {
+describe("values of shared locks and semaphores", () => {
   const one = /^dlock2\.[0-9a-f]{32}:s\.[0-9a-z]{13}:reader$/;
 
-  test("are a mark, when each hold ends in µs, and the fence of each, all with the last of them's time to live", async () => {
+  test("are a mark, each hold's expiry in µs and each hold's token, all expiring with the last hold", async () => {
     const { claim } = open(redis.url);
     const reader = { owner: "reader", mode: "shared", ttl: 5_000 } as const;
     const token = await win(claim("stock:42", { ...reader, ttl: 20_000 }));
@@ -143,7 +143,7 @@ describe("values of several who hold", () => {
     }
   });
 
-  test("of readers that were let in last for a claim window, with a mark, until each confirms its own; who leaves leaves nothing", async () => {
+  test("of granted readers last for one claim window and are marked until confirmed, and a release leaves nothing behind", async () => {
     const { claim } = open(redis.url);
     const writer = claim("stock:42");
     await win(writer);
@@ -170,9 +170,9 @@ describe("values of several who hold", () => {
     for (const permit of permits) await win(permit);
     expect(await redis.client.get(lock)).toBe("dlock2.|p2");
     const process = "dlock2.0123456789abcdef0123456789abcdef";
-    const ear = redis.client.duplicate();
-    onTestFinished(() => ear.disconnect());
-    await ear.subscribe(process);
+    const subscriber = redis.client.duplicate();
+    onTestFinished(() => subscriber.disconnect());
+    await subscriber.subscribe(process);
     await redis.client.zadd(queue, "1", `${process}:p2.1:first`);
     await permits[0]?.release();
     expect(await redis.client.hget(fences, `${process}:p2.1:first`)).toMatch(/^\d{16}\|g$/);
@@ -180,7 +180,7 @@ describe("values of several who hold", () => {
   });
 });
 
-test("a label may be anything that is text", async () => {
+test("a label may be any string", async () => {
   const { claim, provider } = open(redis.url);
   for (const label of ["~", "a~", "|g", "a b:c|d", "%41", "é🔒", "\ufffd", "~".repeat(1_024)]) {
     const [holder, waiter] = [claim("stock:42", { owner: label }), claim("stock:42", { owner: label })];
@@ -198,7 +198,7 @@ test("a label may be anything that is text", async () => {
   }
 });
 
-describe("what others wrote", () => {
+describe("data that other processes wrote", () => {
   test("is understood: a hold, a queue, a counter", async () => {
     await redis.client.set(lock, "dlock2.aa:1:their%20label|1700000000000001", "PX", 60_000);
     await redis.client.set(fence, "99999999999999999");

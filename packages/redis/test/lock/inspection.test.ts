@@ -2,7 +2,7 @@ import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
 import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { firstLayout, presentLayout } from "../../src/client/keys/layout.js";
+import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { lockStatusOf } from "../../src/lock/lock-status.js";
 import { scriptsIn, start } from "../own-server.js";
@@ -13,7 +13,7 @@ afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 const { client } = redis;
 
-const between = (least: number, most: number) => expect.toSatisfy((value) => value > least && value <= most);
+const between = (min: number, max: number) => expect.toSatisfy((value) => value > min && value <= max);
 const kinds = [
   [{}, "exclusive", 1],
   [{ mode: "shared" }, "shared", 2],
@@ -28,11 +28,11 @@ async function listed(provider: ReturnType<typeof open>["provider"], pattern: st
 
 test.each(kinds)(
   "holds of %j are shown, and can be ended by their token or all at once",
-  async (terms, mode, count) => {
+  async (requestOptions, mode, count) => {
     const { claim, provider } = open(redis.url);
     const key = name();
     expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
-    const claims = Array.from({ length: count }, () => claim(key, terms) as LeaseClaim);
+    const claims = Array.from({ length: count }, () => claim(key, requestOptions) as LeaseClaim);
     const tokens = await Promise.all(claims.map((one) => win(one)));
     const { holders } = await provider.inspect(key);
     const shown = { owner: "test", mode, since: expect.any(Number), expiresIn: between(1_000, 20_000) };
@@ -43,14 +43,14 @@ test.each(kinds)(
     expect(claims.map(({ revoked }) => revoked)).toEqual([true, false].slice(0, count));
     await provider.evict!(key, tokens[0]!);
     expect((await provider.inspect(key)).holders).toHaveLength(count - 1);
-    await win(claim(key, terms));
+    await win(claim(key, requestOptions));
     expect(await scriptsIn(redis, () => provider.evict!(key, tokens[0]!))).toBe(1);
     expect(await provider.forceRelease(key)).toBe(true);
     expect(await scriptsIn(redis, async () => expect(await provider.forceRelease(key)).toBe(false))).toBe(1);
   },
 );
 
-test("of two forced releases at once, one has ended the hold", async () => {
+test("only one of two concurrent forced releases reports that it ended the hold", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
   await win(claim(key));
@@ -65,7 +65,7 @@ test("waiters are shown in their order", async () => {
     { owner: "first", mode: "shared" },
     { owner: "second", mode: "exclusive" },
   ] as const;
-  for (const terms of waiters) await claim(key, terms).tryAcquire(soon());
+  for (const requestOptions of waiters) await claim(key, requestOptions).tryAcquire(soon());
   expect((await provider.inspect(key)).waiters).toEqual(waiters);
 });
 
@@ -85,7 +85,7 @@ test.each(["secret", "secret|12", "dlock-secret", "dlock-secret|12x", "dlock-sec
   },
 );
 
-test("of several holds, one that is over is not shown, and one with a spoiled token has the token 0", async () => {
+test("an expired group hold is not shown, and a hold with a damaged token has the token 0", async () => {
   const { provider } = open(redis.url);
   const key = name();
   const { lock, holders, fences } = lockKeysOf(`dlock:${key}`);
@@ -98,18 +98,18 @@ test("of several holds, one that is over is not shown, and one with a spoiled to
   expect(await client.exists(lock)).toBe(0);
 });
 
-test("a lease in its last millisecond has an end, and a reader whose time is over just now is not shown", () => {
+test("a lease in its last millisecond has an expiry, and a reader that has just expired is not shown", () => {
   const seen = { pttl: 0, queue: [], fences: new Map(), ends: new Map([["dlock2.a", "0"]]) };
-  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
+  expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
     { expiresIn: 0 },
   ]);
-  expect(lockStatusOf("key", presentLayout, { ...seen, value: "dlock2.|s" }).holders).toEqual([]);
+  expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.|s" }).holders).toEqual([]);
 });
 
 test("readers of the first release are shown, also while a claim meets them, and are ended by force", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
-  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, firstLayout);
+  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, legacyLayout);
   await client.set(lock, "dlock1.|s", "PX", 60_000);
   await client.zadd(holders, (Date.now() + 60_000) * 1_000, "dlock1.a:s.b:old");
   await client.hset(fences, "dlock1.a:s.b:old", "12");
@@ -146,7 +146,7 @@ test("inspect names the key that has a value of another type", async () => {
   await expect(open(redis.url).provider.inspect(key)).rejects.toMatchObject({ key, retryable: false });
 });
 
-test("diagnose connects by itself, and a provider that has closed answers nothing", async () => {
+test("diagnose connects on demand, and a closed provider rejects", async () => {
   const { provider } = open(redis.url);
   expect(await provider.diagnose!()).toContainEqual(expect.objectContaining({ check: "version", level: "ok" }));
   await provider.close();

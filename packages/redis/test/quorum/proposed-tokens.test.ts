@@ -4,7 +4,7 @@ import { redisProvider } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
 import { name, soon, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { firstLayout } from "../../src/client/keys/layout.js";
+import { legacyLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { decodeTry } from "../../src/lock/scripts/try-reply.js";
 
@@ -32,7 +32,7 @@ describe("a server", () => {
       await one.release();
       return token!;
     };
-    return { claim, take, keys: lockKeysOf(`dlock:${key}`), firstKeys: lockKeysOf(`dlock:${key}`, firstLayout) };
+    return { claim, take, keys: lockKeysOf(`dlock:${key}`), firstKeys: lockKeysOf(`dlock:${key}`, legacyLayout) };
   }
 
   test("gives a proposed token once, and larger ones after it", async () => {
@@ -51,7 +51,7 @@ describe("a server", () => {
     expect(await take(before)).toBeGreaterThan(before);
   });
 
-  test("takes no proposal that is far from its clock", async () => {
+  test("rejects a proposal that is far from its clock", async () => {
     const { take, keys } = await open();
     await client.set(keys.fence, "1000000000000000");
     const before = await serverMicros();
@@ -70,12 +70,12 @@ describe("a server", () => {
     expect(await take(proposed + 5n)).toBeGreaterThan(proposed + 10n);
   });
 
-  test("has always reached the time that its claims tell", async () => {
+  test("has always reached the time that its claims report", async () => {
     const { claim, take } = await open();
     for (let round = 0; round < 20; round++) {
-      const told = BigInt(claim().tokenClock!);
-      expect(told).toBeLessThanOrEqual(await serverMicros());
-      await take(told);
+      const reported = BigInt(claim().tokenClock!);
+      expect(reported).toBeLessThanOrEqual(await serverMicros());
+      await take(reported);
     }
   });
 });

@@ -54,7 +54,7 @@ test.each(["ioredis", "node-redis"] as const)("a release by Redisson wakes a wai
   await until(async () => (await listeners(key)) === 0);
 });
 
-test("a claim asks once more when it joins a channel that is subscribed already", async () => {
+test("a claim retries once when it joins a channel that is already subscribed", async () => {
   const key = name();
   await heldByJava(client, key);
   const { claim } = open(redis.url, plain);
@@ -94,8 +94,8 @@ test("a release and a shorter lease publish 0, and a stale release does nothing"
   const key = name();
   const java = client.duplicate();
   onTestFinished(() => java.disconnect());
-  const heard: string[] = [];
-  java.on("message", (_: string, text: string) => heard.push(text));
+  const received: string[] = [];
+  java.on("message", (_: string, text: string) => received.push(text));
   await java.subscribe(channelOf(key));
   const { claim } = open(redis.url, plain);
   const [first, stale] = [claim(key), claim(key)];
@@ -108,7 +108,7 @@ test("a release and a shorter lease publish 0, and a stale release does nothing"
   expect(await renew(stale, 20_000)).toBe(false);
   await stale.release();
   await client.publish(channelOf(key), "end");
-  await expect.poll(() => heard).toEqual(["0", "0", "end"]);
+  await expect.poll(() => received).toEqual(["0", "0", "end"]);
   expect(await client.hgetall(key)).toEqual({ [thread]: "1" });
 });
 
@@ -141,8 +141,8 @@ test("a hold of Redisson is shown and listed, and data of the application is not
   for await (const status of provider.list!("*")) listed.push(status);
   expect(listed).toMatchObject([{ key: "lock", holders: [{ owner: `Redisson ${thread}`, fencingToken: 7n }] }]);
   for (const key of ["endless", "cart", "text"]) {
-    await expect(claim(key).tryAcquire(soon())).rejects.toThrow("of somebody else");
-    await expect(provider.forceRelease(key)).rejects.toThrow("of somebody else");
+    await expect(claim(key).tryAcquire(soon())).rejects.toThrow("with other data");
+    await expect(provider.forceRelease(key)).rejects.toThrow("with other data");
   }
   await expect(provider.forceRelease("lock")).rejects.toThrow("forceUnlock()");
   await expect(provider.revoke?.("lock", 7n)).rejects.toThrow("forceUnlock()");
@@ -150,21 +150,22 @@ test("a hold of Redisson is shown and listed, and data of the application is not
   expect(await client.keys(`${namespace}*`)).toHaveLength(4);
 });
 
-test("a hold that no replica has acknowledged is taken back", async () => {
+test("a hold that no replica has acknowledged is rolled back", async () => {
   const key = name();
   const { claim } = open(redis.url, { ...plain, replicas: 1, replicaTimeout: 20 });
   await expect(claim(key).tryAcquire(soon())).rejects.toThrow("replicas");
   expect(await client.exists(key)).toBe(0);
 });
 
-test("a user without channels polls, and is told which rights to grant", async () => {
+test("a user without channels polls, and the warning names the permissions to grant", async () => {
   const key = name();
   await client.acl("SETUSER", "deaf", "on", ">secret", "~*", "resetchannels", "+@all");
   await heldByJava(client, key);
   const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"), plain);
   const ours = claim(key);
   const won = win(ours);
-  await expect.poll(() => notices).toMatchObject([{ code: "NO_CHANNEL", message: /&redisson_lock__channel/ }]);
+  const message = expect.stringContaining("&redisson_lock__channel");
+  await expect.poll(() => notices).toMatchObject([{ code: "NO_CHANNEL", message }]);
   await client.del(key);
   await won;
   await ours.release();

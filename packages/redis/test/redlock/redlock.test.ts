@@ -61,8 +61,8 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
 
   test("a refused call of version 5 has the votes of each try", async () => {
     const redlock = new Redlock(connect(), { retryCount: 2, retryDelay: 10, retryJitter: 0 });
-    const heard: unknown[] = [];
-    redlock.on("error", (error: unknown) => heard.push(error));
+    const received: unknown[] = [];
+    redlock.on("error", (error: unknown) => received.push(error));
     const [resource] = pair();
     const lock = await redlock.acquire([resource], 10_000);
     const error: unknown = await redlock.acquire([resource], 1_000).catch((reason: unknown) => reason);
@@ -73,7 +73,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
       expect(votesAgainst.size).toBe(membershipSize);
       for (const reason of votesAgainst.values()) expect(reason).toBeInstanceOf(ResourceLockedError);
     }
-    expect(heard).toHaveLength(3 * redlock.clients.size);
+    expect(received).toHaveLength(3 * redlock.clients.size);
     await lock.release();
   });
 
@@ -100,7 +100,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
       await expect(call()).rejects.toBeInstanceOf(LockError);
       expect(tries).toHaveBeenCalledOnce();
     }
-    // Nobody reads the promises: an error must not end the process.
+    // The promises are ignored, and an error must not crash the process.
     for (const call of [
       (done: (error: unknown) => void) => lock.extend(1_000, done),
       (done: (error: unknown) => void) => redlock.release(lock, done),
@@ -142,7 +142,7 @@ describe.each(all)("programs for redlock run on $name:", (deployment) => {
 
 const [one, , , three] = all;
 
-test("a dead holder is passed after its duration, and a lost lock is told before that", async () => {
+test("a dead holder's lock is taken over after its duration, and a lost lock is reported before that", async () => {
   const redlock = new Redlock(one?.connect() ?? [], {
     retryDelay: 20,
     retryJitter: 0,
@@ -150,9 +150,9 @@ test("a dead holder is passed after its duration, and a lost lock is told before
   });
   const [resource] = pair();
   const [client] = redlock.clients as Set<Redis>;
-  let told = 0;
+  let abortedAt = 0;
   const section = redlock.using([resource], 600, async (signal) => {
-    signal.addEventListener("abort", () => (told = Date.now()));
+    signal.addEventListener("abort", () => (abortedAt = Date.now()));
     await client?.set(resource, "somebody else", "PX", 900);
     await sleep(800);
     expect(signal.error).toBeInstanceOf(ExecutionError);
@@ -160,11 +160,11 @@ test("a dead holder is passed after its duration, and a lost lock is told before
   await expect(section).rejects.toBeInstanceOf(ExecutionError);
   expect(await client?.get(resource)).toBe("somebody else");
   const next = await redlock.acquire([resource], 500, { retryCount: -1 });
-  expect(told).toBeLessThan(Date.now());
+  expect(abortedAt).toBeLessThan(Date.now());
   await next.release();
 });
 
-test("a minority that agreed is free again at once", async () => {
+test("the locks on a minority that agreed are released immediately", async () => {
   const clients = (three?.connect() ?? []) as Redis[];
   const redlock = new Redlock(clients, once);
   const [resource] = pair();
@@ -200,7 +200,7 @@ test("clients of ioredis 5 and of node-redis 5 and 6 do as well", async () => {
   }
 });
 
-test("what cannot work is refused as by redlock", async () => {
+test("invalid arguments are rejected as in redlock", async () => {
   expect(() => new Redlock([])).toThrow("at least one redis client");
   expect(() => new Redlock([{} as never])).toThrow("clients of ioredis or node-redis");
   const redlock = new Redlock(one?.connect() ?? []);

@@ -35,7 +35,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       ["alone", {}, {}, 1],
       ["for one of two permits", { limit: 2 }, { limit: 2 }, 2],
       ["alone, among readers", { mode: "shared" }, {}, 4],
-    ] as const)("%s, and tokens grow", async (_title, theirs, its, most) => {
+    ] as const)("%s, and tokens grow", async (_title, theirs, its, max) => {
       const key = name();
       const busy = await Promise.all(Array.from({ length: 4 }, () => opened(versions[many], url)));
       const one = await opened(versions[few], url);
@@ -44,7 +44,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       const section = async ({ fencingToken, mode }: Pick<Lock, "fencingToken" | "mode">) => {
         tokens.push(fencingToken);
         together = Math.max(together, ++holding);
-        if (mode === "exclusive" && most !== 2) assertNoOverlap(holding);
+        if (mode === "exclusive" && max !== 2) assertNoOverlap(holding);
         await sleep(5);
         holding--;
       };
@@ -63,9 +63,9 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       await until(() => tokens.length > before + 20);
       over = true;
       await Promise.all(loops);
-      assertNoOverlap(together, most);
+      assertNoOverlap(together, max);
       expect(Math.max(...waits)).toBeLessThan(patience);
-      if (most === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
+      if (max === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
     });
   });
 
@@ -85,7 +85,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     for (const locks of [before, now]) await locks.withLock(key, { waitTimeout: patience }, async () => {});
   });
 
-  test.runIf(old)("a reader of the other version joins one that came first, where both are at home", async () => {
+  test.runIf(old)("a reader of the other version joins an earlier reader in a layout that both know", async () => {
     const reader = { mode: "shared", waitTimeout: patience } as const;
     for (const [first, second] of [
       ["old", "new"],
@@ -104,12 +104,12 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   test.runIf(old)("permits count together, and every one is used", async () => {
     const key = name();
     const [before, now] = [await opened(versions.old), await opened(versions.new)];
-    const terms = { limit: 3 };
+    const requestOptions = { limit: 3 };
     const permits = [];
     for (const locks of [before, now, before]) {
-      permits.push(await locks.acquire(key, { ...terms, waitTimeout: patience }));
+      permits.push(await locks.acquire(key, { ...requestOptions, waitTimeout: patience }));
     }
-    for (const locks of [before, now]) expect(await locks.tryAcquire(key, terms)).toBeUndefined();
+    for (const locks of [before, now]) expect(await locks.tryAcquire(key, requestOptions)).toBeUndefined();
     for (const lock of permits) await lock.release();
   });
 
@@ -134,7 +134,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     }
   });
 
-  test.runIf(old)("on a majority of servers nobody overlaps, and tokens grow", async () => {
+  test.runIf(old)("holds on a quorum never overlap, and tokens increase", async () => {
     const group = await startRedisQuorum(3);
     onTestFinished(() => group.stop());
     const key = name();
@@ -154,7 +154,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       }
     });
     await Promise.all(turns);
-    // Free locks get proposed tokens. The old process follows at once, also on a key that it has never had.
+    // Free locks get proposed tokens. The old process follows immediately, even on a key that it has never locked.
     for (const free of Array.from({ length: 10 }, () => name())) {
       for (const place of [1, 1, 0, 1, 1, 0]) {
         await fleet[place]!.withLock(free, ({ fencingToken }) => void tokens.push(fencingToken));
@@ -166,9 +166,9 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   test.runIf(old)("a hold of either version is shown, and can be ended by force", async () => {
     const before = await opened(versions.old);
     const { provider } = open(redis.url);
-    for (const terms of [{}, { mode: "shared" }, { limit: 2 }] as const) {
+    for (const requestOptions of [{}, { mode: "shared" }, { limit: 2 }] as const) {
       const key = name();
-      const lock = await before.acquire(key, terms);
+      const lock = await before.acquire(key, requestOptions);
       expect((await provider.inspect(key)).holders).toMatchObject([
         { fencingToken: lock.fencingToken, mode: lock.mode },
       ]);

@@ -19,13 +19,13 @@ const asFirst = () => open(redis.url.replace("//", "//first:secret@"));
 beforeAll(async () => void (await redis.client.acl("SETUSER", "first", "reset", "on", ">secret", ...firstRights)));
 
 test.each([{}, { mode: "shared" }] as const)(
-  "a user with the rights of the first release locks, and hears what to grant: %j",
-  async (terms) => {
+  "a user with the permissions of 0.1.0 can lock, and the warning names what to grant: %j",
+  async (requestOptions) => {
     const key = name();
     const holder = asFirst();
-    const held = holder.claim(key, terms);
+    const held = holder.claim(key, requestOptions);
     const token = await win(held);
-    // Users with all rights keep out, and wait in the same order.
+    // Users with all permissions are excluded, and wait in the same order.
     const sides = [asFirst(), open(redis.url), asFirst()];
     const claims = sides.map((side) => side.claim(key));
     for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
@@ -34,8 +34,8 @@ test.each([{}, { mode: "shared" }] as const)(
       expect(await win(claim, 10_000)).toBeGreaterThan(token);
       await claim.release();
     }
-    const told = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
-    expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([told, told, [], told]);
+    const warned = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
+    expect([holder, ...sides].map(({ notices }) => notices)).toMatchObject([warned, warned, [], warned]);
   },
 );
 
@@ -53,14 +53,14 @@ test("a ticket passes between users with the permissions of 0.1.0 and with all p
   expect(await redis.client.exists(`dlock:${lock.key}`)).toBe(0);
 });
 
-test("a user without any right to locks hears of the present ones only", async () => {
+test("a user without any lock permissions is only advised of the current ones", async () => {
   await redis.client.acl("SETUSER", "nobody", "reset", "on", ">secret", "~other:*", "&*", "+@all");
   const { claim, notices } = open(redis.url.replace("//", "//nobody:secret@"));
   await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("~{*}?dlock:*");
   expect(notices).toEqual([]);
 });
 
-test("a user with the rights of the first release sees its readers, also by several calls at once", async () => {
+test("a user with the permissions of 0.1.0 sees its readers, even in concurrent calls", async () => {
   const key = name();
   const token = await win(asFirst().claim(key, { mode: "shared" }));
   const { provider } = asFirst();
@@ -82,7 +82,7 @@ test("an error that is not about the keys of this release does not lead to those
   expect(notices).toEqual([]);
 });
 
-test("a claim that was made before the rights were known follows, and rights that are taken away are an error", async () => {
+test("a claim created before the fallback uses it too, and revoked permissions cause an error", async () => {
   await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...firstRights);
   const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
   for (const one of [claim(name()), claim(name())]) await win(one);

@@ -6,7 +6,7 @@ import { name, requestFor, soon, until, win } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { deploymentAt } from "../../src/config/server-url.js";
+import { parseDeployment } from "../../src/config/server-url.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -15,29 +15,29 @@ const open = opener((close) => onTestFinished(close));
 const emit = () => {};
 
 /** Returns the deployment that a URL names. */
-const told = (url: string, beside: object = {}) => deploymentAt({ url, ...beside }).address;
+const addressIn = (url: string, beside: object = {}) => parseDeployment({ url, ...beside }).address;
 
 describe("URLs", () => {
   test("name a server, a user, a database and TLS", () => {
-    expect(told("redis://localhost")).toEqual({
+    expect(addressIn("redis://localhost")).toEqual({
       kind: "server",
       hosts: [{ host: "localhost", port: 6379 }],
       database: 0,
       user: {},
     });
-    expect(told("redis://me:p%40ss:w%2Ford@[::1]:7000/3")).toMatchObject({
+    expect(addressIn("redis://me:p%40ss:w%2Ford@[::1]:7000/3")).toMatchObject({
       hosts: [{ host: "::1", port: 7000 }],
       database: 3,
       user: { username: "me", password: "p@ss:w/ord" },
     });
-    expect(told("redis://:only@h").user).toEqual({ password: "only" });
-    expect(told("REDISS://h:1").tls).toBeDefined();
-    expect(told("rediss://h", { tls: { servername: "x" } }).tls).toMatchObject({ servername: "x" });
-    expect(told("redis://h?tls=true").tls).toBeDefined();
+    expect(addressIn("redis://:only@h").user).toEqual({ password: "only" });
+    expect(addressIn("REDISS://h:1").tls).toBeDefined();
+    expect(addressIn("rediss://h", { tls: { servername: "x" } }).tls).toMatchObject({ servername: "x" });
+    expect(addressIn("redis://h?tls=true").tls).toBeDefined();
   });
 
   test("name sentinels and the primary that they watch", () => {
-    expect(told("redis+sentinel://me:secret@a,b:1,[::2]:3/main/4", { sentinelPassword: "other" })).toMatchObject({
+    expect(addressIn("redis+sentinel://me:secret@a,b:1,[::2]:3/main/4", { sentinelPassword: "other" })).toMatchObject({
       kind: "sentinel",
       hosts: [
         { host: "a", port: 26379 },
@@ -52,7 +52,7 @@ describe("URLs", () => {
   });
 
   test("name nodes of a cluster", () => {
-    expect(told("redis+cluster://:secret@a:7000,b")).toMatchObject({
+    expect(addressIn("redis+cluster://:secret@a:7000,b")).toMatchObject({
       kind: "cluster",
       hosts: [
         { host: "a", port: 7000 },
@@ -111,7 +111,7 @@ describe("URLs", () => {
     const notices: string[] = [];
     const context = { emit: ({ message }: ProviderNotice) => void notices.push(message) };
     const old = { prefix: "app:" };
-    const places = [
+    const factories = [
       () => createProvider({ url: redis.url, ...old }, context),
       () => createProvider({ url: `${redis.url}?prefix=app:` }, context),
       () => createProvider({ url: `${redis.url}?prefix=app:`, namespace: "app:" }, context),
@@ -123,8 +123,8 @@ describe("URLs", () => {
     ];
     const holder = createProvider({ url: redis.url, namespace: "app:" }, { emit }).claim(requestFor("held"));
     await win(holder);
-    for (const place of places) {
-      const provider = place();
+    for (const factory of factories) {
+      const provider = factory();
       expect(notices.splice(0)).toEqual([expect.stringContaining('namespace: "app:"')]);
       expect((await provider.inspect?.("held"))?.holders).toHaveLength(1);
       await provider.close?.();
@@ -188,7 +188,7 @@ describe("options that cannot work are refused by name", () => {
   });
 });
 
-test("a provider says that waiters poll without a queue, and which library a lent client is of", () => {
+test("a provider reports that waiters poll without a queue, and which library the application's client is from", () => {
   const { guarantees, driver } = open(createClient({ url: redis.url }), { order: "none" }).provider;
   expect([guarantees.waiting, driver]).toEqual(["poll", "node-redis"]);
 });
@@ -208,22 +208,22 @@ test("a client in the place of a URL, and what is no client, is refused by one s
       "url: "a Redis client" is not accepted; expected redisProvider(client)",
       "url: "a Redis client" is not accepted; expected redisProvider(client)",
       "where: "a Redis client" is not accepted; expected quorum([redisProvider(client), …]) from @dlock/core/combinators",
-      "where: "a text" is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
+      "where: "a string" is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
       "where: a function is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
       "where: an object is not accepted; expected { url: "redis://…" }, or a client of ioredis or node-redis",
     ]
   `);
 });
 
-describe("a client that is handed in", () => {
-  const lent = (options: object) => {
+describe("the application's client", () => {
+  const externalClient = (options: object) => {
     const client = new Redis({ port: redis.port, lazyConnect: true, ...options });
     onTestFinished(() => client.disconnect());
     return client;
   };
 
   test("is never used, and left alone when the provider closes", async () => {
-    const client = lent({ maxRetriesPerRequest: null });
+    const client = externalClient({ maxRetriesPerRequest: null });
     const { claim, provider } = open(client);
     await win(claim(name()));
     expect(client.status).toBe("wait");
@@ -233,7 +233,7 @@ describe("a client that is handed in", () => {
   });
 
   test("may have a key prefix, which stays before the keys", async () => {
-    const client = lent({ keyPrefix: "app:{x" });
+    const client = externalClient({ keyPrefix: "app:{x" });
     const { claim } = open(client, { namespace: "}" });
     const [held, waiter] = [claim("a"), claim("a")];
     await win(held);
@@ -246,7 +246,7 @@ describe("a client that is handed in", () => {
 
   test("may queue and resend for its own purposes: our connections do not", async () => {
     const { claim } = open(
-      lent({ enableOfflineQueue: true, autoResendUnfulfilledCommands: true, maxRetriesPerRequest: 20 }),
+      externalClient({ enableOfflineQueue: true, autoResendUnfulfilledCommands: true, maxRetriesPerRequest: 20 }),
     );
     await win(claim(name()));
     const clients = String(await redis.client.client("LIST")).split("\n").length;
@@ -259,7 +259,7 @@ describe("a client that is handed in", () => {
     [{ sentinels: [{ host: "127.0.0.1", port: 1 }], name: "x", role: "slave" }, "replica"],
     [{ sentinels: [{ host: "127.0.0.1", port: 1 }], name: "x", role: "slave-master" }, "replica"],
   ])("is refused with a reason: %j", (options, reason) => {
-    expect(() => redisProvider(lent(options))).toThrow(reason);
+    expect(() => redisProvider(externalClient(options))).toThrow(reason);
   });
 
   test("of another version is refused", () => {
@@ -269,7 +269,7 @@ describe("a client that is handed in", () => {
 });
 
 describe("a server that cannot be reached", () => {
-  test("is an error of the first call that needs it, which says why and may be tried again", async () => {
+  test("fails the first call that needs it with a retryable error that gives the cause", async () => {
     const { claim, provider } = open("redis://127.0.0.1:9");
     const error = await claim(name())
       .tryAcquire(soon())
@@ -290,7 +290,7 @@ describe("a server that cannot be reached", () => {
     expect(inspect(error, { depth: 10, showHidden: true })).not.toContain("wr0ng-secret");
   });
 
-  test("that is another kind of key is said as it is", async () => {
+  test("whose key has another type is reported as such", async () => {
     const key = name();
     await redis.client.hset(`dlock:${key}`, "a", "b");
     const error = await open(redis.url)
@@ -301,7 +301,7 @@ describe("a server that cannot be reached", () => {
     expect((error as Error).message).toContain("WRONGTYPE");
   });
 
-  test("comes back without anybody's help", async () => {
+  test("is reconnected automatically", async () => {
     const { claim } = open(redis.url);
     await win(claim(name()));
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
@@ -315,7 +315,7 @@ describe("a server that cannot be reached", () => {
   });
 });
 
-test("a closed provider says so, and connects to nothing any more", async () => {
+test("a closed provider rejects and never reconnects", async () => {
   const { claim, provider } = open(redis.url);
   await provider.close();
   await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("closed");

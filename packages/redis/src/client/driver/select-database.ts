@@ -1,14 +1,14 @@
 import { LockConfigError } from "@dlock/core";
-import { isErrorReply, isNotLetIn, isNotPermitted, isTransient } from "../errors/error-reply.js";
-import { withoutArguments } from "../errors/lock-error.js";
+import { isErrorReply, isAuthFailure, isNotPermitted, isTransient } from "../errors/error-reply.js";
+import { redactCommand } from "../errors/lock-error.js";
 import { wrongServerError } from "../errors/wrong-server.js";
 
-/** Start of the error reply of a cluster that has one database. */
-const onlyOne = "ERR SELECT is not allowed in cluster mode";
+/** The error reply of a cluster that only supports database 0. */
+const singleDatabaseReply = "ERR SELECT is not allowed in cluster mode";
 
 /**
- * Selects a database. Rejects with `LockConfigError` if the server does not have it, or does not let this user select it. `send` sends a command. `isCluster`:
- * the server is a node of a cluster, as it should be.
+ * Sends SELECT. Rejects with `LockConfigError` if the database does not exist or the user may not select it.
+ * `isCluster` means that the server is expected to be a cluster node.
  */
 export async function selectDatabase(
   send: (command: string, database: number) => Promise<unknown>,
@@ -18,23 +18,29 @@ export async function selectDatabase(
   try {
     await send("SELECT", database);
   } catch (error) {
-    const hasOne = isCluster && isErrorReply(error) && error.message.startsWith(onlyOne);
-    // These are not about the database: the server is busy, the connection broke, the user may do nothing at all, or it is the wrong server.
-    if (!hasOne && (!isErrorReply(error) || isTransient(error) || isNotLetIn(error) || wrongServerError(error))) {
+    const hasSingleDatabase = isCluster && isErrorReply(error) && error.message.startsWith(singleDatabaseReply);
+    // These errors are not about the database: the connection broke, the server is busy, authentication failed, or it
+    // is the wrong kind of server.
+    if (
+      !hasSingleDatabase &&
+      (!isErrorReply(error) || isTransient(error) || isAuthFailure(error) || wrongServerError(error))
+    ) {
       throw error;
     }
-    throw refusalOf(database, error, hasOne);
+    throw selectError(database, error, hasSingleDatabase);
   }
 }
 
-function refusalOf(database: number, error: Error, hasOne: boolean): LockConfigError {
-  const accepted = `${acceptedAfter(error, hasOne)}; the server said: ${error.message}`;
-  return new LockConfigError("database", database, accepted, undefined, withoutArguments(error));
+function selectError(database: number, error: Error, hasSingleDatabase: boolean): LockConfigError {
+  const accepted = `${describeAccepted(error, hasSingleDatabase)}; the server replied: ${error.message}`;
+  return new LockConfigError("database", database, accepted, undefined, redactCommand(error));
 }
 
-function acceptedAfter(error: unknown, hasOne: boolean): string {
-  if (hasOne) return "0, as only clusters of Valkey 9 and later have more (their setting `cluster-databases`)";
+function describeAccepted(error: unknown, hasSingleDatabase: boolean): string {
+  if (hasSingleDatabase) {
+    return "0, because only clusters of Valkey 9 and later have more databases (see the setting `cluster-databases`)";
+  }
   return isNotPermitted(error)
-    ? "0, or a user with the right to SELECT (ACL SETUSER … +select)"
-    : "a database that the server has (its setting `databases`) and lets this user select";
+    ? "0, or a user with permission to run SELECT (ACL SETUSER … +select)"
+    : "a database that exists (see the setting `databases`) and that this user may select";
 }

@@ -1,34 +1,42 @@
 import { Connection } from "./connection.js";
-import type { DriverClient, DriverWatch, ServerConnection } from "./driver.js";
+import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
 import type { ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
-/** One server, or the primary that Sentinel names. */
+/** The client for a standalone server, or for the primary behind Sentinel. */
 export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
   readonly slotOwners = "";
-  readonly #watch: DriverWatch;
-  readonly #distrust: () => void;
+  readonly #observer: DriverObserver;
+  readonly #onSuspectPrimary: () => void;
 
-  /** `distrust` is called when the server may be no primary: the next `open` should ask somebody else for it. */
-  constructor(address: string, open: OpenConnection, watch: DriverWatch, distrust: () => void = () => {}) {
-    super(address, open, { failed: (error) => watch.failed(error), demoted: distrust });
-    this.#watch = watch;
-    this.#distrust = distrust;
+  /**
+   * `onSuspectPrimary` is called when the server may no longer be the primary, so that the next `open` can query a
+   * different sentinel.
+   */
+  constructor(
+    address: string,
+    open: OpenConnection,
+    observer: DriverObserver,
+    onSuspectPrimary: () => void = () => {},
+  ) {
+    super(address, open, { failed: (error) => observer.failed(error), demoted: onSuspectPrimary });
+    this.#observer = observer;
+    this.#onSuspectPrimary = onSuspectPrimary;
   }
 
   override async connect(): Promise<void> {
     try {
       await super.connect();
     } catch (error) {
-      // Not every reason is one of the connection: the sentinels or a password may be out of reach.
-      this.#watch.failed(error);
+      // The connection only reports its own errors, but finding the primary or reading the password can fail too.
+      this.#observer.failed(error);
       throw error;
     }
   }
 
   async disconnect(): Promise<void> {
-    this.#distrust();
+    this.#onSuspectPrimary();
     this.end();
   }
 

@@ -2,10 +2,10 @@ import { isNativeError } from "node:util/types";
 import { LockBackendError, LockConfigError, type LockError } from "@dlock/core";
 import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
-/** Returns the error that says why a TLS handshake failed; `undefined` if `error` is about something else. */
+/** Explains a failed TLS handshake. Returns `undefined` if `error` is not a TLS error. */
 export function tlsLockError(error: unknown, key?: string): LockError | undefined {
-  if (isOutOfDate(error)) {
-    const message = `redis cannot be reached: its certificate is not valid now; ${inTime(error)}`;
+  if (isCertificateDateError(error)) {
+    const message = `redis cannot be reached: its certificate is not valid now; ${dateAdvice(error)}`;
     return new LockBackendError(message, { key, cause: error, retryable: true, noEffect: true });
   }
   const failure = tlsFailure(error);
@@ -13,59 +13,65 @@ export function tlsLockError(error: unknown, key?: string): LockError | undefine
   return new LockConfigError(
     "tls",
     failure.seen,
-    `${wanted(failure)}; the handshake ended with: ${failure.said}`,
+    `${adviceFor(failure)}; the handshake ended with: ${failure.said}`,
     key,
     error,
   );
 }
 
-/** True if the certificate has expired or is not valid yet. That is trouble of the server, and passes. */
-export function isOutOfDate(error: unknown): error is Error {
+/** True if the certificate has expired or is not valid yet. That is a temporary problem on the server's side. */
+export function isCertificateDateError(error: unknown): error is Error {
   return tlsFailure(error)?.kind === "date";
 }
 
-/** Returns the error for a certificate out of date at a server that never had another one: to wait for it would be in vain. */
-export function neverInDateError(error: Error): LockConfigError {
+/**
+ * Returns the error for an invalid certificate date on the first connect. It is not retryable, because this server has
+ * never shown us a valid certificate.
+ */
+export function certificateDateConfigError(error: Error): LockConfigError {
+  const advice = dateAdvice(error);
+  const actual = "a certificate that is not valid now";
   return new LockConfigError(
     "tls",
-    "a certificate that is not valid now",
-    `one that is: ${inTime(error)}`,
+    actual,
+    "a valid certificate",
     undefined,
     error,
+    `The server has ${actual}; ${advice}`,
   );
 }
 
-function inTime(error: Error): string {
-  return `renew it, or set the clock right; the handshake ended with: ${tlsFailure(error)?.said}`;
+function dateAdvice(error: Error): string {
+  return `renew it or correct the clock; the handshake ended with: ${tlsFailure(error)?.said}`;
 }
 
-/** Returns the error for a port that speaks only clear text, where TLS was asked for. */
-export function clearTextPortError(): LockConfigError {
-  return new LockConfigError(
-    "tls",
-    "a port without TLS",
-    "the port on which the server speaks TLS, or a URL without tls",
-  );
+/** Returns the error for a TLS connection to a plaintext port. */
+export function plaintextPortError(): LockConfigError {
+  const accepted = "the server's TLS port, or a URL without TLS";
+  const message = `Cannot start TLS on a port without TLS. Use ${accepted}.`;
+  return new LockConfigError("tls", "a port without TLS", accepted, undefined, undefined, message);
 }
 
-/** Returns the error for a port that speaks only TLS, where clear text was sent. */
+/** Returns the error for a plaintext connection to a TLS port. */
 export function tlsPortError(): LockConfigError {
+  const accepted = "a rediss: URL, ?tls=true or the tls option";
+  const message = `The server refused a connection without TLS. Use ${accepted}.`;
+  return new LockConfigError("tls", "a connection without TLS", accepted, undefined, undefined, message);
+}
+
+/** Returns the error for options that `node:tls` rejects. */
+export function tlsOptionsError(error: unknown): LockConfigError {
+  // Node quotes the value after "Received", and it may be a secret.
+  const [reason = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
   return new LockConfigError(
     "tls",
-    "a connection without TLS",
-    "rediss:, ?tls=true or tls: {…}: the server speaks nothing but TLS",
+    "…",
+    `valid options for node:tls, which reported: ${reason.replace(/ ?\(.*\)/s, "")}`,
   );
 }
 
-/** Returns the error for options from which `node:tls` makes no connection. */
-export function tlsOptionsError(error: unknown): LockConfigError {
-  // The part after `Received` may be a secret.
-  const [said = ""] = (isNativeError(error) ? error.message : String(error)).split(" Received ");
-  return new LockConfigError("tls", "…", `options that node:tls takes; it said: ${said.replace(/ ?\(.*\)/s, "")}`);
-}
-
-function wanted({ kind, wanted: usual }: TlsFailure): string {
+function adviceFor({ kind, wanted: advice }: TlsFailure): string {
   return kind === "host"
-    ? usual.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)")
-    : usual;
+    ? advice.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)")
+    : advice;
 }

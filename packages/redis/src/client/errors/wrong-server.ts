@@ -1,47 +1,52 @@
 import { LockConfigError } from "@dlock/core";
 import { isErrorReply } from "./error-reply.js";
 
-/** The answer was none of Redis: another kind of server listens there. */
-export class ForeignAnswer extends Error {
-  constructor(answer: string) {
-    super(`not an answer of Redis: ${answer}`);
+/** The peer sent data that is not valid RESP, so it is probably not a Redis server. */
+export class ProtocolError extends Error {
+  constructor(detail: string) {
+    super(`not a Redis reply: ${detail}`);
   }
 }
 
-const clusterNode = () =>
-  wrong("a node of a cluster", "redis+cluster:, which finds the node of each key (or a client of the class Cluster)");
-const noCluster = () => wrong("one that is in no cluster", "redis:, or the address of a node of a cluster");
-const sentinel = () => wrong("a sentinel", "redis+sentinel:, with the name of the primary that it watches");
-const noSentinel = () => wrong("one that is no sentinel", "redis:, or the address of a sentinel");
-const unknownName = () =>
-  wrong(
-    "a sentinel that watches no primary of this name",
-    "the name of a primary that it watches, as in its sentinel.conf",
-  );
+const clusterNodeError = () => serverKindError("a cluster node", "a redis+cluster: URL or a cluster client");
+const notClusterError = () => serverKindError("not part of a cluster", "a redis: URL or the address of a cluster node");
+const sentinelError = () => serverKindError("a sentinel", "a redis+sentinel: URL with the name of the primary");
+const notSentinelError = () => serverKindError("not a sentinel", "a redis: URL or the address of a sentinel");
+const unknownPrimaryError = () =>
+  serverKindError("a sentinel that monitors no primary of this name", "a name from its sentinel.conf");
 
-/** Error replies to commands that only another kind of server takes. */
-const replies: readonly (readonly [RegExp, () => LockConfigError])[] = [
-  [/^ERR This instance has cluster support disabled/, noCluster],
-  [/^ERR unknown command ['`]cluster/i, noCluster],
-  [/^ERR unknown command ['`]sentinel/i, noSentinel],
-  [/^ERR No such master with that name/, unknownName],
-  [/^ERR SELECT is not allowed in cluster mode/, clusterNode],
-  [/^MOVED /, clusterNode],
+/** Error replies that reveal a mismatch between the configured and the actual kind of server. */
+const mismatchReplies: readonly (readonly [RegExp, () => LockConfigError])[] = [
+  [/^ERR This instance has cluster support disabled/, notClusterError],
+  [/^ERR unknown command ['`]cluster/i, notClusterError],
+  [/^ERR unknown command ['`]sentinel/i, notSentinelError],
+  [/^ERR No such master with that name/, unknownPrimaryError],
+  [/^ERR SELECT is not allowed in cluster mode/, clusterNodeError],
+  [/^MOVED /, clusterNodeError],
 ];
 
-/** Returns the error if the server is not of the kind that the URL or the client is for; `undefined` if something else is wrong. */
+/** Returns a `LockConfigError` if `error` shows that the URL or client points at the wrong kind of server. */
 export function wrongServerError(error: unknown): LockConfigError | undefined {
-  if (error instanceof ForeignAnswer) return wrong("no Redis", `the port of a Redis server; ${error.message}`);
-  return isErrorReply(error) ? replies.find(([pattern]) => pattern.test(error.message))?.[1]() : undefined;
+  if (error instanceof ProtocolError) {
+    return serverKindError("not Redis", `the port of a Redis server (${error.message})`);
+  }
+  return isErrorReply(error) ? mismatchReplies.find(([pattern]) => pattern.test(error.message))?.[1]() : undefined;
 }
 
-/** Throws if the server is a node of a cluster or a sentinel. `info` is what it replied to `INFO server`. */
+/** Throws if the reply to `INFO server` comes from a cluster node or a sentinel. */
 export function checkServerMode(info: string): void {
   const [, mode] = /^(?:redis|server)_mode:(\w+)/m.exec(info) ?? [];
-  if (mode === "cluster") throw clusterNode();
-  if (mode === "sentinel") throw sentinel();
+  if (mode === "cluster") throw clusterNodeError();
+  if (mode === "sentinel") throw sentinelError();
 }
 
-function wrong(seen: string, wanted: string): LockConfigError {
-  return new LockConfigError("server", seen, wanted);
+function serverKindError(actual: string, expected: string): LockConfigError {
+  return new LockConfigError(
+    "server",
+    actual,
+    expected,
+    undefined,
+    undefined,
+    `The server is ${actual}. Use ${expected}.`,
+  );
 }

@@ -1,61 +1,63 @@
 import { hashSlotOf } from "./hash-slot.js";
 import { hashTagOf } from "./hash-tag.js";
-import { type Layout, presentLayout } from "./layout.js";
+import { type Layout, currentLayout } from "./layout.js";
 
-/** The Redis keys of one lock. All of them are in the hash slot of `lock`, whatever braces that name has. */
+/** The Redis keys of one lock. They are all in the hash slot of `lock`, even if that name contains braces. */
 export interface LockKeys {
-  /** The hash slot that the keys are in. */
   readonly slot: number;
-  /** The lock string. Its key is namespace + name, which other libraries may use too. */
+  /** The lock itself, a string. Its key is namespace + name, so other libraries can share it. */
   readonly lock: string;
-  /** The sorted set of the claims that wait. */
+  /** A sorted set of the waiting claims. */
   readonly queue: string;
-  /** The last fencing token of the slot. All locks of the slot share this counter. */
+  /** The counter that holds the last fencing token. All locks in the slot share it. */
   readonly fence: string;
-  /** The sorted set of the times at which holds end, if several hold the lock together. */
+  /** For shared locks and semaphores: a sorted set of the holders, scored by expiry time. */
   readonly holders: string;
-  /** The hash of their fencing tokens. */
+  /** For shared locks and semaphores: a hash with each holder's fencing token. */
   readonly fences: string;
-  /** Exists while a process takes locks of the slot that cannot notify others. Says why. */
-  readonly silence: string;
-  /** The queue and the counter of the neighbouring layout. The own ones again, if there is none. */
+  /** Exists while a process that cannot PUBLISH takes locks in this slot. Its value is the server's error. */
+  readonly publishFailure: string;
+  /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `fence`. */
   readonly neighbour: { readonly queue: string; readonly fence: string };
 }
 
-/** The keys of locks that were used lately: nearly all are used again. */
-const known = new Map<Layout, Map<string, LockKeys>>();
-const mostKnown = 1_000;
+/** Caches the keys of recently used locks, because nearly all are used again. A full cache is discarded. */
+const cache = new Map<Layout, Map<string, LockKeys>>();
+const maxCachedLocks = 1_000;
 
 /** Returns the keys of a lock. `lock` is namespace + name. */
-export function lockKeysOf(lock: string, layout: Layout = presentLayout): LockKeys {
-  const found = known.get(layout)?.get(lock);
-  if (found !== undefined) return found;
+export function lockKeysOf(lock: string, layout: Layout = currentLayout): LockKeys {
+  const cached = cache.get(layout)?.get(lock);
+  if (cached !== undefined) return cached;
   const keys = makeKeys(lock, layout);
-  const others = known.get(layout);
-  if (others === undefined || others.size === mostKnown) known.set(layout, new Map([[lock, keys]]));
-  else others.set(lock, keys);
+  const layoutCache = cache.get(layout);
+  if (layoutCache === undefined || layoutCache.size === maxCachedLocks) cache.set(layout, new Map([[lock, keys]]));
+  else layoutCache.set(lock, keys);
   return keys;
 }
 
 function makeKeys(lock: string, layout: Layout): LockKeys {
   const slot = hashSlotOf(lock);
   const tag = hashTagOf(slot);
-  const sharedIn = ({ nameOf, counterOf }: Layout) => ({
+  const queueAndCounterIn = ({ nameOf, counterOf }: Layout) => ({
     queue: nameOf(tag, "queue", lock),
     fence: counterOf?.(lock) ?? nameOf(tag, "fence"),
   });
   return {
     slot,
     lock,
-    ...sharedIn(layout),
+    ...queueAndCounterIn(layout),
     holders: layout.nameOf(tag, "holders", lock),
     fences: layout.nameOf(tag, "fences", lock),
-    silence: (layout.neighbour === undefined ? layout : presentLayout).nameOf(tag, "silence"),
-    neighbour: sharedIn(layout.neighbour ?? layout),
+    publishFailure: (layout.neighbour === undefined ? layout : currentLayout).nameOf(tag, "silence"),
+    neighbour: queueAndCounterIn(layout.neighbour ?? layout),
   };
 }
 
-/** Returns KEYS as most scripts take them: lock, queue, fence, holders, fences, and the queue and the fence of the neighbouring layout. */
+/**
+ * Returns the KEYS that most scripts take: 1 lock, 2 queue, 3 fence, 4 holders, 5 fences, 6 the neighbouring layout's
+ * queue, and 7 its fence.
+ */
 export function allKeys({ lock, queue, fence, holders, fences, neighbour }: LockKeys): readonly string[] {
   return [lock, queue, fence, holders, fences, neighbour.queue, neighbour.fence];
 }

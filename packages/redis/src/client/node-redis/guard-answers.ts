@@ -1,33 +1,37 @@
-import { FirstWords } from "../sockets/first-words.js";
+import { FirstReply } from "../sockets/first-words.js";
 import { ReplyValidator } from "../sockets/reply-validator.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
 /**
- * Checks the answers to a client that is not connected yet before the driver reads them: it believes every length. Calls `spoiled` once if one is none:
- * the connection has to end, because some versions of the driver would take each later answer for that to the command before. Version 5 of the driver
- * has no place for it.
+ * Validates replies before node-redis parses them, because its parser trusts every length. Call this before the client
+ * connects. `onInvalidReply` is called once and must close the connection, or some versions would match every later
+ * reply to the wrong command.
  *
- * Returns the first words of the server: version 6 loses the reason of one that refuses the connection. The place is not documented. Seen in 6.0 to 6.4.
+ * The result records the server's first reply, because node-redis 6 loses the error of a server that refuses the
+ * connection.
+ *
+ * This hooks into an undocumented decoder. Verified with node-redis 6.0 to 6.4. Version 5 has no such hook, so its
+ * replies are not validated.
  */
-export function guardAnswers(client: NodeRedisClient, spoiled: () => void): FirstWords {
-  const first = new FirstWords();
+export function guardReplies(client: NodeRedisClient, onInvalidReply: () => void): FirstReply {
+  const firstReply = new FirstReply();
   const decoder = client._getQueue?.().decoder;
-  if (decoder === undefined) return first;
+  if (decoder === undefined) return firstReply;
   const read = decoder.write.bind(decoder);
-  const answers = new ReplyValidator();
-  let reason: Error | undefined;
+  const validator = new ReplyValidator();
+  let failure: Error | undefined;
   decoder.write = (received) => {
-    if (reason !== undefined) throw reason;
-    first.heard(received);
+    if (failure !== undefined) throw failure;
+    firstReply.record(received);
     try {
-      answers.check(received);
+      validator.check(received);
     } catch (error) {
-      reason = error as Error;
-      // The driver has to hear of it first.
-      queueMicrotask(spoiled);
+      failure = error as Error;
+      // Defer the callback, so that the driver sees the error before the connection closes.
+      queueMicrotask(onInvalidReply);
       throw error;
     }
     return read(received);
   };
-  return first;
+  return firstReply;
 }

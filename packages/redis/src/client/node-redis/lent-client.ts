@@ -13,14 +13,14 @@ import { loadNodeRedis, newClient } from "./new-client.js";
 import type { ClientOptions, NodeRedisClient } from "./node-redis-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 
-/** The options of a client for a cluster or behind Sentinel that are used here. */
+/** The options that we read from a cluster or Sentinel client. */
 interface GroupOptions {
   readonly keyPrefix?: string;
   readonly nodeAddressMap?: AddressMap;
-  /** Only a cluster has them. */
+  /** Cluster clients only. */
   readonly rootNodes?: readonly (ClientOptions & { readonly url?: string })[];
   readonly defaults?: ClientOptions;
-  /** Behind Sentinel. */
+  /** This option and the following ones are for Sentinel clients only. */
   readonly name?: string;
   readonly sentinelRootNodes?: readonly Address[];
   readonly nodeClientOptions?: ClientOptions;
@@ -28,54 +28,56 @@ interface GroupOptions {
 }
 
 /**
- * Returns the source for connections like those of a client of node-redis, which itself is never used. Throws `LockConfigError` for a client
- * whose connections could not hold locks.
+ * Creates a connection source with the settings of the application's node-redis client. No command is ever sent through
+ * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
 export function nodeRedisSource(client: object): ConnectionSource {
-  if (!("destroy" in client)) throw refused("of version 5 or later");
-  if ("totalClients" in client) throw refused("made by createClient, not a pool: dlock opens its own connections");
-  if ("options" in client) return lentServer(client as NodeRedisClient);
+  if (!("destroy" in client)) throw unsupportedClientError("of version 5 or later");
+  if ("totalClients" in client) {
+    throw unsupportedClientError("made by createClient, not a pool: dlock opens its own connections");
+  }
+  if ("options" in client) return sourceFromServerClient(client as NodeRedisClient);
   const { rootNodes, defaults = {}, sentinelRootNodes, nodeClientOptions = {}, ...options } = optionsOf(client);
   const { keyPrefix = "", name = "", sentinelClientOptions = {}, nodeAddressMap } = options;
   loadNodeRedis();
   const openerWith =
-    (given: ClientOptions): Opener =>
-    ({ host, port }, watch) =>
-      nodeRedisOpener(newClient, () => ({ ...given, socket: { ...given.socket, host, port } }), watch);
-  const place = { driver: "node-redis", keyPrefix } as const;
+    (nodeOptions: ClientOptions): Opener =>
+    ({ host, port }, observer) =>
+      nodeRedisOpener(newClient, () => ({ ...nodeOptions, socket: { ...nodeOptions.socket, host, port } }), observer);
+  const info = { driver: "node-redis", keyPrefix } as const;
   if (rootNodes) {
     const hosts = rootNodes.map(hostOf);
     const address = hosts.map(nameOf).join();
     return clusterSource(
-      // Whatever `defaults` say: all releases have their locks there.
-      { ...place, database: 0, address },
+      // Ignore any database in `defaults`. Every dlock release keeps these locks in database 0.
+      { ...info, database: 0, address },
       async () => hosts,
       openerWith(defaults),
       nodeAddressMap,
     );
   }
-  if (!sentinelRootNodes) throw refused("for a server, a cluster or Sentinel");
+  if (!sentinelRootNodes) throw unsupportedClientError("for a server, a cluster or Sentinel");
   const { database = 0, username = "" } = nodeClientOptions;
   const address = `${username}@${name} of ${sentinelRootNodes.map(nameOf).join()}`;
-  const group = { name, sentinels: sentinelRootNodes, toSentinel: openerWith(sentinelClientOptions) };
-  return sentinelSource({ ...place, database, address }, group, openerWith(nodeClientOptions), nodeAddressMap);
+  const group = { name, sentinels: sentinelRootNodes, sentinelOpener: openerWith(sentinelClientOptions) };
+  return sentinelSource({ ...info, database, address }, group, openerWith(nodeClientOptions), nodeAddressMap);
 }
 
-function lentServer(client: NodeRedisClient): ConnectionSource {
+function sourceFromServerClient(client: NodeRedisClient): ConnectionSource {
   const { options = {} } = client;
-  if (options.readonly) throw refused("that talks to the primary, not to a replica");
+  if (options.readonly) throw unsupportedClientError("that connects to the primary, not to a replica");
   const { host = "localhost", port = 6_379, path = `${host}:${port}` } = options.socket ?? {};
-  const place = {
+  const info = {
     driver: "node-redis",
     keyPrefix: options.keyPrefix ?? "",
     database: options.database ?? 0,
     address: `${options.username ?? ""}@${path}`,
   } as const;
-  return serverSource(place, (watch) =>
+  return serverSource(info, (observer) =>
     nodeRedisOpener(
-      (like) => client.duplicate(like),
+      (overrides) => client.duplicate(overrides),
       () => options,
-      watch,
+      observer,
     ),
   );
 }
@@ -87,13 +89,14 @@ function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number])
 }
 
 /**
- * Only `duplicate` shows the options of such a client: it hands them to the constructor of the client. Undocumented. Seen in 5.8 to 6.4 for clusters, and in 6.0 to
+ * Extracts the private options of a cluster or Sentinel client. `duplicate` passes them to `this.constructor`, so we
+ * call it with a fake constructor. This is undocumented. Verified with node-redis 5.8 to 6.4 for clusters, and 6.0 to
  * 6.4 for Sentinel.
  */
 function optionsOf(client: object): GroupOptions {
   if (!("duplicate" in client)) {
-    throw refused(
-      "of version 6 or later, or a URL, redis+sentinel://…: an older client for Sentinel does not show its options",
+    throw unsupportedClientError(
+      "of version 6 or later, or a redis+sentinel: URL, because older Sentinel clients do not expose their options",
     );
   }
   class Options {
@@ -101,12 +104,12 @@ function optionsOf(client: object): GroupOptions {
       Object.assign(this, options);
     }
   }
-  const like = Object.create(Object.create(client, { constructor: { value: Options } })) as {
+  const decoy = Object.create(Object.create(client, { constructor: { value: Options } })) as {
     duplicate(): GroupOptions;
   };
-  return like.duplicate();
+  return decoy.duplicate();
 }
 
-function refused(wanted: string): LockConfigError {
-  return new LockConfigError("client", "a client of node-redis", `one ${wanted}`);
+function unsupportedClientError(requirement: string): LockConfigError {
+  return new LockConfigError("client", "a client of node-redis", `one ${requirement}`);
 }

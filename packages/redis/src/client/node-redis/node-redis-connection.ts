@@ -2,54 +2,54 @@ import { isNativeError } from "node:util/types";
 import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
 import { isPasswordUnneeded, isReadOnly } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
-import type { SocketWatch } from "../sockets/guarded-socket.js";
-import { silenceError, SilenceTimer, silenceTimeout } from "../sockets/silence-timer.js";
+import type { SocketObserver } from "../sockets/guarded-socket.js";
+import { replyTimeoutError, ReplyTimer, replyTimeoutMs } from "../sockets/silence-timer.js";
 import { connectClient, endClient } from "./connect-client.js";
-import { guardAnswers } from "./guard-answers.js";
+import { guardReplies } from "./guard-answers.js";
 import { type ClientOptions, type NodeRedisClient, safeOptions } from "./node-redis-client.js";
 import { withTcpSocket } from "./tcp-socket.js";
 
-/** Returns the way to connections with these options, which are asked for anew each time: credentials and certificates change. */
+/**
+ * Returns a function that opens connections. It calls `options` each time, because credentials and certificates rotate.
+ */
 export function nodeRedisOpener(
   newClient: (options: object) => NodeRedisClient,
   options: () => ClientOptions | Promise<ClientOptions>,
-  watch: Pick<SocketWatch, "hungUp">,
+  observer: Pick<SocketObserver, "hungUp">,
 ): OpenConnection {
-  return async (events) => new NodeRedisConnection(newClient(safeOptions(await options())), events, watch);
+  return async (events) => new NodeRedisConnection(newClient(safeOptions(await options())), events, observer);
 }
 
-/** One connection to one server by node-redis. */
 class NodeRedisConnection implements SingleConnection {
   #client: NodeRedisClient;
   readonly #events: ConnectionEvents;
-  readonly #watch: Pick<SocketWatch, "hungUp">;
-  #ended = false;
-  /** True if the server did not answer. */
-  #isSilent = false;
-  readonly #silence = new SilenceTimer(silenceTimeout, () => {
-    this.#isSilent = true;
+  readonly #observer: Pick<SocketObserver, "hungUp">;
+  #hasEnded = false;
+  #hasTimedOut = false;
+  readonly #replyTimer = new ReplyTimer(replyTimeoutMs, () => {
+    this.#hasTimedOut = true;
     this.#events.ended();
-    // Whoever connects still waits for the answer.
+    // During `connect`, the event above does not close the client, and the caller would keep waiting for the reply.
     this.end();
   });
 
-  constructor(client: NodeRedisClient, events: ConnectionEvents, watch: Pick<SocketWatch, "hungUp">) {
+  constructor(client: NodeRedisClient, events: ConnectionEvents, observer: Pick<SocketObserver, "hungUp">) {
     this.#client = client;
     this.#events = events;
-    this.#watch = watch;
+    this.#observer = observer;
   }
 
   get isReady(): boolean {
-    return this.#client.isReady && !this.#ended;
+    return this.#client.isReady && !this.#hasEnded;
   }
 
   async connect(): Promise<void> {
     try {
       await this.#connect();
     } catch (error) {
-      const reason = replyNamed(error, false);
-      if (!isPasswordUnneeded(reason) || this.#ended) throw reason;
-      // ioredis goes on too. The URL may come from a place where the server has a password.
+      const reason = tagErrorReply(error, false);
+      if (!isPasswordUnneeded(reason) || this.#hasEnded) throw reason;
+      // Retry without the password, as ioredis does. The URL may be shared with an environment whose server has one.
       void endClient(this.#client);
       const socket = withTcpSocket(this.#client.options?.socket ?? {});
       this.#client = this.#client.duplicate({ socket, password: undefined, credentialsProvider: undefined });
@@ -58,78 +58,82 @@ class NodeRedisConnection implements SingleConnection {
   }
 
   end(): void {
-    this.#ended = true;
+    this.#hasEnded = true;
     void endClient(this.#client);
   }
 
   send(command: string, args: readonly (string | number)[]): Promise<unknown> {
-    return this.#answered(this.#client.sendCommand([command, ...args.map(String)]));
+    return this.#awaitReply(this.#client.sendCommand([command, ...args.map(String)]));
   }
 
-  run({ script, keys, argv }: ScriptCall, inFull: boolean): Promise<unknown> {
-    const start = inFull ? ["EVAL", script.lua] : ["EVALSHA", script.sha];
-    return this.#answered(this.#client.sendCommand([...start, String(keys.length), ...keys, ...argv.map(String)]));
+  run({ script, keys, argv }: ScriptCall, withSource: boolean): Promise<unknown> {
+    const start = withSource ? ["EVAL", script.lua] : ["EVALSHA", script.sha];
+    return this.#awaitReply(this.#client.sendCommand([...start, String(keys.length), ...keys, ...argv.map(String)]));
   }
 
   subscribe(channel: string, sharded: boolean): Promise<unknown> {
     const listener = (message: string) => this.#events.message(message, channel);
-    return this.#answered(this.#client[sharded ? "sSubscribe" : "subscribe"](channel, listener));
+    return this.#awaitReply(this.#client[sharded ? "sSubscribe" : "subscribe"](channel, listener));
   }
 
   unsubscribe(channel: string, sharded: boolean): Promise<unknown> {
-    return this.#answered(this.#client[sharded ? "sUnsubscribe" : "unsubscribe"](channel));
+    return this.#awaitReply(this.#client[sharded ? "sUnsubscribe" : "unsubscribe"](channel));
   }
 
   async #connect(): Promise<void> {
     const client = this.#client;
-    const isPresent = () => client === this.#client && !this.#ended;
+    const isCurrent = () => client === this.#client && !this.#hasEnded;
+    const endIfCurrent = (): void => {
+      if (isCurrent()) this.#events.ended();
+    };
     client.on("error", (error) => {
-      const reason = replyNamed(error, false);
-      // For a password that is not needed, there is another attempt.
-      if (!isPresent() || isPasswordUnneeded(reason)) return;
+      const reason = tagErrorReply(error, false);
+      // `connect` retries if the password was unnecessary, so that error is not reported.
+      if (!isCurrent() || isPasswordUnneeded(reason)) return;
       this.#events.failed(reason);
-      // Later, so that the driver rejects its commands with this reason. Also if it would go on: version 5 does after an answer that it cannot read, and takes
-      // each later one for that to the command before.
-      queueMicrotask(() => isPresent() && this.#events.ended());
+      // Close the connection even if the driver would carry on. After an unparsable reply, node-redis 5 matches every
+      // later reply to the wrong command. Defer it, so that the driver first rejects its commands with this error.
+      queueMicrotask(endIfCurrent);
     });
-    // Calls keep the process alive, connections do not. Again once it is connected: where the first address of a host failed, Node has given the
-    // socket another handle.
+    // Pending calls keep the process alive, but idle connections must not. Unref again after connecting, because Node
+    // gives the socket a new handle if the host's first address fails.
     client.unref();
     client.on("connect", () => client.unref());
-    const first = guardAnswers(client, () => isPresent() && this.#events.ended());
+    const firstReply = guardReplies(client, endIfCurrent);
     try {
-      await connectClient(client, (...about) => this.#watch.hungUp(...about));
+      await connectClient(client, (...details) => this.#observer.hungUp(...details));
     } catch (error) {
-      throw first.refusal ?? error;
+      throw firstReply.refusal ?? error;
     }
     const { connectionName } = client.options ?? {};
-    // A user needs no right to it.
-    if (connectionName !== undefined && isPresent()) {
+    // The name is optional, so ignore the error of a user who may not set it.
+    if (connectionName !== undefined && isCurrent()) {
       client.sendCommand(["CLIENT", "SETNAME", connectionName]).catch(() => {});
     }
   }
 
-  async #answered<Reply>(answer: Promise<Reply>): Promise<Reply> {
-    this.#silence.asked();
+  async #awaitReply<Reply>(reply: Promise<Reply>): Promise<Reply> {
+    this.#replyTimer.recordSend();
     try {
-      return await answer;
+      return await reply;
     } catch (error) {
-      if (this.#isSilent) throw silenceError();
-      // While the connection lives, only the server refuses a command.
-      const reason = replyNamed(error, this.isReady);
-      // The next call finds the new primary.
+      if (this.#hasTimedOut) throw replyTimeoutError();
+      // If the connection is still open, the error can only have come from the server.
+      const reason = tagErrorReply(error, this.isReady);
+      // This closes the connection, so that the next call finds the new primary.
       if (isReadOnly(reason)) this.#events.demoted();
       throw reason;
     } finally {
-      this.#silence.answered();
+      this.#replyTimer.recordReply();
     }
   }
 }
 
-/** Returns the error. One that is an error reply gets the name by which `isErrorReply` knows it: the driver does not name them. */
-function replyNamed(error: unknown, certainly: boolean): unknown {
+/** Sets `name` to "ReplyError" on an error reply, as ioredis does, so that `isErrorReply` recognizes it. */
+function tagErrorReply(error: unknown, isKnownReply: boolean): unknown {
   if (!isNativeError(error)) return error;
-  // Errors of sockets have a code, and those of the driver are sentences.
-  const isReply = certainly || (/^[A-Z]{3,} /.test(error.message) && !("code" in error));
+  // An error reply starts with an uppercase code. Socket errors have a `code` property, and the driver's own errors are
+  // ordinary sentences.
+  const isReply = isKnownReply || (/^[A-Z]{3,} /.test(error.message) && !("code" in error));
   return isReply ? Object.assign(error, { name: "ReplyError" }) : error;
 }

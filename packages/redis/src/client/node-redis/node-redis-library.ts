@@ -3,20 +3,19 @@ import type { ClientLibrary } from "../driver/client-library.js";
 import { loadNodeRedis, newClient, nodeRedisPackages } from "./new-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 
-/** node-redis, for what a URL names. */
 export const nodeRedisLibrary: ClientLibrary = {
   name: "node-redis",
   packages: nodeRedisPackages,
   load() {
     loadNodeRedis();
     return ({ username, password, tls }) =>
-      ({ host, port }, watch) => {
+      ({ host, port }, observer) => {
         const options = async () => ({
           username,
           password: typeof password === "function" ? await password() : password,
           socket: { ...(tls && { ...(await currentTls(tls)), tls: true }), host, port },
         });
-        return nodeRedisOpener(newClient, options, watch);
+        return nodeRedisOpener(newClient, options, observer);
       };
   },
 };

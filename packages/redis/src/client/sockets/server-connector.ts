@@ -3,42 +3,44 @@ import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
 import { tlsOptionsFor } from "@dlock/core/tls";
 import type { RedisOptions as DriverOptions } from "ioredis";
 import { tlsOptionsError } from "../errors/tls-error.js";
-import { connectPlainly } from "./plain-socket.js";
+import { connectPlaintext } from "./plain-socket.js";
 
-/** The options that a connector gets. The driver has put the options of a TLS profile in place of its name. */
+/** The options that ioredis passes to a connector. It has already expanded the name of a TLS profile into options. */
 export type ConnectorOptions = Omit<DriverOptions, "tls"> & { readonly tls?: ConnectionOptions };
 
 /**
- * The driver does not export its own connector to one server. This one has what the driver uses of it. Documented by types alone. Seen in ioredis 5.4.1 to 6.2.0 and
- * iovalkey 0.4.0.
+ * A replacement for the standalone connector that ioredis does not export. The interface is documented only by the
+ * driver's types. Verified with ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export class ServerConnector {
   /** Read by the driver. */
   firstError: Error | undefined;
   readonly #options: ConnectorOptions;
-  #connecting = false;
+  #isConnecting = false;
   #stream: Socket | undefined;
 
   constructor(options: ConnectorOptions) {
     this.#options = options;
   }
 
-  /** True if the server is the right one, by its `INFO`. */
+  /** ioredis calls this with the `INFO` reply to check the server's role. We accept any server here. */
   check(): boolean {
     return true;
   }
 
   async connect(): Promise<Socket> {
-    this.#connecting = true;
+    this.#isConnecting = true;
     await Promise.resolve();
-    if (!this.#connecting) throw new Error("Connection is closed.");
+    if (!this.#isConnecting) throw new Error("Connection is closed.");
     this.#stream = this.#open();
-    this.#stream.once("error", (error) => (this.firstError = error));
+    this.#stream.once("error", (error) => {
+      this.firstError = error;
+    });
     return this.#stream;
   }
 
   disconnect(): void {
-    this.#connecting = false;
+    this.#isConnecting = false;
     const stream = this.#stream;
     if (stream === undefined) return;
     const timer = setTimeout(() => stream.destroy(), this.#options.disconnectTimeout ?? 2_000);
@@ -48,10 +50,10 @@ export class ServerConnector {
 
   #open(): Socket {
     const { path, host = "localhost", port = 6_379, family, tls } = this.#options;
-    const where = path ? { path } : { host, port, ...(family == null ? {} : { family }) };
-    if (!tls) return connectPlainly(where);
+    const address = path ? { path } : { host, port, ...(family == null ? {} : { family }) };
+    if (!tls) return connectPlaintext(address);
     try {
-      return connectSecurely({ ...where, ...tlsOptionsFor(path ? undefined : host, tls) });
+      return connectSecurely({ ...address, ...tlsOptionsFor(path ? undefined : host, tls) });
     } catch (error) {
       throw tlsOptionsError(error);
     }

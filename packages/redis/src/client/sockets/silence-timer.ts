@@ -1,72 +1,74 @@
 import { monotonicNow } from "@dlock/core/adapter";
 
-/** ms that a connection may take for an answer before it is ended. */
-export const silenceTimeout = 3_000;
+/** A connection is closed if the server takes longer than this to reply. */
+export const replyTimeoutMs = 3_000;
 
-/** ms without a question after which something between may have forgotten the connection, without a word to us. */
-const longIdle = 20_000;
-/** ms that the first answer after such a time may take. */
-const firstAnswerTimeout = 1_000;
+/** After this much idle time, a proxy or firewall may have silently dropped the connection. */
+const longIdleMs = 20_000;
+/** The shorter timeout for the first reply after such an idle period. */
+const afterIdleTimeoutMs = 1_000;
 
-/** Returns the error with which such a connection ends. */
-export function silenceError(): Error {
+export function replyTimeoutError(): Error {
   return new Error("the server did not answer in time");
 }
 
-/** Notices that a server does not answer any more. */
-export class SilenceTimer {
-  readonly #limit: number;
-  readonly #silent: () => void;
-  #unanswered = 0;
-  /** Monotonic ms at which the server answered last, or was asked after it owed no answer. */
-  #since = monotonicNow();
-  /** ms that the next answer may take. */
-  #patience: number;
-  #running = false;
+/** Detects an unresponsive server, with one timer per connection instead of one per command. */
+export class ReplyTimer {
+  readonly #timeoutMs: number;
+  readonly #onTimeout: () => void;
+  #pendingReplies = 0;
+  /** The start of the current wait: when data last arrived, or when a command was sent on an idle connection. */
+  #waitingSince = monotonicNow();
+  #nextTimeoutMs: number;
+  #isRunning = false;
 
-  /** Calls `silent` when the server owes an answer, and has given none for `limit` ms; after a long time without questions, sooner. */
-  constructor(limit: number, silent: () => void) {
-    this.#limit = this.#patience = limit;
-    this.#silent = silent;
+  /**
+   * Calls `onTimeout` when a reply is outstanding and no data has arrived for `timeoutMs`. The timeout is shorter after
+   * a long idle period.
+   */
+  constructor(timeoutMs: number, onTimeout: () => void) {
+    this.#timeoutMs = timeoutMs;
+    this.#nextTimeoutMs = timeoutMs;
+    this.#onTimeout = onTimeout;
   }
 
-  /** Commands without an answer. */
-  get unanswered(): number {
-    return this.#unanswered;
+  /** The number of commands that await a reply. */
+  get pendingReplies(): number {
+    return this.#pendingReplies;
   }
 
-  asked(commands = 1): void {
-    this.#unanswered += commands;
-    if (this.#unanswered > commands) return;
+  recordSend(commands = 1): void {
+    this.#pendingReplies += commands;
+    if (this.#pendingReplies > commands) return;
     const now = monotonicNow();
-    if (now - this.#since > longIdle) this.#patience = Math.min(firstAnswerTimeout, this.#limit);
-    this.#since = now;
-    if (!this.#running) this.#checkIn(this.#patience);
+    if (now - this.#waitingSince > longIdleMs) this.#nextTimeoutMs = Math.min(afterIdleTimeoutMs, this.#timeoutMs);
+    this.#waitingSince = now;
+    if (!this.#isRunning) this.#scheduleCheck(this.#nextTimeoutMs);
   }
 
-  /** Messages, which nobody asked for, may come here too. */
-  answered(): void {
-    if (this.#unanswered > 0) this.#unanswered--;
-    this.heard();
+  /** Pub/Sub messages are also reported here, so there can be more replies than commands. */
+  recordReply(): void {
+    if (this.#pendingReplies > 0) this.#pendingReplies -= 1;
+    this.recordData();
   }
 
-  /** A part of an answer came: a long one may take longer than the limit. */
-  heard(): void {
-    this.#patience = this.#limit;
-    if (this.#unanswered > 0) this.#since = monotonicNow();
+  /** Restarts the timeout on a partial reply, because a large reply may take longer than the timeout to arrive. */
+  recordData(): void {
+    this.#nextTimeoutMs = this.#timeoutMs;
+    if (this.#pendingReplies > 0) this.#waitingSince = monotonicNow();
   }
 
-  #checkIn(ms: number): void {
-    this.#running = true;
-    // After the event loop had stood still, the answer may have arrived: it is read first.
-    setTimeout(() => setImmediate(() => this.#check()), ms).unref();
+  #scheduleCheck(delayMs: number): void {
+    this.#isRunning = true;
+    // After an event loop stall, the reply may already be in the socket. `setImmediate` lets Node read it first.
+    setTimeout(() => setImmediate(() => this.#check()), delayMs).unref();
   }
 
   #check(): void {
-    this.#running = false;
-    if (this.#unanswered === 0) return;
-    const left = this.#since + this.#patience - monotonicNow();
-    if (left > 0) this.#checkIn(left);
-    else this.#silent();
+    this.#isRunning = false;
+    if (this.#pendingReplies === 0) return;
+    const remainingMs = this.#waitingSince + this.#nextTimeoutMs - monotonicNow();
+    if (remainingMs > 0) this.#scheduleCheck(remainingMs);
+    else this.#onTimeout();
   }
 }

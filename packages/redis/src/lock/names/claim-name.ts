@@ -3,22 +3,28 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Layout } from "../../client/keys/layout.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 
-/** A claim as one layout knows it. */
-export interface Standing {
+/** A claim's name and keys in one layout. */
+export interface ClaimIdentity {
   readonly layout: Layout;
   readonly keys: LockKeys;
   readonly claimName: string;
 }
 
-/** Returns a new name for one process. Behind the mark of a layout, it starts every claim name of the process, and is the name of its channel. */
+/**
+ * Returns a random process ID. Prefixed with a layout mark, it is the process's channel name and the start of each of
+ * its claim names.
+ */
 export function newProcessName(): string {
   return crypto.randomUUID().replaceAll("-", "");
 }
 
-/** Names that are made at once: random bits cost more than the rest of a claim where they are fetched one by one. */
-const stock = 256;
+/**
+ * Random bits are fetched for this many names at a time. Fetching them one name at a time would cost more than the rest
+ * of a claim.
+ */
+const poolSize = 256;
 
-const bits = new Uint32Array(2 * stock);
+const bits = new Uint32Array(2 * poolSize);
 let used = bits.length;
 
 /** Returns 64 random bits, as 13 digits in base 36. */
@@ -27,30 +33,32 @@ function randomName(): string {
     crypto.getRandomValues(bits);
     used = 0;
   }
-  const [high = 0, low = 0] = [bits[used++], bits[used++]];
+  const high = bits[used] ?? 0;
+  const low = bits[used + 1] ?? 0;
+  used += 2;
   // 33 bits fit in seven digits, and 31 in six.
   const first = (2 * high + (low & 1)).toString(36).padStart(7, "0");
   return first + (low >>> 1).toString(36).padStart(6, "0");
 }
 
-/** The label of the claim before: nearly always the next one has the same. */
-let latest = { owner: "", label: "" };
+/** Caches the encoded label, because consecutive claims nearly always have the same owner. */
+let cachedLabel = { owner: "", label: "" };
 
-function encoded(owner: string): string {
+function encodeLabel(owner: string): string {
   return encodeURIComponent(Buffer.from(owner).toString()).replaceAll("~", "%7E");
 }
 
 /**
- * Returns a new name for a claim: `process:claim:label`, see LAYOUT.md. The mark of a layout comes before it. Nobody can guess it. The label is
- * encoded: blanks, colons, bars and tildes have a meaning elsewhere.
+ * Returns a new, unguessable claim name of the form `process:claim:label` (see LAYOUT.md). The caller prepends the
+ * layout mark. The label is percent-encoded, because spaces, colons, bars and tildes are delimiters elsewhere.
  */
 export function newClaimName(
   process: string,
   { owner, mode, limit }: Pick<ClaimRequest, "owner" | "mode" | "limit">,
 ): string {
-  if (owner !== latest.owner) latest = { owner, label: encoded(owner) };
+  if (owner !== cachedLabel.owner) cachedLabel = { owner, label: encodeLabel(owner) };
   const kind = mode === "shared" ? "s." : limit > 1 ? `p${limit}.` : "";
-  return `${process}:${kind}${randomName()}:${latest.label}`;
+  return `${process}:${kind}${randomName()}:${cachedLabel.label}`;
 }
 
 /** Returns how the name of a ticket starts. The ticket's id stands where the name of a claim has its process. */
@@ -60,15 +68,15 @@ export function ticketPrefix(ticketId: string): string {
 
 /** Returns the name under which a ticket holds a lock, without the layout mark. Older releases read it as a claim. */
 export function ticketName(ticketId: string, owner: string): string {
-  return ticketPrefix(ticketId) + encoded(owner);
+  return ticketPrefix(ticketId) + encodeLabel(owner);
 }
 
-/** Returns the mark of the layout in which a claim stands. */
+/** Returns the layout mark at the start of a claim name. */
 export function markOf(claimName: string): string {
   return claimName.slice(0, claimName.indexOf(".") + 1);
 }
 
-/** Returns the label, as people wrote it, in the name of a claim, also as it stands in the queue. */
+/** Decodes the owner from a claim name or a queue member. */
 export function labelOf(claimName: string): string {
   const [, , label = ""] = claimName.replace(/~$/, "").split(":");
   try {
@@ -78,7 +86,7 @@ export function labelOf(claimName: string): string {
   }
 }
 
-/** Returns the mode that a claim asked for, by its name, also as it stands in the queue. */
+/** Reads the lock mode from a claim name or a queue member. */
 export function modeOf(claimName: string): LockMode {
   return /^[^:]+:s\./.test(claimName) ? "shared" : "exclusive";
 }

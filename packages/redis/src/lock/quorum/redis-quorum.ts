@@ -1,16 +1,25 @@
 import { checkFields } from "@dlock/core/adapter";
 import { refuseClient } from "../../client/driver/redis-client.js";
-import { withPresentNames } from "../../config/former-names.js";
+import { renameDeprecated } from "../../config/former-names.js";
 import { quorumServerFields, type RedisServer } from "../../config/redis-server.js";
 import { parseQuorumUrl } from "../../config/server-url.js";
 import { openQuorum } from "./open-quorum.js";
 import type { RedisQuorumOptions, RedisQuorumProvider } from "./quorum-options.js";
 
 /**
- * Returns a provider for locks that a majority of independent servers holds, by the Redlock algorithm: `redis+quorum://host1,host2,host3`.
- * Throws `LockConfigError` for a URL or an option that is not accepted.
+ * Creates a provider that holds each lock on a majority of independent Redis servers, using the Redlock algorithm.
+ * Throws `LockConfigError` for an invalid URL or option.
  *
- * A server that may have forgotten its locks must stay away for the longest ttl before it is started again.
+ * A server that may have lost its data must stay down for the longest ttl in use before it restarts. Otherwise two
+ * clients can hold the same lock.
+ *
+ * @example
+ * ```ts
+ * import { createLocks } from "@dlock/core";
+ * import { redisQuorum } from "@dlock/redis";
+ *
+ * const quorumLocks = await createLocks(redisQuorum({ url: "redis+quorum://redis1,redis2,redis3" }));
+ * ```
  */
 export function redisQuorum(
   where: Omit<RedisServer, "sentinelUsername" | "sentinelPassword">,
@@ -20,5 +29,5 @@ export function redisQuorum(
   checkFields("where", where, ["url", ...quorumServerFields]);
   const { servers, query } = parseQuorumUrl(where);
   checkFields("url", query, []);
-  return openQuorum(servers, withPresentNames(options, options?.emit));
+  return openQuorum(servers, renameDeprecated(options, options?.emit));
 }

@@ -1,29 +1,27 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection, Subscriber } from "../../client/driver/driver.js";
 
-/** Is told about the channels of one connection. Its methods must not throw. */
+/** Receives the events of a `ChannelConnection`. Its methods must not throw. */
 export interface ChannelListener {
-  /** Messages arrive from now on. Earlier ones were missed. */
+  /** The subscription is active. Earlier messages were missed. */
   subscribed(channel: string): void;
   messageReceived(channel: string): void;
-  /** The connection has ended, or the server refused a channel. No further message arrives. */
+  /** The connection closed or the server refused a channel. No more messages will arrive. */
   failed(channels: readonly string[], reason: unknown): void;
 }
 
-/** ms between two checks of a connection, at least. */
-const pingPause = 2_000;
+const minPingIntervalMs = 2_000;
 
-/** One connection to one server that is subscribed to the channels of several locks. It is of no use after its end. */
+/** One Pub/Sub connection that carries the channels of several locks. It cannot be reused after it closes. */
 export class ChannelConnection {
-  /** Monotonic ms. */
-  readonly madeAt: number = monotonicNow();
+  readonly createdAt: number = monotonicNow();
   readonly #subscriber: Subscriber;
   readonly #sharded: boolean;
   readonly #listener: ChannelListener;
   readonly #connected: Promise<void>;
   readonly #subscriptions = new Map<string, { confirmed: boolean }>();
-  #pingedAt = this.madeAt;
-  #ended = false;
+  #pingedAt = this.createdAt;
+  #hasEnded = false;
 
   constructor(server: ServerConnection, sharded: boolean, listener: ChannelListener) {
     const subscriber = server.subscriber({ message: (_, channel) => listener.messageReceived(channel) });
@@ -34,29 +32,30 @@ export class ChannelConnection {
     this.#connected
       .then(() => (subscriber.connected ? subscriber.ended() : undefined))
       .then(
-        () => this.#fail(new Error("the connection for messages has ended")),
+        () => this.#fail(new Error("the Pub/Sub connection was closed")),
         (error: unknown) => this.#fail(error),
       );
   }
 
-  /** Returns true if messages of the channel arrive. Otherwise sees to it that they will. */
-  follow(channel: string): boolean {
+  /** Returns true if the subscription is already active. Otherwise starts it, if necessary, and returns false. */
+  ensureSubscribed(channel: string): boolean {
     const subscription = this.#subscriptions.get(channel);
     if (subscription === undefined) this.#subscribe(channel).catch((error: unknown) => this.#fail(error));
     else if (subscription.confirmed) this.#checkAlive();
     return subscription?.confirmed === true;
   }
 
-  unfollow(channel: string): void {
-    if (!this.#subscriptions.delete(channel)) return;
-    // Behind the request that subscribes.
+  unsubscribe(channel: string): void {
+    if (!this.#subscriptions.has(channel)) return;
+    this.#subscriptions.delete(channel);
+    // Chain on the same promise as `#subscribe`, so that UNSUBSCRIBE is sent after SUBSCRIBE.
     this.#connected
       .then(() => this.#subscriber.unsubscribe(channel, this.#sharded))
       .catch((error: unknown) => this.#fail(error));
   }
 
   close(): void {
-    this.#ended = true;
+    this.#hasEnded = true;
     this.#subscriptions.clear();
     this.#subscriber.end();
   }
@@ -69,15 +68,18 @@ export class ChannelConnection {
     this.#listener.subscribed(channel);
   }
 
-  /** Something on the way may have dropped the connection, and told neither side. The driver ends one on which no answer comes. */
+  /**
+   * A proxy or firewall may have silently dropped the connection. If the PING gets no reply, the reply timeout closes
+   * it.
+   */
   #checkAlive(): void {
-    if (monotonicNow() < this.#pingedAt + pingPause) return;
+    if (monotonicNow() < this.#pingedAt + minPingIntervalMs) return;
     this.#pingedAt = monotonicNow();
     this.#subscriber.ping().catch(() => {});
   }
 
   #fail(reason: unknown): void {
-    if (this.#ended) return;
+    if (this.#hasEnded) return;
     const channels = [...this.#subscriptions.keys()];
     this.close();
     this.#listener.failed(channels, reason);

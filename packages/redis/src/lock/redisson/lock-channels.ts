@@ -4,48 +4,55 @@ import { errorCodeOf, isErrorReply, isNotPermitted, isTransient } from "../../cl
 import { toLockError } from "../../client/errors/lock-error.js";
 import type { Deployment } from "../deployment.js";
 import { ChannelConnection } from "./channel-connection.js";
-import { headStart } from "./redisson-scripts.js";
+import { headStartMs } from "./redisson-scripts.js";
 
-/** Failed attempts in a row before they are reported. A server that restarts ends one or two. */
-const reportedFailures = 4;
-/** ms between attempts at a server that refuses subscriptions, at most. */
-const refusedPause = 60_000;
+/** We warn after this many consecutive failures. One or two are normal when a server restarts. */
+const failuresBeforeWarning = 4;
+/** The longest backoff for a server that refuses subscriptions. */
+const maxRefusedBackoffMs = 60_000;
 
 /**
- * The channels of the locks for which claims of this process wait: Redisson has one for each lock. A message is only a hint to ask again. Claims
- * poll while no message can arrive, and each of their waits is the occasion for another attempt to subscribe.
+ * Subscribes to Redisson's per-lock channels for the locks that this process is waiting for. A message only triggers
+ * another attempt. While a subscription is down, claims poll, and each new wait tries to subscribe again.
  */
 export class LockChannels {
   readonly #deployment: Deployment;
   readonly #waiting = new Map<string, Set<WakeUp>>();
   readonly #connections = new Map<ServerName, ChannelConnection>();
   #failures = 0;
-  /** Monotonic ms before which no connection is made. */
   #retryAt = 0;
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
   }
 
-  /** A claim was refused, and is about to wait. */
+  /** Call this each time that a refused claim starts to wait. */
   join(channel: string, slot: number, wakeUp: WakeUp): void {
     const waiting = this.#waiting.get(channel) ?? new Set();
     const connection = this.#connectionTo(this.#deployment.connections.serverOf(slot));
-    // A server ends the subscriptions of a slot that moves away, and the slot may come back.
-    for (const other of this.#connections.values()) if (other !== connection) other.unfollow(channel);
-    const hears = connection?.follow(channel);
-    if (!hears) wakeUp.in(pollDelay(50 * (1 + Math.random())));
-    // The lock may have been released since the claim asked.
-    else if (!waiting.has(wakeUp)) wakeUp.in(headStart);
+    // Unsubscribe on other nodes. A server drops the subscriptions of a slot that moves away, and our record would be
+    // stale if the slot came back.
+    for (const otherConnection of this.#connections.values()) {
+      if (otherConnection !== connection) otherConnection.unsubscribe(channel);
+    }
+    const isSubscribed = connection?.ensureSubscribed(channel);
+    if (!isSubscribed) {
+      wakeUp.in(pollDelay(50 * (1 + Math.random())));
+    } else if (!waiting.has(wakeUp)) {
+      // The lock may have been released between the claim's request and now.
+      wakeUp.in(headStartMs);
+    }
     this.#waiting.set(channel, waiting.add(wakeUp));
   }
 
-  /** A claim holds the lock, or has given up. */
+  /** Call this when a claim has acquired the lock or stopped waiting. */
   leave(channel: string, wakeUp: WakeUp): void {
     const waiting = this.#waiting.get(channel);
-    if (!waiting?.delete(wakeUp) || waiting.size > 0) return;
+    if (!waiting?.has(wakeUp)) return;
+    waiting.delete(wakeUp);
+    if (waiting.size > 0) return;
     this.#waiting.delete(channel);
-    for (const connection of this.#connections.values()) connection.unfollow(channel);
+    for (const connection of this.#connections.values()) connection.unsubscribe(channel);
   }
 
   close(): void {
@@ -56,8 +63,8 @@ export class LockChannels {
 
   #connectionTo(server: ServerName): ChannelConnection | undefined {
     const { connections } = this.#deployment;
-    // Since then, commands may go to another server.
-    if ([...this.#connections.values()].some(({ madeAt }) => madeAt < connections.triedAt)) this.close();
+    // After the command connection has reconnected, it may lead to a different server than our subscriptions do.
+    if ([...this.#connections.values()].some(({ createdAt }) => createdAt < connections.triedAt)) this.close();
     const known = this.#connections.get(server);
     if (known !== undefined || connections.closed || monotonicNow() < this.#retryAt) return known;
     const primary = connections.primaryAt(server);
@@ -65,15 +72,15 @@ export class LockChannels {
     const connection = new ChannelConnection(primary, connections.isSharded, {
       subscribed: (channel) => {
         this.#failures = 0;
-        for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.in(headStart);
+        for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.in(headStartMs);
       },
       messageReceived: (channel) => {
         for (const wakeUp of this.#waiting.get(channel) ?? []) wakeUp.notify(0);
       },
       failed: (channels, reason) => {
         this.#connections.delete(server);
-        this.#failed(reason);
-        // A waiting claim learns only by asking what is wrong.
+        this.#recordFailure(reason);
+        // Waiting claims only discover a connection problem by sending a request.
         this.#wake(channels);
       },
     });
@@ -81,17 +88,19 @@ export class LockChannels {
     return connection;
   }
 
-  #failed(reason: unknown): void {
-    const isLasting = isErrorReply(reason) && !isTransient(reason) && errorCodeOf(reason) !== "MOVED";
-    this.#failures += isLasting ? reportedFailures : 1;
-    this.#retryAt = monotonicNow() + backoff(this.#failures, refusedPause);
-    if (this.#failures < reportedFailures) return;
+  #recordFailure(reason: unknown): void {
+    const isPermanent = isErrorReply(reason) && !isTransient(reason) && errorCodeOf(reason) !== "MOVED";
+    this.#failures += isPermanent ? failuresBeforeWarning : 1;
+    this.#retryAt = monotonicNow() + backoff(this.#failures, maxRefusedBackoffMs);
+    if (this.#failures < failuresBeforeWarning) return;
     const commands = this.#deployment.connections.isSharded
       ? "+ssubscribe +sunsubscribe +spublish"
       : "+subscribe +unsubscribe +publish";
-    const rights = isNotPermitted(reason) ? `; grant them: ACL SETUSER … ${commands} &redisson_lock__channel:*` : "";
-    const message = `this process cannot be told that a lock is free, so its waiting claims poll: ${toLockError(reason).message}${rights}`;
-    this.#deployment.notice("NO_CHANNEL", message);
+    const advice = isNotPermitted(reason)
+      ? `; grant the permissions: ACL SETUSER … ${commands} &redisson_lock__channel:*`
+      : "";
+    const message = `this process cannot receive release notifications, so its waiters must poll: ${toLockError(reason).message}${advice}`;
+    this.#deployment.warnOnce("NO_CHANNEL", message);
   }
 
   #wake(channels: readonly string[]): void {

@@ -13,18 +13,26 @@ import { LockChannels } from "./lock-channels.js";
 import { channelOf, fencedLockLayout, lockLayout } from "./redisson-names.js";
 import { type Holder, type RedissonScripts, redissonScripts } from "./redisson-scripts.js";
 
-/** The locks that Redisson calls `RLock` and `RFencedLock`. Claims are those of dlock's own layout, with other scripts and other channels. */
+/**
+ * A provider that shares locks with Redisson's `RLock` and `RFencedLock`. It reuses `RedisClaim` with different scripts
+ * and channels.
+ */
 export class RedissonProvider extends LeaseProvider<RedissonScripts> {
   protected override readonly isLock: typeof isHash = isHash;
   readonly #channels = new LockChannels(this.deployment);
 
-  /** `own`: the guarantees of dlock's own layout. */
-  constructor(source: ConnectionSource, settings: Settings, own: Guarantees) {
+  /** `baseGuarantees` are those of dlock's native layout. */
+  constructor(source: ConnectionSource, settings: Settings, baseGuarantees: Guarantees) {
     const fenced = settings.layout === "redisson-fenced";
     const layout = fenced ? fencedLockLayout : lockLayout;
     super(
       new Deployment(source, settings, layout, (sharded) => redissonScripts({ fenced, sharded })),
-      { ...own, fencing: fenced ? "best-effort" : own.fencing, waiting: "push", modes: ["exclusive"] },
+      {
+        ...baseGuarantees,
+        fencing: fenced ? "best-effort" : baseGuarantees.fencing,
+        waiting: "push",
+        modes: ["exclusive"],
+      },
       source.driver,
     );
   }
@@ -33,8 +41,8 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     checkRequest(this.guarantees, request);
     const { lock, slot } = this.keysOf(request.key);
     const claim = new RedisClaim(this.deployment, request);
-    const [channel, { wakeUp }] = [channelOf(lock), claim.acquisition.place];
-    let released = false;
+    const [channel, { wakeUp }] = [channelOf(lock), claim.acquisition.queueEntry];
+    let isReleased = false;
     return {
       get revoked() {
         return claim.revoked;
@@ -45,13 +53,13 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
         return token;
       },
       waitTurn: (signal) => {
-        if (!released) this.#channels.join(channel, slot, wakeUp);
+        if (!isReleased) this.#channels.join(channel, slot, wakeUp);
         return wakeUp.wait(signal);
       },
       renew: (ttl) => claim.renew(ttl),
       raise: (floor) => claim.raise(floor),
       release: () => {
-        released = true;
+        isReleased = true;
         this.#channels.leave(channel, wakeUp);
         return claim.release();
       },
@@ -67,7 +75,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     this.#channels.close();
   }
 
-  /** Without a namespace, most hashes belong to the application. */
+  /** Skips hashes that are not locks. Without a namespace, most hashes belong to the application. */
   protected override inspectListed(key: string): Promise<LockStatus> {
     return this.inspect(key).catch((error: Error) => {
       if (error instanceof LockConfigError || isOtherType(error.cause)) return statusOf(key, undefined);
@@ -83,13 +91,13 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
     return keys;
   }
 
-  /** Rejects for a hold of Redisson, whose holder nobody can tell. */
+  /** Rejects if Redisson holds the lock, because we could not notify that holder of its loss. */
   protected override async holdsOf(key: string, token?: FencingToken): Promise<Holds> {
     const { layout } = this.deployment;
     const holder = await this.#holderOf(key);
     if (holder === undefined || (token !== undefined && holder.fence !== String(token))) return { layout, holds: [] };
     if (isOurs(holder)) return { layout, holds: [{ claimName: holder.field, fence: holder.fence }] };
-    const message = `"${key}" is held by Redisson (${holder.field}), which would go on without knowing: end that process, or call forceUnlock() of Redisson`;
+    const message = `"${key}" is held by Redisson (${holder.field}), which would not notice a forced release. Stop that process, or call Redisson's forceUnlock().`;
     throw new LockBackendError(message, { key, noEffect: true });
   }
 
@@ -106,7 +114,7 @@ function isOurs({ field }: Holder): boolean {
   return /^dlock\d+\./.test(field);
 }
 
-/** Nobody knows who waits: Redisson has no queue. */
+/** `waiters` is always empty, because Redisson has no queue. */
 function statusOf(key: string, holder: Holder | undefined): LockStatus {
   if (holder === undefined) return { key, holders: [], waiters: [] };
   const { field, fence, pttl } = holder;

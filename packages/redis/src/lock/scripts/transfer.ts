@@ -1,5 +1,5 @@
 import { Script } from "../../client/driver/script.js";
-import { longestWait, queueLua } from "./lib/hand-over.js";
+import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
 import { lockStringLua } from "./lib/lock-string.js";
 import { nowLua } from "./lib/server-time.js";
 
@@ -52,7 +52,7 @@ fence, problem = nextFence(now)
 if problem then return problem end
 redis.call('SET', KEYS[1], ARGV[1] .. '|' .. fence, 'PX', ttl)
 -- The first waiter has set its timer to the old expiry.
-if ttl < left and ttl < ${longestWait} then notifyWatcher(ttl) end
+if ttl < left and ttl < ${maxRetryDelayMs} then notifyWatcher(ttl) end
 return fence
 `,
   argv: ({ targetName, targetPrefix, sourcePrefix, ttlMs, deadline }) => [

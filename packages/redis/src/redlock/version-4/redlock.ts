@@ -4,7 +4,7 @@ import Bluebird from "bluebird";
 import type { RedisClient } from "../../client/driver/redis-client.js";
 import { Emitter } from "../emitter.js";
 import { type Script, version4ScriptsOf } from "../scripts.js";
-import { pauseOf, settingsFrom, validityMsOf } from "../settings.js";
+import { nextRetryDelayMs, settingsFrom, validityMsOf } from "../settings.js";
 import type * as clients from "./clients.js";
 import { checkClients, runScript } from "./clients.js";
 import type * as errors from "./lock-error.js";
@@ -50,6 +50,7 @@ export class Lock {
     this.attemptsRemaining = attemptsRemaining;
   }
 
+  /** Releases the lock in one attempt. Rejects with `LockError` unless a majority of the servers had it. */
   unlock(callback?: Callback<void>): BluebirdPromise<void> {
     return this.redlock.unlock(this, callback);
   }
@@ -61,7 +62,8 @@ export class Lock {
 }
 
 /**
- * The class of redlock 4.2, with the same keys and values in Redis. Each call returns a promise of Bluebird, and also takes a callback.
+ * A drop-in replacement for redlock 4.2, with the same keys and values in Redis. Each method returns a Bluebird promise
+ * and also accepts a callback.
  *
  * ```js
  * const redlock = new Redlock([client], { retryCount: 3 });
@@ -84,15 +86,15 @@ export class Redlock extends Emitter {
   scripts: Record<"lockScript" | "unlockScript" | "extendScript", Script>;
 
   /** Takes one client for each independent server or cluster. */
-  constructor(servers: readonly (clients.CompatibleRedisClient | RedisClient)[], given?: options.Options | null) {
+  constructor(servers: readonly (clients.CompatibleRedisClient | RedisClient)[], overrides?: options.Options | null) {
     super();
     if (servers.length === 0) throw new Error("Redlock must be instantiated with at least one redis server.");
-    const settings = settingsFrom(given);
+    const settings = settingsFrom(overrides);
     this.driftFactor = settings.driftFactor;
     this.retryCount = settings.retryCount;
     this.retryDelay = settings.retryDelay;
     this.retryJitter = settings.retryJitter;
-    this.scripts = version4ScriptsOf(given ?? {});
+    this.scripts = version4ScriptsOf(overrides ?? {});
     this.lockScript = this.scripts.lockScript.value;
     this.unlockScript = this.scripts.unlockScript.value;
     this.extendScript = this.scripts.extendScript.value;
@@ -118,7 +120,10 @@ export class Redlock extends Emitter {
     return this._lock(resource, null, ttl, {}, callback);
   }
 
-  /** `lock` with its own `retryCount` and `retryDelay`. As in redlock 4, 0 means the value of this instance. */
+  /**
+   * Like `lock`, with `retryCount` and `retryDelay` for this call only. As in redlock 4, 0 selects the instance's
+   * setting.
+   */
   lockWithOptions(
     resource: Resource,
     ttl: number,
@@ -138,7 +143,10 @@ export class Redlock extends Emitter {
     return this._lock(resource, null, ttl, retry, callback);
   }
 
-  /** A lock for `Bluebird.using`, which unlocks it. An error of that `unlock` goes to `onError`. */
+  /**
+   * Returns a disposer for `Bluebird.using`, which releases the lock afterwards. If the release fails, the error goes
+   * to `onError`.
+   */
   disposer(resource: Resource, ttl: number, onError?: Callback<void>): Disposer<Lock> {
     return this._lock(resource, null, ttl).disposer((lock) => lock.unlock().catch(onError ?? (() => {})));
   }
@@ -158,7 +166,10 @@ export class Redlock extends Emitter {
     return Redlock.prototype.unlock.call(this, lock, callback);
   }
 
-  /** Renews the lock for `ttl` ms from now, and resolves with the same object. Rejects with `LockError` if the lock is lost. */
+  /**
+   * Renews the lock for `ttl` ms from now, and resolves with the same object. Rejects with `LockError` if the lock is
+   * lost.
+   */
   extend(lock: Lock, ttl: number, callback?: Callback<Lock>): BluebirdPromise<Lock> {
     if (lock.expiration < Date.now()) {
       const message = `Cannot extend lock on resource "${lock.resource}" because the lock has already expired.`;
@@ -167,20 +178,26 @@ export class Redlock extends Emitter {
     // A shorter ttl may take effect even if the call fails.
     const earliestExpiration = Date.now() + validityMsOf(Number(ttl), this);
     if (earliestExpiration < lock.expiration) lock.expiration = earliestExpiration;
-    // An `unlock` during the extension has ended the lock.
+    // Do not revive a lock that was released during the extension.
     return this._lock(lock.resource, lock.value, ttl)
       .then(({ value, expiration }) => (lock.expiration === 0 ? lock : Object.assign(lock, { value, expiration })))
       .nodeify(callback as Callback<Lock>);
   }
 
-  /** Calls `quit` of each client, and resolves with an array of the replies. `@types/redlock` declares `void`, and `any` fits both. */
+  /**
+   * Calls `quit` on each client, and resolves with an array of the replies. `@types/redlock` declares `void`, and `any`
+   * fits both.
+   */
   // oxlint-disable-next-line typescript/no-explicit-any
   quit(callback?: Callback<any>): BluebirdPromise<any> {
     const quit = (server: object): unknown => (server as { quit(): unknown }).quit();
     return Bluebird.map(this.servers, quit).nodeify(callback as Callback<unknown>);
   }
 
-  /** Acquires a lock, or extends the lock that has this `value`. Redlock 4 has it under this name, and programs call it. */
+  /**
+   * Acquires a lock, or extends the lock that has this `value`. It is public because existing redlock 4 programs call
+   * it.
+   */
   _lock(
     resource: Resource,
     value: string | null,
@@ -188,8 +205,10 @@ export class Redlock extends Emitter {
     retry?: RetryOptions | Callback<Lock> | null,
     callback?: Callback<Lock>,
   ): BluebirdPromise<Lock> {
-    const [own, done] = typeof retry === "function" ? [{}, retry] : [retry ?? {}, callback];
-    return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, own)).nodeify(done as Callback<Lock>);
+    const [retryOptions, done] = typeof retry === "function" ? [{}, retry] : [retry ?? {}, callback];
+    return Bluebird.resolve(lockOrExtend(this, keysOf(resource), value, ttl, retryOptions)).nodeify(
+      done as Callback<Lock>,
+    );
   }
 
   /** Returns the value of a new lock. An override may add the name of the holder, but each value must stay unique. */
@@ -233,13 +252,16 @@ async function lockOrExtend(
     const lock = new Lock(redlock, keys, value, expiration, attempts, retryCount - attempts);
     if (passed && monotonicNow() < deadline && Date.now() < expiration) return lock;
 
-    // No retry brings a lost lock back, so without a limit the holder would never learn of the loss.
+    // Retrying cannot recover a lost lock, and with unlimited retries the holder would never learn of the loss.
     const isLost = !isNew && refused;
     const isLast = retryCount === -1 ? isLost : !(attempts <= retryCount);
-    // After an extension that only met errors, the holder still relies on its lock until `expiration`.
+    // Do not release after an extension that failed only with errors, because the holder relies on its lock until
+    // `expiration`.
     if (isNew || (isLost && isLast)) await release(redlock, keys, value).catch(() => {});
     if (isLast) throw new LockError(`Exceeded ${retryCount} attempts to lock the resource "${keys.join()}".`, attempts);
-    await new Promise((resolve) => setTimeout(resolve, pauseOf({ retryDelay, retryJitter: redlock.retryJitter })));
+    await new Promise((resolve) =>
+      setTimeout(resolve, nextRetryDelayMs({ retryDelay, retryJitter: redlock.retryJitter })),
+    );
   }
 }
 
@@ -249,7 +271,10 @@ async function release(redlock: Redlock, resource: Resource, value: string | nul
   if (!passed) throw new LockError(`Unable to fully release the lock on resource "${keys.join()}".`);
 }
 
-/** Runs the script on all servers, and waits for all of them. `refused`: so many replied with "no" that no majority is left. */
+/**
+ * Runs the script on all servers and waits for every reply. `refused` means that so many servers declined that a
+ * majority is impossible.
+ */
 async function vote(
   redlock: Redlock,
   script: Script,
@@ -268,7 +293,7 @@ async function vote(
       }
     }),
   );
-  const count = (kind: string): number => votes.filter((each) => each === kind).length;
+  const count = (kind: string): number => votes.filter((ballot) => ballot === kind).length;
   const quorum = Math.floor(votes.length / 2) + 1;
   return { passed: count("for") >= quorum, refused: count("against") > votes.length - quorum };
 }
