@@ -3,35 +3,50 @@ import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } f
 import { type Strategy, strategyNames } from "../families/contract/strategy.js";
 import { checkTable } from "../families/tables/table-name.js";
 
-/** The options of a provider on an SQL database. */
+/** Options for a provider that keeps its locks in an SQL database. */
 export interface SqlOptions {
-  /** The way in which locks are kept exclusive. Default `version`, the only one on SQLite. */
+  /** How the database enforces mutual exclusion. Default: `version`, which is the only strategy on SQLite. */
   readonly strategy?: Strategy | undefined;
-  /** The table of the locks; the names of others that a strategy needs begin with it. Default `dlock_leases`. */
+  /**
+   * The name of the lock table, and the prefix of any other tables that the strategy needs. Default: `dlock_leases`.
+   */
   readonly table?: string | undefined;
   /**
-   * The schema of the table, on MySQL and MariaDB its database. Default: the first one of the search path that has the table or, if
-   * there is none in the whole database, the first one, in both cases without `$user`; the database of the connection.
+   * The schema that contains the table; on MySQL and MariaDB, the database.
+   *
+   * On PostgreSQL, the default is the schema on the search path that already has the table. If the table does not exist
+   * anywhere in the database, dlock creates it in the first schema on the path other than `$user`. On MySQL and
+   * MariaDB, the default is the connection's database.
    */
   readonly schema?: string | undefined;
-  /** The largest number of connections that locks may have. Default 4 for `version`, else 20; not on SQLite, where there is one. */
+  /**
+   * The maximum number of connections to use for locks. Default: 4 for the `version` strategy and 20 for the others.
+   * SQLite always uses one connection and rejects this option.
+   */
   readonly connections?: number | undefined;
-  /** PostgreSQL, strategy `version`: those who wait are told of a release by NOTIFY, and need not look every 100 ms. Default false. */
+  /**
+   * Wakes waiters with NOTIFY when a lock is released, so they do not have to poll every 100 ms. Requires PostgreSQL
+   * and the `version` strategy. Default: `false`.
+   */
   readonly notify?: boolean | undefined;
   /**
-   * Strategy `version` on a server: those who wait for an exclusive lock are served in order. false: whoever asks first after a release
-   * gets it, which is faster for holds of about a millisecond. Default true.
+   * Grants exclusive locks to waiters in arrival order. With `false`, the first request after a release gets the lock,
+   * which is faster for locks that are held for about a millisecond. Applies to the `version` strategy, except on
+   * SQLite. Default: `true`.
    */
   readonly queue?: boolean | undefined;
-  /** Is called with every notice of the provider about itself. Must not throw. Default: critical notices become process warnings. */
+  /**
+   * Receives the provider's notices, such as configuration warnings. It must not throw. By default, critical notices
+   * become process warnings.
+   */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
-/** `SqlOptions`, checked and complete. */
+/** Validated `SqlOptions`, with defaults applied. */
 export interface Settings {
   readonly strategy: Strategy;
   readonly table: string;
-  /** Not checked yet: the rules are those of the database. */
+  /** Validated later, because the naming rules depend on the database. */
   readonly schema: string | undefined;
   readonly connections: number | undefined;
   readonly notify: boolean;
@@ -39,14 +54,14 @@ export interface Settings {
   readonly emit: ProviderContext["emit"];
 }
 
-/** The table of leases, unless the option `table` names another one. */
+/** The default name of the lease table. */
 export const defaultTable = "dlock_leases";
-/** The options that a URL may have. */
+/** The options that can also be set in a URL's query string. */
 export const optionFields: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
 
 const warn: ProviderContext["emit"] = (notice) => warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
 
-/** Returns the options, checked and complete. Throws `LockConfigError`. */
+/** Validates the options and applies defaults. Throws `LockConfigError` if an option is invalid. */
 export function settingsOf(options: SqlOptions): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
   const { strategy = "version", table = defaultTable, schema, connections, emit = warn } = options;

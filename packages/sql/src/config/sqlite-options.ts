@@ -2,7 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { type Settings, settingsOf, type SqlOptions } from "./options.js";
 import { checkSqliteSchema } from "../families/sqlite/schema-name.js";
 
-/** Returns the options of a provider on a file, checked and complete. Throws `LockConfigError` for any that only a server has. */
+/** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */
 export function sqliteSettingsOf(options: SqlOptions): Settings {
   const settings = settingsOf(options);
   if (settings.strategy !== "version") {

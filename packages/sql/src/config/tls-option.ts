@@ -1,19 +1,26 @@
 import { LockConfigError } from "@dlock/core";
 import { checkTls, type Tls } from "@dlock/core/tls";
 
-/** Parameters of a URL about TLS, for any driver. */
+/** The URL parameters that configure TLS, across all drivers. */
 const parameters = ["ssl", "ssl-mode", "sslaccept", "sslmode", "sslcert", "sslkey", "sslrootcert"];
 
-/** Values that ask for TLS and say no more, as in the URLs that hosting providers hand out. The option `tls` may stand beside them. */
+/**
+ * Parameter values that only switch TLS on. Hosting providers put them in the URLs that they hand out, so they may be
+ * combined with the `tls` option.
+ */
 const plain: Readonly<Record<string, string>> = { ssl: "true", sslmode: "require", "ssl-mode": "REQUIRED" };
 
-/** Returns the option `tls` beside this URL, checked. Throws `LockConfigError`, which shows no key. */
+/**
+ * Validates the `tls` option and checks that the URL does not configure TLS too. Throws a `LockConfigError`, which
+ * never includes a private key.
+ */
 export function tlsBeside(url: string, tls: unknown): Tls | undefined {
   if (tls === undefined) return undefined;
   const checked = checkTls(tls);
-  const [[parameter] = []] = [...new URL(url).searchParams].filter(
+  const conflict = [...new URL(url).searchParams].find(
     ([name, value]) => parameters.includes(name) && value !== plain[name],
   );
-  if (parameter === undefined) return checked;
+  if (conflict === undefined) return checked;
+  const [parameter] = conflict;
   throw new LockConfigError("tls", `beside ?${parameter}=`, `one of the two, tls or ${parameter} in the URL`);
 }

@@ -4,7 +4,7 @@ import type { UrlRules } from "../families/contract/driver/url-rules.js";
 import { optionFields } from "./options.js";
 import { families } from "../client/families.js";
 
-/** The parts of a URL: a file or a server, and options of dlock in `query`. */
+/** A parsed URL: an SQLite file name or a URL for the driver, plus dlock's own options in `query`. */
 export type ParsedUrl = { readonly query: Readonly<Record<string, unknown>> } & (
   | { readonly filename: string }
   | { readonly url: string }
@@ -12,7 +12,7 @@ export type ParsedUrl = { readonly query: Readonly<Record<string, unknown>> } & 
 
 const accepted =
   "sqlite:./locks.db, sqlite:///path/to/locks.db, postgres://[user:password@]host[:port]/database, mysql://… or mariadb://…";
-/** Parameters for Prisma and old drivers, with which an application may share the URL. They are ignored. */
+/** Parameters meant for Prisma or older drivers. dlock ignores them so that it can share the application's URL. */
 const ignored = [
   "pgbouncer",
   "connection_limit",
@@ -22,7 +22,7 @@ const ignored = [
   "max_connection_lifetime",
   "max_idle_connection_lifetime",
   "single_use_connections",
-  // dlock needs UTF-8 and UTC, and sets them itself.
+  // dlock needs UTF-8 and UTC, and sets both itself.
   "charset",
   "timezone",
   "supa",
@@ -33,13 +33,13 @@ const ignored = [
   "keepalives_interval",
   "keepalives_count",
 ];
-/** Parameters that would mean something else here, and what to write instead. */
+/** Parameters that dlock rejects because it would not honor their meaning, each with advice for the error. */
 const refused: Readonly<Record<string, string>> = {
   uselibpqcompat:
     "no uselibpqcompat: with it, require verifies nothing, which is sslmode=no-verify here; verify-full verifies the server",
   target_session_attrs: "no target_session_attrs: name the host of the primary",
 };
-/** Takes a URL apart. Throws `LockConfigError` for one that names no database, or has parameters that nobody knows. */
+/** Parses a database URL. Throws `LockConfigError` if it names no database or has an unknown parameter. */
 export function parseUrl(url: string): ParsedUrl {
   const [scheme] = /^[a-z][a-z\d+.-]*(?=:)/i.exec(url) ?? [];
   if (scheme?.toLowerCase() === "sqlite") return sqliteFile(url);
@@ -50,18 +50,17 @@ export function parseUrl(url: string): ParsedUrl {
 
 function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
   const { address: place, query } = splitUrl(url);
-  // If the query names a socket, tools leave the host out.
-  const address =
-    query["host"] || query["socketPath"] || query["socket"]
-      ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost")
-      : place;
+  // Tools omit the host when the query names a Unix socket. `URL` needs one, so add a placeholder.
+  const namesHostOrSocket = Boolean(query["host"] || query["socketPath"] || query["socket"]);
+  const address = namesHostOrSocket ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : place;
   if (address.includes("#")) return refuseUrl(url, "a # written as %23");
   const [, hosts = ""] = /^[^:]*:\/\/(?:[^/]*@)?([^/]*)/.exec(address) ?? [];
-  // A path names the folder of a socket, and may have a comma.
+  // A comma separates several hosts, unless `?host=` is the path of a socket directory, which may contain commas.
   if (hosts.includes(",") || /^[^/]*,/.test(query["host"] ?? "")) {
     return refuseUrl(url, "one host: dlock does not choose among several");
   }
   if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, accepted);
+  // Called only for validation: it throws on malformed percent-encoding.
   decode(url, url);
   if (!/^\/[^/@]+$/.test(new URL(address).pathname)) {
     return refuseUrl(url, "the name of a database at its end: …//host/database");
@@ -81,8 +80,8 @@ function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
 }
 
 /**
- * Returns the value of an option, which is text in a query. Text that makes no sense stays as it is: whoever checks the option refuses it
- * by name.
+ * Converts a query string value to the option's type. An invalid value stays a string, so that option validation
+ * rejects it later with an error that names the option.
  */
 function optionOf(name: string, value: string): unknown {
   if (name === "connections" && /^\d+$/.test(value)) return Number(value);
@@ -105,7 +104,7 @@ function decode(path: string, url: string): string {
   try {
     return decodeURIComponent(path);
   } catch (error) {
-    // The message of the cause says no more than that.
+    // The cause's message ("URI malformed") adds nothing, so it is not quoted.
     throw new LockConfigError("url", url, "UTF-8 in which a % is written as %25", undefined, error);
   }
 }

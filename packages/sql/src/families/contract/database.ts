@@ -1,58 +1,64 @@
 import type { Signal } from "@dlock/core";
 
-/** Values by the names that stand in a statement as `:name`. A list stands for as many values. */
+/** Values for a statement's `:name` placeholders. An array expands to one value per element. */
 export type Bindings = Readonly<Record<string, string | number | readonly string[]>>;
-/** A row of an answer, by the names of its columns. */
+/** A result row, keyed by column name. */
 export type Row = Readonly<Record<string, unknown>>;
 
-/** A statement as the driver takes it. */
+/** A statement in the form that the driver accepts: SQL text and positional values. */
 export interface BoundStatement {
   readonly text: string;
   readonly values: readonly unknown[];
 }
 
-/** The answer to a statement. */
+/** The result of a statement. */
 export interface Reply {
-  /** PostgreSQL: every value is text, as the server sent it. MySQL and MariaDB: large numbers are text. */
+  /**
+   * On PostgreSQL, every value is the unparsed string from the server. On MySQL and MariaDB, big numbers are strings.
+   */
   readonly rows: readonly Row[];
-  /** The number of rows that were written or found. On MySQL and MariaDB, those that matched, changed or not. */
+  /** The number of rows written or returned. MySQL and MariaDB count every matched row, even if it did not change. */
   readonly affected: number;
-  /** MySQL and MariaDB: the value that the statement gave to LAST_INSERT_ID(). */
+  /** The value that the statement passed to LAST_INSERT_ID(). MySQL and MariaDB only. */
   readonly insertId?: bigint | undefined;
 }
 
-/** The time that a call may take, and the way in which it waits for a connection. */
+/** Controls how long a call may take and how it waits for a connection. */
 export interface CallLimits {
-  /** Monotonic ms after which a statement must not take effect any more. */
+  /** The monotonic time after which the statement must no longer take effect. */
   readonly deadline: number;
   /**
-   * Given for renewals, which come before all else: monotonic ms after which the call keeps no connection from others although it has no
-   * answer.
+   * Set only for renewals, which have priority over all other calls. If the renewal is still running at this monotonic
+   * time, its connection stops counting toward the pool size, so that it does not block other calls.
    */
   readonly slowFrom?: number | undefined;
-  /** Rejects instead of waiting for a connection; another one is opened then, for the next call. Default false. */
+  /** If no connection is free, rejects immediately and opens one for the next call. Default: `false`. */
   readonly atOnce?: boolean | undefined;
-  /** Aborts the call as long as the statement is not sent. */
+  /** Aborts the call if the statement has not been sent yet. */
   readonly signal?: Signal | undefined;
 }
 
-/** A database, on connections of dlock's own. */
+/** A database that dlock accesses through its own connections. */
 export interface Database {
-  /** Names the database in errors. */
+  /** Identifies the database in error messages. */
   readonly place: string;
   /**
-   * Runs one autocommit statement; on PostgreSQL and SQLite also several in one transaction, with a semicolon at the end of a line between
-   * them, and resolves with the answer to the last one. Rejects with an error of dlock. The statement may have taken effect all the same, unless the error says
-   * `noEffect`.
+   * Runs one statement in autocommit mode. On PostgreSQL and SQLite, `sql` may also hold several statements separated
+   * by a semicolon and a newline. They run in one transaction, and the reply is that of the last statement.
+   *
+   * Rejects with a `LockError`. Unless the error has `noEffect`, the statement may still have taken effect.
    */
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply>;
-  /** Runs statements that create tables, in the schema where those of the provider are or belong. Left out: there is only one schema. */
+  /** Runs DDL statements in the provider's schema. Omitted if the database has only one schema. */
   create?(statements: readonly string[], limits: CallLimits): Promise<void>;
-  /** To be called once the tables are known to be dlock's, before anything else is written. Left out: there is nothing to prepare. */
+  /**
+   * Finishes setting up the database. Call it after verifying that the tables belong to dlock, and before any other
+   * write. Omitted if there is nothing to set up.
+   */
   settle?(limits: CallLimits): Promise<void>;
-  /** Returns true if an error says that a table is not there; the statement did nothing. */
+  /** Returns true if the statement failed, without any effect, because a table does not exist. */
   isMissingTable(error: unknown): boolean;
-  /** Returns true if an error says that a table has other columns than dlock's. */
+  /** Returns true if the statement failed because a table does not have dlock's columns. */
   isForeignTable(error: unknown): boolean;
   close(): Promise<void>;
 }

@@ -1,31 +1,33 @@
-/** SQLSTATEs, or their first characters, on PostgreSQL; numbers on MySQL and MariaDB. */
+/** SQLSTATEs or SQLSTATE prefixes on PostgreSQL; error numbers on MySQL and MariaDB. */
 export type Codes = readonly (string | number)[];
 
-/** The codes by which a family of servers says what went wrong. */
+/** A database family's error codes, grouped by what they mean for dlock. */
 export interface FailureCodes {
   /**
-   * The refusal may pass, and the same statement or connection succeed later: deadlocks, waits, shutdowns, overload, tables that are
-   * created when they are missed.
+   * Retrying the statement or the connection may succeed. This covers deadlocks, lock timeouts, shutdowns, overload,
+   * and missing tables, which dlock creates on demand.
    */
   readonly passing: Codes;
-  /** The user, the password or the database is wrong: people have to mend it. */
+  /** The user, password or database name is wrong, so the configuration must be fixed. */
   readonly misconfigured: Codes;
-  /** The user lacks a right to a database, a table or a column. */
+  /** The user lacks a privilege on a database, table or column. */
   readonly forbidden: Codes;
-  /** The server, the role or the database takes no further connection. */
+  /** The server, role or database has reached its connection limit. */
   readonly full: Codes;
-  /** The server takes no writes: another one may have taken its place, to which a new connection may lead. */
+  /**
+   * The server is read-only. There may have been a failover, in which case a new connection may reach the new primary.
+   */
   readonly readOnly: Codes;
-  /** The server ends the session with it, whatever the statement in it has done by then. */
+  /** The server closes the session with this error, so the outcome of the statement is unknown. */
   readonly endsSession: Codes;
-  /** One of several statements that met was refused and did nothing: the same statement will do at once. */
+  /** The statement lost a race with a concurrent statement and had no effect. It can be retried immediately. */
   readonly collided: Codes;
-  /** A lock was waited for as long as a statement may wait. */
+  /** The statement timed out while waiting for a database lock. */
   readonly lockTimeout: Codes;
-  /** Other processes create the same tables, and each waits for those before it. */
+  /** Table creation timed out while waiting for other processes that are creating the same tables. */
   readonly createTimeout: Codes;
-  /** The table is not there; the statement did nothing. */
+  /** The table does not exist, so the statement had no effect. */
   readonly missingTable: Codes;
-  /** A column is not there, or is of another type: the table is not one of dlock's. */
+  /** A column is missing or has the wrong type, so the table does not belong to dlock. */
   readonly foreignTable: Codes;
 }

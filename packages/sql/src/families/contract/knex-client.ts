@@ -1,20 +1,21 @@
 import { promisify } from "node:util";
 import { LockConfigError } from "@dlock/core";
 
-/** A knex instance, with only what is used here: any copy of knex 0.95 or later will do. */
+/** A knex instance. The type lists only the members that dlock uses, so it fits knex 0.95 and all later versions. */
 export interface KnexLike {
   readonly client: unknown;
   readonly isTransaction?: boolean | undefined;
 }
 
 /**
- * The client of a knex, or of a transaction in it, by what is used of it here. knex has it in its types, for dialects of third parties, and
- * does not document it. Seen in 0.95.0 to 3.3.0; `test/server/driver-insides.test.ts` tells when a version changes it.
+ * The parts that dlock uses of the `client` of a knex instance or transaction. knex declares them in its types for
+ * third-party dialects but does not document them. They were verified in 0.95.0 to 3.3.0, and
+ * `test/server/driver-internals.test.ts` fails if a version changes them.
  */
 export interface KnexClient {
-  /** The package of the driver. */
+  /** The driver's package name. */
   readonly driverName?: string | undefined;
-  /** The module of the driver. */
+  /** The loaded driver module. */
   readonly driver?: unknown;
   readonly dialect?: unknown;
   readonly config: {
@@ -22,21 +23,21 @@ export interface KnexClient {
     readonly searchPath?: unknown;
     readonly pool?: { readonly afterCreate?: unknown; readonly max?: number } | undefined;
   };
-  /** The settings for the next connection of its pool, unless `config.connection` is a function. */
+  /** The settings for the pool's next connection. Does not apply if `config.connection` is a function. */
   readonly connectionSettings?: { readonly flags?: unknown } | null | undefined;
-  /** Opens a connection beside the pool. */
+  /** Opens a connection outside the pool. */
   acquireRawConnection(): Promise<unknown>;
   destroyRawConnection(connection: unknown): Promise<unknown>;
-  /** In a transaction: its only connection. Rejects after its end. */
+  /** On a transaction's client, resolves with the transaction's connection. Rejects once the transaction has ended. */
   acquireConnection(): Promise<unknown>;
-  /** Resolves with the answer as the driver left it: the knex may reshape only those that go through its query builder. */
+  /** Resolves with the driver's raw response. Unlike query builder results, it is never post-processed by knex. */
   query(
     connection: unknown,
     statement: { readonly sql: string; readonly bindings: readonly unknown[] },
   ): Promise<{ readonly response?: unknown }>;
 }
 
-/** Returns what a knex does to each connection that its pool opens; `undefined`: nothing. */
+/** Returns the pool's `afterCreate` hook as an async function, or `undefined` if the pool has no such hook. */
 export function afterCreateOf({ config }: KnexClient): ((connection: unknown) => Promise<unknown>) | undefined {
   const afterCreate = config.pool?.afterCreate;
   return typeof afterCreate === "function"
@@ -44,7 +45,7 @@ export function afterCreateOf({ config }: KnexClient): ((connection: unknown) =>
     : undefined;
 }
 
-/** Throws `LockConfigError` for a transaction in place of the knex of a provider. */
+/** Throws `LockConfigError` if the user passed a transaction where a provider needs a knex instance. */
 export function checkNoTransaction(knex: KnexLike): void {
   if (knex.isTransaction) {
     throw new LockConfigError("knex", "a transaction", "the knex it belongs to: its rollback would undo locks");

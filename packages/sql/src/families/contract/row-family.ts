@@ -1,30 +1,36 @@
 import type { Codes } from "./failure-codes.js";
 
-/** A table of the application's, as a statement names it. */
+/** An application table, with the means to query it. */
 export interface NamedTable {
-  /** The name that the application gave. */
+  /** The table name as the application passed it. */
   readonly table: string;
-  /** The name as it stands in a statement. */
+  /** The table name as it appears in SQL. */
   readonly written: string;
-  /** Runs a statement where the application runs its own; placeholders are `?`. `undefined`: the application reshapes answers. */
+  /**
+   * Runs a statement with `?` placeholders through the application's client. Resolves with `undefined` if the
+   * application post-processes results, so that the rows cannot be read.
+   */
   readonly ask: (sql: string, values: readonly unknown[]) => Promise<readonly unknown[] | undefined>;
 }
 
-/** All that dlock has to know about a family of databases to update a row of the application's. */
+/** Everything that dlock needs to know about a database family to update the application's rows. */
 export interface RowFamily {
-  /** The name that knex has for the dialect. */
+  /** The dialect's name in knex. */
   readonly dialect: string;
-  /** The type to which a whole number of 64 bits is cast. */
+  /** The SQL type for casting a 64-bit integer. */
   readonly integer: "BIGINT" | "SIGNED";
-  /** Returns the type to which a number is cast, as a driver may send it in binary and lose digits. `undefined`: none. */
+  /**
+   * Returns the SQL type to cast a number to, or `undefined` if no cast applies. Without the cast, a driver may send
+   * the number as a float and lose digits.
+   */
   typeOfNumber?(value: unknown): string | undefined;
-  /** Serialization failure, deadlock, or a row that changed after the transaction's snapshot. */
+  /** The codes for a serialization failure, a deadlock, or a row that changed after the transaction's snapshot. */
   readonly conflicts: Codes;
-  /** An update sees the committed row, while a plain read in the same transaction goes on seeing an older one. */
+  /** Whether plain reads in a transaction keep seeing an old snapshot of a row, while updates see the latest commit. */
   readonly readsSnapshot: boolean;
   /**
-   * Rejects with `LockConfigError` for a table that a transaction does not find, or that its role may not use. For databases where a statement
-   * that fails ends the transaction; elsewhere it ends only the statement, and nothing is asked.
+   * Rejects with `LockConfigError` if the transaction cannot find the table or lacks privileges on it. Only databases
+   * in which a failed statement aborts the whole transaction need this check.
    */
   checkTable?(named: NamedTable): Promise<void>;
 }

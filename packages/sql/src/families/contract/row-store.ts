@@ -1,23 +1,23 @@
 import type { NamedTable, RowFamily } from "./row-family.js";
 
-/** A row of the application's: its table, and the values of a unique key. */
+/** Identifies an application row by its table and the values of a unique key. */
 export interface StoredRow {
   readonly table: string;
   readonly key: object;
 }
 
-/** Reads and writes rows where the application does: through its knex, or through an executor. */
+/** Reads and writes application rows through the application's knex instance or through an executor. */
 export interface RowStore {
   readonly family: RowFamily;
   readonly isTransaction: boolean;
-  /** Returns a piece of SQL for the methods below; `??` is a name, `?` a value or another piece. */
+  /** Builds an SQL fragment for `find` and `update`. `??` binds an identifier, and `?` binds a value or a fragment. */
   raw(sql: string, values: readonly unknown[]): unknown;
   /**
-   * Resolves with the rows of that key, two at most. `columns`: all if empty. `locked`: as they are committed, not as the transaction sees
-   * them.
+   * Resolves with at most two rows that match the key. An empty `columns` selects every column. If `locked` is true,
+   * this is a locking read, which sees the latest commit instead of the transaction's snapshot.
    */
   find(row: StoredRow, columns: readonly unknown[], locked: boolean): Promise<unknown>;
-  /** Updates the rows of that key that meet the condition. Resolves with their number. */
+  /** Updates the rows that match both the key and the condition, and resolves with the row count. */
   update(row: StoredRow, condition: unknown, changes: object): Promise<unknown>;
   named(table: string): NamedTable;
 }

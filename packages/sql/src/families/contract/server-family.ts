@@ -14,12 +14,15 @@ import type { ReaderStatements } from "./statements/readers.js";
 import type { Ask, TablePlace, TableSearch } from "./table-place.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
-/** PostgreSQL: those who wait are told of a release by NOTIFY. */
 interface NotifyOption {
+  /** Whether releases wake waiters with NOTIFY. PostgreSQL only. */
   readonly notify?: boolean;
 }
 
-/** All that dlock has to know about a family of database servers. A new one is a folder that exports this. */
+/**
+ * Everything that dlock needs to know about a family of database servers. To support a new family, add a folder that
+ * exports an implementation.
+ */
 export interface ServerFamily {
   readonly name: "postgres" | "mysql";
   readonly urls: UrlRules;
@@ -29,30 +32,34 @@ export interface ServerFamily {
   readonly rows: RowFamily;
   readonly codes: FailureCodes;
   /**
-   * Returns the GRANT that would let a statement through, by what the server said when it refused it; `undefined`: it said something else.
+   * Suggests the GRANT that would fix a server's permission error. Returns `undefined` if it does not recognize the
+   * error message.
    */
   missingGrant(said: string): string | undefined;
 
-  /** Returns a name as it stands in a statement. */
+  /** Quotes an identifier. */
   quote(name: string): string;
   /**
-   * Returns the name of a schema; on MySQL and MariaDB, of a database. Throws `LockConfigError` for one that could not hold tables of
-   * dlock's.
+   * Validates and returns a schema name (a database name on MySQL and MariaDB). Throws `LockConfigError` if that schema
+   * could not hold dlock's tables.
    */
   checkSchema(schema: unknown): string;
-  /** Placeholders are `$1`, `$2` …, and one can stand for several places; else each is a `?`. */
+  /** Whether placeholders are numbered (`$1`, `$2`, …) and can be reused. Otherwise, each placeholder is a `?`. */
   readonly numbersPlaceholders: boolean;
-  /** The driver prepares each statement on its first use of a connection, which costs a round trip. */
+  /** Whether the driver prepares each statement the first time a connection runs it, which costs a round trip. */
   readonly preparesStatements: boolean;
-  /** The server has NOTIFY. */
+  /** Whether the server supports NOTIFY. */
   readonly notifies: boolean;
 
-  /** Resolves with the schema of a table. Rejects with `LockConfigError` where somebody else could find another one. */
+  /** Finds the table's schema. Rejects with `LockConfigError` if another process could resolve a different schema. */
   locate(search: TableSearch): Promise<TablePlace>;
-  /** Creates tables by the `statementsIn` their schema, and resolves with it. After a failure, a transaction may be open. */
+  /**
+   * Runs the DDL that `statementsIn` returns for the table's schema, and resolves with that schema. A failure may leave
+   * a transaction open.
+   */
   createTables(search: TableSearch, statementsIn: (schema: string) => readonly string[]): Promise<string>;
 
-  /** `table` is the table of leases, here and below. */
+  // In the following methods, `table` is the name of the lease table.
   leases(table: string, options?: NotifyOption): ServerLeaseStatements;
   holders(table: string, options?: NotifyOption): HolderStatements;
   queue(table: string): QueueStatements;
@@ -60,8 +67,8 @@ export interface ServerFamily {
   readers(table: string): ReaderStatements;
   readonly advisoryLocks: AdvisoryLockStatements;
 
-  /** Resolves with what the settings of the server mean for locks, whose table of leases is in `schema`. */
+  /** Checks the server settings that affect locks. `schema` is the schema of the lease table. */
   diagnose(ask: Ask, schema: string, table: string): Promise<readonly Finding[]>;
-  /** Resolves with what people should know about the kind of server, for locks of this strategy. */
+  /** Resolves with a warning if this kind of server, such as a multi-primary cluster, is unsafe for the strategy. */
   inspect?(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

@@ -1,91 +1,113 @@
 import type { Row } from "./database.js";
 import type { Codes } from "./failure-codes.js";
 
-/** The server behind a connection. MariaDB and MySQL are one family and two dialects. */
+/** The kind of server behind a connection. MySQL and MariaDB are two dialects of one family. */
 export type ServerDialect = "postgres" | "mysql" | "mariadb";
 
-/** ms that a blocking wait for a lock lasts before it is begun anew: until then nobody would notice that the link is dead. */
+/**
+ * How long a blocking wait for a lock lasts before it is restarted. A dead connection goes unnoticed during a wait, so
+ * this bounds the time to detect it.
+ */
 export const waitSlice = 5_000;
 
-/** Resolves with the rows of a statement without values, on a connection that was just opened. */
+/** Runs a statement without bindings on a newly opened connection, and resolves with its rows. */
 export type AskSession = (sql: string) => Promise<readonly Row[]>;
 
-/** Settings for a session that was opened. */
+/** The settings to apply to a new session. */
 export interface SessionSettings {
-  /** ms without a statement after which the server ends the session, whatever it holds; default: it does not. */
+  /** The server ends the session, and so frees its locks, after it has been idle this long. Default: no timeout. */
   readonly idle?: number | undefined;
-  /** ms a statement waits for a lock at the server; default 1 000. */
+  /** How long a statement may wait for a lock on the server. Default: 1,000. */
   readonly lockWait?: number | undefined;
-  /** true: the session is of use only if no other client gets it. */
+  /** Whether the caller needs a session that no other client shares. */
   readonly alone?: boolean | undefined;
-  /** true: the session holds locks, so that it may have to be terminated from another one. */
+  /** Whether the session will hold locks, in which case another connection may have to terminate it. */
   readonly holdsLocks?: boolean | undefined;
 }
 
-/** The server of a session. */
+/** The server's dialect and version. */
 export interface ServerVersion {
   readonly dialect: ServerDialect;
-  /** major * 10 000 + minor * 100 + patch; PostgreSQL: as server_version_num. */
+  /** `major * 10_000 + minor * 100 + patch`. On PostgreSQL, this is `server_version_num`. */
   readonly version: number;
 }
 
-/** Names one session at its server, so that another connection can end it. */
+/** Identifies a session on its server, so that another connection can terminate it. */
 export interface SessionId {
-  /** The server's number of the session. */
+  /** The server's ID for the session: the backend PID on PostgreSQL, or `CONNECTION_ID()` on MySQL and MariaDB. */
   readonly backend: string;
-  /** Tells the session from a later one that has the same number. */
+  /** Distinguishes the session from a later session that reuses its ID. */
   readonly mark: string;
-  /** MySQL and MariaDB: the table that shows the session. */
+  /** The process list table in which the session appears. MySQL and MariaDB only. */
   readonly list?: string | undefined;
 }
 
-/** A session, as its server describes it. */
+/** What the server reports about itself and the current session. */
 export interface SessionIdentity extends ServerVersion {
   readonly id: SessionId;
-  /** PostgreSQL: the address and port from which the server sees the connection come. */
+  /** The client address and port as the server sees them. PostgreSQL only. */
   readonly client?: string | undefined;
-  /** true: the server has one session for all its clients, as PGlite does. */
+  /** Whether all of the server's clients share a single session, as they do on PGlite. */
   readonly isShared?: boolean | undefined;
 }
 
-/** The statements of one family of servers about sessions. */
+/** A database family's statements for setting up, checking and terminating sessions. */
 export interface SessionStatements {
-  /** Resolves with the server and the session. Rejects with `LockConfigError` for a database that cannot keep keys apart. */
+  /**
+   * Identifies the server and the session. Rejects with `LockConfigError` if the database's encoding could make
+   * distinct keys collide.
+   */
   identify(ask: AskSession): Promise<SessionIdentity>;
   /**
-   * Resolves with true if a pooler answers that passes the session numbers of its server on, so that they do not reveal it. May leave an
-   * error in the log of a server that has no such pooler.
+   * Detects a pooler that forwards the server's real session IDs, and therefore cannot be found by comparing IDs. The
+   * probe may leave an error in the log of a server that has no such pooler.
    */
   hasHiddenPooler?(ask: AskSession): Promise<boolean>;
-  /** Asks for the `name` with which a session began. Left out: the numbers of sessions tell whose they are. */
+  /**
+   * Selects the `name` that the session started with. Omitted if session IDs are enough to identify a session's client.
+   */
   readonly nameAtStart?: string | undefined;
-  /** Returns the statements that end a session from another one: the first one counts what is `left_over`, the other one ends it. */
+  /**
+   * Returns two statements to run on another connection. The first counts matching sessions as `left_over`, and the
+   * second terminates the session.
+   */
   end(id: SessionId): readonly [string, string];
-  /** ms in which a session that was given up ends by itself, without an error in the log of the server. */
+  /**
+   * How long to let an abandoned session end on its own. Terminating it sooner would put an error in the server's log.
+   */
   readonly endsWithin: number;
-  /** Asks whether the session is alive. The columns are 1 if its server takes writes (`writes`), and if it did when the session began (`wrote`). */
+  /**
+   * Checks that the session is alive. The column `writes` is 1 if the server accepts writes now, and `wrote` is 1 if it
+   * did when the session began.
+   */
   readonly heartbeat: string;
-  /** `end` could not look at the list of sessions for now. */
+  /** The codes with which `terminate` fails when the process list is temporarily unreadable. */
   readonly unlisted: Codes;
-  /** `end` found no such session. */
+  /** The codes with which `terminate` fails when the session no longer exists. */
   readonly unknownSession: Codes;
-  /** Returns one text that sets everything. */
+  /** Returns a single SQL string that applies all the settings. */
   set(settings: SessionSettings, server: ServerVersion): string;
-  /** Returns statements that may be refused without harm. */
+  /** Returns further setup statements, which the server may reject without harm. */
   attempt(server: ServerVersion): readonly string[];
-  /** A pooler lends one session to several clients: what a knex of the application sets in it would stay for strangers. */
+  /**
+   * Whether poolers share a session among clients. If so, settings made by the application's connection hooks would
+   * leak to other clients.
+   */
   readonly isLentByPoolers: boolean;
-  /** Statements for a session behind a proxy or pooler, in place of `set`. */
+  /** The statements to run instead of `set` when the session is behind a proxy or pooler. */
   readonly proxied: readonly string[];
-  /** The server counts the time of an idle session in seconds. */
+  /** Whether the server's idle timeout has a resolution of whole seconds. */
   readonly countsSeconds: boolean;
-  /** Returns a statement as it has to be sent in a session in which nothing was set, behind a pooler. */
+  /** Rewrites a statement so that it does not depend on session settings, which cannot be applied behind a pooler. */
   standalone(dialect: ServerDialect, statement: string): string;
-  /** The oldest versions: for leases, and for locks that live by a session, which an older server could not end when it stands still. */
+  /**
+   * The minimum server versions for leases and for session-based locks. Session-based locks need a server that can end
+   * the session of a stalled holder.
+   */
   readonly oldest: Readonly<Partial<Record<ServerDialect, Readonly<Record<"leases" | "sessions", OldestVersion>>>>>;
 }
 
-/** A version as `ServerVersion` has it, and its name for people. */
+/** A version number in the format of `ServerVersion`, with its name for error messages. */
 interface OldestVersion {
   readonly version: number;
   readonly name: string;

@@ -1,39 +1,48 @@
-/** The answer to one statement. */
+/** The result of one statement. */
 export interface SqlAnswer {
-  /** The rows that it returned; none for an UPDATE. */
+  /** The rows that the statement returned. Empty for an UPDATE. */
   readonly rows: readonly unknown[];
-  /** The number of rows that it returned, or that an UPDATE matched. */
+  /** The number of rows that the statement returned, or that an UPDATE matched. */
   readonly affected: number;
-  /** MySQL and MariaDB: false if no transaction is open after the statement. Left out where the library does not tell. */
+  /**
+   * Whether a transaction is still open after the statement. MySQL and MariaDB only; omit it if the library does not
+   * report this.
+   */
   readonly isOpen?: boolean | undefined;
 }
 
-/** Runs statements where the application runs its own: in one of its transactions, or outside of any. */
+/**
+ * Lets dlock run statements through the application's database library, either inside one of the application's
+ * transactions or outside any transaction. Implement it for a library that has no built-in executor.
+ */
 export interface SqlExecutor {
-  /** `mysql` is MariaDB too. */
+  /** The SQL dialect. Use `mysql` for MariaDB too. */
   readonly dialect: "postgres" | "mysql";
   /**
-   * An object that stands for the transaction: the same one under its savepoints, another one for the next transaction. `undefined`: there
-   * is no transaction.
+   * Any object that is unique to the current transaction, or `undefined` outside a transaction. Savepoints must use the
+   * same object as their outer transaction.
    */
   readonly transaction: object | undefined;
   /**
-   * Resolves when `transaction` is up to date. Left out where it always is: most libraries have another object for each transaction, while
-   * of a connection only the server knows.
+   * Brings `transaction` up to date. Most libraries create an object for each transaction and can omit this method. A
+   * plain connection needs it, because only the server knows whether a transaction is open.
    */
   checkTransaction?(): Promise<void>;
-  /** Makes a savepoint and releases it. Left out where `run` can do that: MySQL does not prepare such statements. */
+  /**
+   * Creates a savepoint and releases it. Needed only if `run` prepares every statement, because MySQL cannot prepare
+   * savepoint statements.
+   */
   savepoint?(): Promise<void>;
-  /** Settles when that transaction was committed or rolled back. Left out where the library does not tell. */
+  /** Settles when the transaction commits or rolls back. Omit it if the library does not report this. */
   readonly ended?: Promise<unknown> | undefined;
   /**
-   * Runs one statement. Its placeholders are `$1`, `$2` … on PostgreSQL and `?` on MySQL and MariaDB, one for each value, in their order.
-   * Rejects with the error of the driver.
+   * Runs one statement, and rejects with the driver's error if it fails. Placeholders are `$1`, `$2`, … on PostgreSQL
+   * and `?` on MySQL and MariaDB. Each value has exactly one placeholder, in order.
    */
   run(sql: string, values: readonly unknown[]): Promise<SqlAnswer>;
 }
 
-/** Returns true for an executor, and false for a knex. */
+/** Distinguishes an executor from a knex instance. */
 export function isExecutor(value: unknown): value is SqlExecutor {
   return typeof value === "object" && value !== null && "run" in value && "dialect" in value;
 }

@@ -1,4 +1,7 @@
-/** The names of the strategies, as in the option `strategy`. */
+/** The values of the `strategy` option. */
 export const strategyNames = ["version", "for-update", "advisory"] as const;
-/** The way in which a lock is kept exclusive: by a row with a lease (`version`), by a locked row (`for-update`), or by an advisory lock. */
+/**
+ * How the database enforces mutual exclusion: with a lease stored in a row (`version`), a row lock (`for-update`), or
+ * an advisory lock (`advisory`).
+ */
 export type Strategy = (typeof strategyNames)[number];

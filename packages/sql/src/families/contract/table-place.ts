@@ -4,31 +4,31 @@ import type { Bindings, Row } from "./database.js";
 /** The schema of a table; on MySQL and MariaDB, its database. */
 export interface TablePlace {
   readonly schema: string;
-  /** true: the table is there; false: it belongs there. */
+  /** Whether the table exists. If it does not, `schema` is where it should be created. */
   readonly exists: boolean;
 }
 
-/** A search for the schema of a table. */
+/** The inputs for finding a table's schema. */
 export interface TableSearch {
   readonly table: string;
-  /** The schema that was asked for. */
+  /** The schema that the user configured. */
   readonly named: string | undefined;
-  /** The schema where the table was found before. */
+  /** The schema in which an earlier search found the table. */
   readonly known: string | undefined;
-  /** The schemas that a knex of the application looks in. */
+  /** The `searchPath` option of the application's knex instance. */
   readonly searchPath: readonly string[] | undefined;
   /**
-   * The session has the search path that a knex of the application has set in it; false also behind a pooler, where it may have been
-   * anybody's.
+   * Whether the session's current search path was set by the application's knex instance. Always false behind a pooler,
+   * where any client may have set it.
    */
   readonly hasOwnPath: boolean;
-  /** The session is in a transaction of the application, which may have changed its role. */
+  /** Whether the search runs inside an application transaction, which may have switched to another role. */
   readonly isBorrowed?: boolean | undefined;
   readonly emit: ProviderContext["emit"];
   readonly ask: Ask;
-  /** Runs a text as it is. */
+  /** Runs SQL verbatim, without bindings. */
   readonly run: (sql: string) => Promise<unknown>;
 }
 
-/** Resolves with the rows that a statement finds. */
+/** Runs a statement and resolves with its rows. */
 export type Ask = (sql: string, bindings: Bindings) => Promise<readonly Row[]>;

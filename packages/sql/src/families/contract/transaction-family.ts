@@ -3,103 +3,115 @@ import type { Codes } from "./failure-codes.js";
 import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 import type { OwnLock } from "./statements/own-lock.js";
 
-/** A transaction that may be over, with only what is used here. */
+/** A minimal view of a transaction that may already have ended. */
 export interface DoubtfulTransaction {
   run(sql: string, values: readonly unknown[]): PromiseLike<unknown>;
-  /** Stands for the transaction; default: this object. */
+  /** An object that identifies the transaction. Default: this object. */
   readonly transaction?: object | undefined;
-  /** Makes a savepoint and releases it, where `run` cannot do that. */
+  /** Creates a savepoint and releases it. Present only if `run` cannot do that. */
   savepoint?(): Promise<void>;
 }
 
-/** The rules of a database in which one transaction writes at a time. */
+/** Support for databases that allow only one writing transaction at a time. */
 interface SoleWriter {
   /**
-   * Makes a transaction the one that writes; `table` is quoted. Rejects when others write until `end` (monotonic ms), and with
-   * `LockConfigError` when the transaction sees an older state, in which it may not write.
+   * Acquires the database's write lock for a transaction. `table` must be quoted. Rejects if other connections keep the
+   * write lock until the monotonic `deadline`. Rejects with `LockConfigError` if the transaction has read an outdated
+   * snapshot and can therefore no longer write.
    */
   become(connection: unknown, table: string, end: number): Promise<void>;
-  /** Returns a statement that finds who has a lease; its placeholder is the key. */
+  /** Returns a statement that selects the holder of a lease. Its only placeholder is the key. */
   findHolder(table: string): string;
 }
 
-/** The locks that transactions take on their own connections, without another one beside them. `table` is a name with its schema, quoted. */
+/**
+ * Builds locks that a transaction acquires on its own connection, so that no second connection is needed. In each
+ * method, `table` is a quoted, schema-qualified name.
+ */
 interface OwnLocks {
-  /** Finds the `name` of each schema that has a table `?`. */
+  /** Selects the `name` of each schema that contains a given table. Its only placeholder is the table name. */
   readonly tables: string;
-  /** Returns the lock of a free lease. */
+  /** Returns the lock for the `version` strategy: a row lock on a free lease. */
   lease(table: string, key: string): OwnLock;
-  /** Returns the lock of a row that the strategy `for-update` locks; `gate` is its number. */
+  /** Returns the lock for the `for-update` strategy. `gate` is the ID of the advisory lock that guards the row. */
   row(table: string, key: string, gate: string): OwnLock;
-  /** Returns the lock of a number. */
+  /** Returns the lock for the `advisory` strategy. */
   number(number: string): OwnLock;
 }
 
-/** Several servers that accept writes, each of which knows only the locks of its own transactions. */
+/** Support for multi-primary clusters, in which each node knows only the row locks of its own transactions. */
 interface Nodes {
-  /** Each finds a row with a `Value` other than 0 and ON if the server is one of several. */
+  /** Detection queries. The server is a cluster node if any of them returns a `Value` other than 0 or ON. */
   readonly find: readonly string[];
-  /** An expression for the name of the server. */
+  /** An SQL expression for the node's name. */
   readonly name: string;
 }
 
-/** Statements around one that may wait for a row. */
+/** The statements to run around a statement that may block on a row lock. */
 interface RowWait {
-  /** Finds a row if the transaction goes on when the wait was in vain. */
+  /** Returns a row if a lock wait timeout leaves the transaction intact. */
   readonly isHarmless: string;
-  /** Lets statements of the session wait for two seconds at most. */
+  /** Limits the session's lock waits to two seconds. */
   readonly begin: string;
+  /** Restores the session's previous lock wait timeout. */
   readonly end: string;
-  /** The wait was in vain. */
+  /** The codes of a lock wait timeout. */
   readonly over: Codes;
-  /** The condition of a lease that has ended. */
+  /** An SQL condition that is true for an expired lease. */
   readonly hasEnded: string;
 }
 
-/** All that dlock has to know about a family of databases to take a lock in a transaction of the application. */
+/** Everything that dlock needs to know about a database family to acquire a lock in an application transaction. */
 export interface TransactionFamily {
-  /** The strategies whose locks a transaction can take. */
+  /** The strategies that support locking in a transaction. */
   readonly strategies: readonly Strategy[];
-  /** Returns the name of a schema. Throws `LockConfigError` for one that could not hold tables of dlock's. */
+  /** Validates and returns a schema name. Throws `LockConfigError` if that schema could not hold dlock's tables. */
   checkSchema(schema: unknown): string;
-  /** Returns a key as the tables have it. */
+  /** Converts a key to the form in which the tables store it. */
   stored(key: string): unknown;
-  /** The empty text as it stands in a statement. */
+  /** The SQL literal for an empty string. */
   readonly empty: string;
-  /** Returns a name as it stands in a statement. */
+  /** Quotes an identifier. */
   quote(name: string): string;
-  /** Returns the answer to a statement, by what the driver said. */
+  /** Converts the driver's raw response to an `SqlAnswer`. */
   answerOf(response: unknown): SqlAnswer;
-  /** A statement that does nothing but show that the transaction lives. Left out where no server ends one that is idle. */
+  /** A no-op statement that keeps the transaction from being idle. Omitted if idle transactions never time out. */
   readonly heartbeat?: string;
-  /** Returns true for the error that the row changed after the transaction's snapshot. Mostly it is just not found. */
+  /**
+   * Returns true if the error means that the row changed after the transaction's snapshot. In most such cases there is
+   * no error, and the statement simply does not find the row.
+   */
   isBehindSnapshot(error: unknown): boolean;
   readonly soleWriter?: SoleWriter;
-  /** A statement that notifies those who wait when the transaction commits; its placeholders are the table and the key. */
+  /** A statement that notifies waiters when the transaction commits. Its placeholders are the table and the key. */
   readonly notify?: string;
   /**
-   * Some libraries go on with another connection, and no transaction, when theirs has ended: `set` marks the transaction, and fixes no snapshot; `find`
-   * finds a row if it is still the same one. Left out where `isOpen` tells.
+   * Detects that a transaction has ended. Some libraries then silently continue on another connection, outside any
+   * transaction. `set` marks the transaction without taking a snapshot, and `find` returns a row only within the marked
+   * transaction. Omitted if the family has `isOpen`.
    */
   readonly mark?: { readonly set: string; readonly find: string };
-  /** Resolves with false if the server has ended the transaction. Left out where only a client ends one. */
+  /** Resolves with false if the server has ended the transaction. Omitted if only the client can end a transaction. */
   isOpen?(trx: DoubtfulTransaction): Promise<boolean>;
   /**
-   * Rejects with `LockConfigError` when the transaction may only read, or its role may not lock rows of the table. For servers where a
-   * statement that is refused ends the transaction; elsewhere it ends the statement, and nothing is asked. Also when its session would write
-   * the key in another way than others. The placeholders of `run` are `?`.
+   * Rejects with `LockConfigError` if the transaction is read-only, if its role may not lock the table's rows, or if
+   * its session would encode the key differently from other sessions. Only servers on which a failed statement aborts
+   * the whole transaction need this check. `run` uses `?` placeholders.
    */
   checkRights?(run: SqlExecutor["run"], schema: string, table: string, key: string): Promise<void>;
   /**
-   * Left out: whoever locks a row keeps it until the transaction ends, also one that turns out not to be free, and whoever looks first goes on seeing
-   * what he saw.
+   * Omitted if the database cannot support these locks. That is the case if a transaction keeps every row lock until it
+   * ends, even on a lease that turns out to be held, and if reading the row first would pin its snapshot.
    */
   readonly own?: OwnLocks;
   readonly nodes?: Nodes;
-  /** Left out where `own` locks wait. */
+  /** Omitted if the family waits through `inTransactionLocks` instead. */
   readonly rowWait?: RowWait;
-  /** Shows the isolation level, and fixes no snapshot. Left out where a transaction that has waited sees what the holder before it committed. */
+  /**
+   * Selects the isolation level without taking a snapshot. Omitted if a transaction that waited for a lock always sees
+   * what the previous holder committed.
+   */
   readonly isolation?: string;
-  /** The server has rolled the transaction back, since it waited for itself. */
+  /** The codes with which the server rolls a transaction back to resolve a deadlock. */
   readonly deadlock: Codes;
 }

@@ -10,13 +10,15 @@ const dangers: Readonly<Record<Strategy, string>> = {
   advisory: perNode,
 };
 
-/** Not `wsrep_on`: that is the session's, and no variable at all on a server without Galera. */
+/**
+ * Detects Galera. `wsrep_on` is unsuitable: it is a session variable, and it does not exist on servers without Galera.
+ */
 export const galeraSize = "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'";
 export const singlePrimary = "SHOW GLOBAL VARIABLES LIKE 'group_replication_single_primary_mode'";
 
 /**
- * Resolves with `GALERA` if the server is a node of a Galera cluster, and with `GROUP_REPLICATION` if it belongs to a group of MySQL in which
- * several members accept writes.
+ * Detects multi-primary clusters. Resolves with a `GALERA` notice for a Galera node, and with a `GROUP_REPLICATION`
+ * notice for a member of a MySQL replication group that has several primaries.
  */
 export async function inspectCluster(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined> {
   const where = `where ${dangers[strategy]}`;

@@ -4,7 +4,7 @@ import type { Ask } from "../contract/table-place.js";
 const settings = `SELECT VERSION() AS version, @@innodb_flush_log_at_trx_commit AS flushes,
   CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS frozen`;
 
-/** Resolves with what the settings of a MySQL or MariaDB server mean for locks. */
+/** Checks the MySQL or MariaDB server settings that affect locks. */
 export async function diagnoseMysql(ask: Ask): Promise<readonly Finding[]> {
   const [{ version, flushes, frozen } = {}] = await ask(settings, {});
   const forgets = "a crash may forget locks: set innodb_flush_log_at_trx_commit = 1";

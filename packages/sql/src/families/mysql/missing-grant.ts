@@ -3,8 +3,8 @@ import { rowRights } from "../tables/row-rights.js";
 const elsewhere = 'or somebody else creates them by the SQL of schema("mysql", …)';
 
 /**
- * Returns the GRANT that would let a statement through, by what MySQL or MariaDB said when it refused it; `undefined`: it said something
- * else.
+ * Suggests the GRANT that would fix a MySQL or MariaDB permission error. Returns `undefined` if it does not recognize
+ * the error message.
  */
 export function mysqlGrant(said: string): string | undefined {
   const [, command, table] =

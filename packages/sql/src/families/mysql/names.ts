@@ -1,11 +1,13 @@
 import { checkSchemaName } from "../tables/schema-name.js";
 
-/** Returns the name of a database of MySQL or MariaDB. Throws `LockConfigError` for one that could not hold tables of dlock's. */
+/**
+ * Validates and returns a MySQL or MariaDB database name. Throws `LockConfigError` if it could not hold dlock's tables.
+ */
 export function checkMysqlSchema(schema: unknown): string {
   return checkSchemaName(schema, { longest: 64, system: /^(information_schema|performance_schema|mysql|sys)$/i });
 }
 
-/** A name as it stands in a statement. */
+/** Quotes an identifier for MySQL and MariaDB. */
 export function quoteWithBackticks(name: string): string {
   return `\`${name.replaceAll("`", "``")}\``;
 }

@@ -2,29 +2,39 @@ import type { DoubtfulTransaction } from "../contract/transaction-family.js";
 import { firstRow } from "../transport/first-row.js";
 import { codeOf, driverErrorOf } from "../transport/error-code.js";
 
-/** MariaDB returns no row outside of a transaction. MySQL has no such variable, and returns a second column. */
+/**
+ * On MariaDB, this returns a row only inside a transaction. MySQL has no `@@in_transaction`, so it always returns a
+ * row, with an extra `is_mysql` column.
+ */
 const question = "SELECT 1 AS open /*!80000 , 1 AS is_mysql */ FROM DUAL /*M! WHERE @@in_transaction = 1 */";
-/** Outside of a transaction, a savepoint is gone when its statement ends, unless the session has no autocommit. */
+/**
+ * The error for releasing a savepoint that does not exist. In autocommit mode, a savepoint that is created outside a
+ * transaction disappears as soon as its statement ends.
+ */
 const noSavepoint = 1305;
 
-/** Savepoints that overlap would end each other: so these checks of one transaction follow one another. */
+/** Serializes the checks of each transaction, because overlapping checks would release each other's savepoints. */
 const checks = new WeakMap<object, Promise<unknown>>();
 
-/** Resolves with false if no transaction is open on a connection to MySQL or MariaDB. */
+/** Resolves with false if a MySQL or MariaDB connection has no open transaction. */
 export async function isInTransaction(trx: DoubtfulTransaction): Promise<boolean> {
   const row = firstRow(await trx.run(question, []));
   return row !== undefined && (!("is_mysql" in row) || keepsSavepoints(trx));
 }
 
 /**
- * Resolves with false if no transaction is open on a connection to MySQL. Resolves with true if nobody can tell: MySQL prepares no such statements, but some
- * libraries prepare all.
+ * Uses a savepoint to detect whether a MySQL connection has an open transaction. Also resolves with true if the check
+ * is inconclusive: some libraries prepare every statement, and MySQL cannot prepare savepoint statements.
  */
 export function keepsSavepoints(trx: DoubtfulTransaction): Promise<boolean> {
   const check = async () => {
     try {
-      if (trx.savepoint !== undefined) await trx.savepoint();
-      else for (const act of ["SAVEPOINT", "RELEASE SAVEPOINT"]) await trx.run(`${act} dlock_open`, []);
+      if (trx.savepoint !== undefined) {
+        await trx.savepoint();
+      } else {
+        await trx.run("SAVEPOINT dlock_open", []);
+        await trx.run("RELEASE SAVEPOINT dlock_open", []);
+      }
       return true;
     } catch (error) {
       return codeOf(driverErrorOf(error)) !== noSavepoint;

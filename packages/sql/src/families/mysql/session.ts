@@ -4,21 +4,25 @@ import { codeOf } from "../transport/error-code.js";
 import { utc } from "./time-zone.js";
 
 /**
- * MySQL cannot show its sessions while one of them runs a statement with a character beyond the 16 bits of its own tables, as emojis are.
+ * The error with which MySQL fails to list sessions while any of them runs a statement containing a character, such as
+ * an emoji, that does not fit the 16-bit character set of its system tables.
  */
 const unlisted = 3854;
 
-/** A planned change of the primary makes the old one read-only, and leaves its sessions alone. */
+/** The server's role. A planned switchover makes the old primary read-only without closing its sessions. */
 const role = "@@GLOBAL.read_only";
-/** The session only reads, as an administrator has set it for all new ones. The variable has two names. */
+/**
+ * Nonzero if the session is read-only because an administrator made that the default. MySQL and MariaDB name the
+ * variable differently.
+ */
 const onlyReads = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M! + @@SESSION.tx_read_only */)";
-/** Variable of the session: `role` when it began. */
+/** The session variable that stores the server's role at the start of the session. */
 const atStart = "@dlock_role";
 const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
 
 /**
- * Sessions of MySQL and MariaDB. The settings override those of the server's configuration: the meaning of a statement depends on sql_mode,
- * what follows a COMMIT on completion_type, and the clock on time_zone.
+ * Session handling for MySQL and MariaDB. dlock overrides the server's defaults, because sql_mode changes the meaning
+ * of statements, completion_type changes what happens after COMMIT, and time_zone changes the clock.
  */
 export const mysqlSession: SessionStatements = {
   async identify(ask) {
@@ -32,16 +36,17 @@ export const mysqlSession: SessionStatements = {
     const lists = listsOf(server, Number(answer["instrumented"]) === 1);
     return { ...server, id: { backend, ...(await shownIn(lists, ask)) } };
   },
-  // The address tells it from a later session: a server that was restarted counts from one again.
+  // Match the client address too, because a restarted server reuses connection IDs.
   end: ({ backend, mark, list }) => [
     `SELECT COUNT(*) AS left_over FROM ${list} WHERE id = ${backend} AND HEX(host) = '${mark}'`,
     `KILL ${backend}`,
   ],
-  // Nothing else has cancelled its statement.
+  // Terminate immediately, because nothing else cancels the session's running statement.
   endsWithin: 0,
   set({ idle = 0, lockWait = 1_000 }, { dialect }) {
     const settings: Record<string, string | number> = {
-      // The driver encodes keys as the session says: with others, two processes would write one key in two ways, and both get it.
+      // The driver encodes keys in the session's character set. If that differed between two processes, they would
+      // store the same key as different bytes, and both would get the lock.
       character_set_client: "utf8mb4",
       character_set_connection: "utf8mb4",
       character_set_results: "utf8mb4",
@@ -64,22 +69,24 @@ export const mysqlSession: SessionStatements = {
     const assignments = Object.entries(settings).map(([name, value]) => `SESSION ${name} = ${value}`);
     return `SET ${[...assignments, `${atStart} = ${role}`].join(", ")}`;
   },
-  // The last one starts a clock that a knex of the application has stopped; where `secure_timestamp` refuses it, no clock could be stopped.
   attempt({ dialect }) {
     const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
     return [
       "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
       // A session may read by default, but what an administrator has set for all is obeyed.
+      // Undo a read-only default that applies only to this session, but respect a global one set by an administrator.
       `SET SESSION ${mode} = @@GLOBAL.${mode}`,
+      // Restart the clock if a connection hook of the application froze it. If `secure_timestamp` rejects this, the
+      // clock cannot have been frozen in the first place.
       "SET SESSION timestamp = DEFAULT",
     ];
   },
-  // Some servers call the two roles by name.
+  // Some servers report `read_only` as OFF or ON instead of 0 or 1.
   heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${onlyReads} AS writes, CONCAT(${atStart}) IN ('0', 'OFF') AS wrote`,
   unlisted: [unlisted],
   unknownSession: [1094],
   isLentByPoolers: false,
-  // As `set` does it for others. The proxies know these two, and keep them for the client.
+  // These match what `set` does on a direct connection. Proxies recognize both statements and track them per client.
   proxied: ["SET NAMES utf8mb4", "SET autocommit = 1"],
   countsSeconds: true,
   standalone: inUtc,
@@ -89,13 +96,15 @@ export const mysqlSession: SessionStatements = {
   },
 };
 
-/** The tables that show sessions: the best first, which may lack some of them, and one that has all. */
+/**
+ * Returns the process list tables to try, in order. The preferred table may omit sessions; the last one has them all.
+ */
 function listsOf({ dialect, version }: ServerVersion, instrumented: boolean): readonly string[] {
   const all = "information_schema.processlist";
   return dialect === "mysql" && version >= 80_022 && instrumented ? ["performance_schema.processlist", all] : [all];
 }
 
-/** Resolves with the first of the lists in which this session stands. */
+/** Finds the first process list that contains this session. Retries while the lists are temporarily unreadable. */
 async function shownIn(lists: readonly string[], ask: AskSession): Promise<Omit<SessionId, "backend">> {
   for (;;) {
     for (const list of lists) {
@@ -110,10 +119,10 @@ async function shownIn(lists: readonly string[], ask: AskSession): Promise<Omit<
   }
 }
 
-/** Returns a statement that runs in UTC, in a session of another client that may have set another time zone. */
+/** Rewrites a statement to run in UTC, for a pooled session in which another client may have set the time zone. */
 function inUtc(dialect: ServerDialect, statement: string): string {
   const zone = `time_zone = '${utc}'`;
-  // It may have settings of its own, on MariaDB.
+  // On MariaDB, the statement may already begin with SET STATEMENT. In that case, the time zone joins its settings.
   return statement.replace(/^(?:SET STATEMENT |(SELECT|INSERT|UPDATE|DELETE)\b)/, (start, verb?: string) => {
     if (verb === undefined) return `${start}${zone}, `;
     return dialect === "mariadb" ? `SET STATEMENT ${zone} FOR ${verb}` : `${verb} /*+ SET_VAR(${zone}) */`;
@@ -126,7 +135,7 @@ function versionOf(banner: string): number {
   return major * 10_000 + minor * 100 + patch;
 }
 
-/** Returns whole seconds, never fewer than asked for. */
+/** Rounds up to whole seconds, with a minimum of one. */
 function seconds(ms: number): number {
   return Math.max(1, Math.ceil(ms / 1_000));
 }

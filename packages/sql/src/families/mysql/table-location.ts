@@ -2,14 +2,17 @@ import { LockConfigError } from "@dlock/core";
 import type { TablePlace, TableSearch } from "../contract/table-place.js";
 import { checkMysqlSchema } from "./names.js";
 
-/** Compares names without case, since some servers fold it: the database then has the name with which it was created. */
+/**
+ * Compares names case-insensitively, because some servers fold case. It returns the name that the database was created
+ * with.
+ */
 const databases = `SELECT schema_name AS name, @@lower_case_table_names AS folds, COALESCE(NULLIF(:named, ''), DATABASE()) AS wanted,
   EXISTS (SELECT 1 FROM information_schema.tables AS found WHERE found.table_schema = schema_name AND found.table_name = :table) AS has
 FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(COALESCE(NULLIF(:named, ''), DATABASE()))`;
 
 /**
- * Resolves with the database of the connection as it was configured, unless another one is asked for. Rejects with `LockConfigError` when
- * there is none.
+ * Resolves with the database named by the `schema` option, or else the connection's database. Rejects with
+ * `LockConfigError` if there is no such database.
  */
 export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<TablePlace> {
   const rows = await ask(databases, { named: named ?? known ?? "", table });
@@ -21,7 +24,7 @@ export async function locateInMysql({ table, named, known, ask }: TableSearch): 
   throw new LockConfigError("schema", named, "a database that is there and that this user may use");
 }
 
-/** Creates tables, and resolves with their database. Each statement is a transaction of its own there. */
+/** Creates the tables and resolves with their database. MySQL commits each DDL statement separately. */
 export async function createInMysql(
   search: TableSearch,
   statementsIn: (schema: string) => readonly string[],

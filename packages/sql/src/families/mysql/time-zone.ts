@@ -1,2 +1,2 @@
-/** The zone in which `SYSDATE` is the same for everybody, and goes neither back nor ahead. */
+/** The session time zone. In UTC, `SYSDATE` is the same for all clients and never jumps for daylight saving time. */
 export const utc = "+00:00";

@@ -7,31 +7,34 @@ import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { isInTransaction } from "./open-check.js";
 import { now } from "./statements/leases.js";
 
-/** In the protocol: the session is in a transaction. */
+/** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */
 export const inTransaction = 1;
 
-/** The server's answer to a statement that returns no rows. */
+/** The server's reply to a statement that returns no rows. */
 interface Outcome {
   readonly affectedRows: number;
-  /** In the language of the server. */
+  /** A summary such as "Rows matched: 1", in the server's configured language. */
   readonly info?: string | undefined;
   readonly serverStatus?: number | undefined;
 }
 
-/** Transactions of MySQL and MariaDB, which take the snapshot at the first plain read, not when they wait for a lock. */
+/**
+ * Transaction support for MySQL and MariaDB. They take a transaction's snapshot at its first plain read, not while it
+ * waits for a lock.
+ */
 export const mysqlTransactions: TransactionFamily = {
   strategies: strategyNames,
   checkSchema: checkMysqlSchema,
-  // Bytes, whatever character set the connection has.
+  // Send bytes, so that the key does not depend on the connection's character set.
   stored: (key) => Buffer.from(storedKey(key)),
-  // With EMPTY_STRING_IS_NULL, MariaDB takes '' for NULL.
+  // In the EMPTY_STRING_IS_NULL mode, MariaDB treats '' as NULL.
   empty: "X''",
   quote: quoteWithBackticks,
   answerOf(response) {
     const [answer] = response as readonly [readonly unknown[] | Outcome];
     if (!("affectedRows" in answer)) return { rows: answer, affected: answer.length };
     const { affectedRows, info = "", serverStatus } = answer;
-    // Some connections count only the rows that an UPDATE has changed.
+    // Prefer the matched count, because some connections report only changed rows in `affectedRows`.
     const affected = Number(/^Rows matched: (\d+)/.exec(info)?.[1] ?? affectedRows);
     return {
       rows: [],
@@ -39,7 +42,8 @@ export const mysqlTransactions: TransactionFamily = {
       isOpen: serverStatus === undefined ? undefined : (serverStatus & inTransaction) !== 0,
     };
   },
-  // It returns rows: what is said of the transaction otherwise is not true before its first statement on a table.
+  // This must return rows. A reply without rows would set `isOpen` from the status flag, which is unreliable until the
+  // transaction first accesses a table.
   heartbeat: "SELECT 1",
   isBehindSnapshot: (error) => hasCode(error, [1020]),
   isOpen: isInTransaction,

@@ -17,7 +17,7 @@ import { locateInPostgres } from "./table-location.js";
 import { postgresTransactions } from "./transaction.js";
 import { postgresUrls } from "./url-rules.js";
 
-/** PostgreSQL. */
+/** The PostgreSQL database family. */
 export const postgresFamily: ServerFamily = {
   name: "postgres",
   urls: postgresUrls,

@@ -6,11 +6,13 @@ const settings = `SELECT pg_catalog.current_setting('server_version') AS version
   pg_catalog.current_setting('synchronous_commit') AS commits, CAST(pg_catalog.pg_is_in_recovery() AS text) AS standby,
   pg_catalog.current_setting('default_transaction_read_only') AS frozen`;
 
-/** Resolves with what the settings of a PostgreSQL server mean for locks. */
+/** Checks the PostgreSQL server settings that affect locks. */
 export async function diagnosePostgres(ask: Ask, schema: string, table: string): Promise<readonly Finding[]> {
   const [{ version, fsync, commits, standby, frozen } = {}] = await ask(settings, {});
-  const off = fsync === "off" ? "fsync" : commits === "off" ? "synchronous_commit" : undefined;
-  const readOnly = standby === "true" ? "the server is a standby" : frozen === "on" && "the database is read-only";
+  const off = Object.entries({ fsync, synchronous_commit: commits }).find(([, value]) => value === "off")?.[0];
+  let readOnly: string | undefined;
+  if (standby === "true") readOnly = "the server is a standby";
+  else if (frozen === "on") readOnly = "the database is read-only";
   const open = await openTableWarning(schema, table, ask);
   return [
     { check: "version", level: "ok", message: `PostgreSQL ${String(version)}` },

@@ -1,7 +1,8 @@
 import { rowRights } from "../tables/row-rights.js";
 
 /**
- * Returns the GRANT that would let a statement through, by what PostgreSQL said when it refused it; `undefined`: it said something else.
+ * Suggests the GRANT or policy that would fix a PostgreSQL permission error. Returns `undefined` if it does not
+ * recognize the error message.
  */
 export function postgresGrant(said: string): string | undefined {
   const [, secured] = /row-level security policy for table "(.+)"/.exec(said) ?? [];
@@ -11,7 +12,7 @@ export function postgresGrant(said: string): string | undefined {
   return name === undefined ? undefined : `GRANT ${rowRights} ON ${quoted(name)} TO …`;
 }
 
-/** Returns the statement that lets a role use the rows of a table with row-level security. `table`: as it stands in a statement. */
+/** Suggests a policy that gives a role access to a table with row-level security. `table` is inserted verbatim. */
 export function policyFor(table: string): string {
   return `CREATE POLICY … ON ${table} TO … USING (true)`;
 }

@@ -15,15 +15,15 @@ WHERE class.relname = ? AND `;
 const visible = "pg_catalog.pg_table_is_visible(class.oid)";
 const inSpace = "space.nspname = ? AND pg_catalog.has_schema_privilege(space.oid, 'USAGE')";
 
-/** Rejects with `LockConfigError` for a table that the transaction does not find, or that its role may not use. */
+/** Rejects with `LockConfigError` if the transaction cannot find the table or lacks privileges on it. */
 async function checkTable({ table, written, ask }: NamedTable): Promise<void> {
   const [, space, name] = /^(?:"((?:[^"]|"")*)"\.)?"((?:[^"]|"")*)"$/.exec(written) ?? [];
-  // Neither a name nor a name with its schema: it is left to the knex that wrote it.
+  // knex produced something other than a plain or schema-qualified name, which cannot be checked.
   if (name === undefined) return;
   const found = await (space === undefined
     ? ask(rights + visible, [plain(name)])
     : ask(rights + inSpace, [plain(name), plain(space)]));
-  // The update itself will tell.
+  // The result is unreadable, so leave it to the update to report any problem.
   if (found === undefined) return;
   const [right] = found as readonly Rights[];
   if (right === undefined) {
@@ -35,12 +35,12 @@ async function checkTable({ table, written, ask }: NamedTable): Promise<void> {
   }
 }
 
-/** Returns the name without the quotes of SQL. */
+/** Unescapes the doubled quotes in the contents of a quoted identifier. */
 function plain(quoted: string): string {
   return quoted.replaceAll('""', '"');
 }
 
-/** Rows of the application's on PostgreSQL. */
+/** Describes how to update application rows on PostgreSQL. */
 export const postgresRows: RowFamily = {
   dialect: "postgresql",
   integer: "BIGINT",

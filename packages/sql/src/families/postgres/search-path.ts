@@ -1,37 +1,37 @@
 import { LockConfigError } from "@dlock/core";
 
-/** The entry of a search path that stands for the schema with the name of the role. */
+/** The search path entry that refers to the schema named after the current role. */
 const userEntry = "$user";
 
-/** The search path of a session, and the schemas that have the table. */
+/** The inputs for choosing a table's schema. */
 export interface SchemaChoice {
   readonly table: string;
-  /** The schemas of the search path, in its order, `$user` among them. */
+  /** The entries of the search path, in order, including `$user`. */
   readonly path: readonly string[];
-  /** The roles that `$user` stands for. */
+  /** The roles that `$user` can refer to. */
   readonly roles: readonly string[];
-  /** Every schema of the path that exists, and every one of the database that has the table. */
+  /** Every existing schema on the path, plus every schema in the database that contains the table. */
   readonly found: ReadonlyMap<string, { readonly hasTable: boolean }>;
 }
 
-/** Returns the schemas that a `search_path` names. */
+/** Splits a `search_path` setting into schema names. */
 export function schemasOf(path: string): readonly string[] {
   return [...path.matchAll(/"((?:[^"]|"")*)"|([^\s,"]+)/g)].map(
     ([, quoted, plain = ""]) => quoted?.replaceAll('""', '"') ?? plain.toLowerCase(),
   );
 }
 
-/** The schema of a table. */
 interface ChosenSchema {
   readonly schema: string;
   readonly exists: boolean;
-  /** true: only `$user` leads to it, which is another schema for every other role. */
+  /** Set if the schema is reachable only through `$user`, so that other roles will not find it. */
   readonly ofRole?: true;
 }
 
 /**
- * Returns the schema of the table, by a search path that may be another one for each role. A table that is there wins; a second one of
- * its name is never made beside it. Throws `LockConfigError` where two configurations could come to different answers.
+ * Chooses the table's schema from a search path, which may differ between roles. An existing table always wins, and a
+ * second table with the same name is never created, because processes that use different tables would not exclude each
+ * other. Throws `LockConfigError` if two configurations could choose different schemas.
  */
 export function chooseSchema({ table, path, roles, found }: SchemaChoice): ChosenSchema {
   const own = path.filter((name) => name !== userEntry && !isSystem(name) && found.has(name));
@@ -47,7 +47,7 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   }
   const [schema] = byName;
   if (schema !== undefined) return { schema, exists: true };
-  // Whoever is not led to the only table there is refused below, and makes no other one.
+  // A table in a role's own schema is safe if it is the only one: other roles are rejected below and create no other.
   const [mine] = byRole;
   if (mine !== undefined && having.length === 1) return { schema: mine, exists: true, ofRole: true };
   if (mine !== undefined) {
@@ -68,12 +68,12 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   return { schema: target, exists: false };
 }
 
-/** Returns true if the search path leads to this schema, by its name or as that of a role. */
+/** Returns true if the search path reaches the schema, either by name or through `$user`. */
 export function isOnPath(schema: string, path: readonly string[], roles: readonly string[]): boolean {
   return path.includes(schema) || (path.includes(userEntry) && roles.includes(schema));
 }
 
-/** Returns true for schemas that are the server's own. Temporary tables are in one of these too. */
+/** Returns true for system schemas, including those that hold temporary tables. */
 export function isSystem(name: string): boolean {
   return name.startsWith("pg_") || name === "information_schema";
 }

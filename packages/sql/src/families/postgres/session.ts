@@ -2,13 +2,14 @@ import { LockConfigError } from "@dlock/core";
 import type { SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
 
-/** ms that a statement may go on whose client has ended. */
+/** How long a statement or transaction may linger on the server after its client has gone. */
 const leftover = 10_000;
 const unknownSetting = "42704";
 
 /**
- * Returns a source that has the session of a process, as `session`. A role that `ALTER ROLE … SET role` has set may not see the sessions of its own
- * login, and this statement gives that role up for itself. The CASE makes the server do that first.
+ * Returns a FROM clause that exposes a backend's activity as `session`. A role assumed through `ALTER ROLE … SET role`
+ * may be unable to see the sessions of its own login, so the clause resets the role for this statement. The CASE forces
+ * the server to reset the role first.
  */
 const sessionOf = (pid: string) => `(SELECT pg_catalog.set_config('role', 'none', true) AS role OFFSET 0) AS login,
   LATERAL pg_catalog.pg_stat_get_activity(CASE login.role WHEN 'none' THEN ${pid} END) AS session`;
@@ -19,8 +20,8 @@ const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.curr
   (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS mark`;
 
 /**
- * Lets a role write that only reads by default. Leaves the setting alone where an administrator has made it for all on the database or the server, as before a
- * move to another one.
+ * Enables writes for a role that is read-only by default. It leaves the setting alone if an administrator has made the
+ * whole database or server read-only, for example before migrating to another server.
  */
 const writeAllTheSame = `SELECT pg_catalog.set_config('default_transaction_read_only', 'off', false) FROM pg_catalog.pg_settings
 WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database user', 'client', 'session') AND NOT COALESCE((
@@ -29,20 +30,21 @@ WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database us
     AND pg_catalog.split_part(said, '=', 1) = 'default_transaction_read_only' ORDER BY setdatabase DESC LIMIT 1), false)`;
 
 /**
- * Sessions of PostgreSQL. The settings override those of the user's roles, databases and configuration files: an isolation level above READ
- * COMMITTED makes first uses fail, and a timeout ends holds. Keepalives find half-open links; `idle` ends the sessions of stopped
- * processes.
+ * Session handling for PostgreSQL. dlock overrides the defaults of the role, the database and the server, because an
+ * isolation level above READ COMMITTED makes the first use of a key fail, and a timeout would end holds. TCP keepalives
+ * detect half-open connections, and the idle timeout ends the sessions of stalled processes.
  */
 export const postgresSession: SessionStatements = {
   async identify(ask) {
     const [answer = {}] = await ask(identity);
     if (typeof answer["encoding"] === "string") checkEncoding(answer["encoding"]);
     const id = { backend: String(answer["backend"]), mark: String(answer["mark"]) };
-    // PGlite is PostgreSQL in single-user mode, compiled to WebAssembly. Early versions name only their compiler.
+    // PGlite is PostgreSQL in single-user mode, compiled to WebAssembly. Early versions mention only their compiler.
     const isShared = /PGlite|Emscripten/i.test(String(answer["banner"]));
     return { dialect: "postgres", version: Number(answer["version"]), id, client: String(answer["client"]), isShared };
   },
-  // Pgpool-II answers this itself. It takes a terminated session for a server that shuts down, and detaches that server for all its clients.
+  // Pgpool-II replies to this statement itself. Detecting it matters because it mistakes a terminated session for a
+  // server shutdown, and detaches that server for all its clients.
   async hasHiddenPooler(ask) {
     try {
       await ask("SHOW pool_version /* dlock looks for Pgpool-II: an error is expected without it */");
@@ -52,26 +54,28 @@ export const postgresSession: SessionStatements = {
       throw error;
     }
   },
-  // The start tells it from a later session, since numbers of processes come again. Without a start it is the session of another login: nobody
-  // knows if it is the one.
+  // Match the start time too, because process IDs are reused. The start time is hidden if the session belongs to
+  // another login. Such a session cannot be identified, so it counts as left over but is not terminated.
   end: ({ backend, mark }) => [
     `SELECT pg_catalog.count(*) AS left_over FROM ${sessionOf(backend)} WHERE COALESCE(extract(epoch FROM session.backend_start) = ${mark}, true)`,
     `SELECT pg_catalog.pg_terminate_backend(session.pid, 2000) FROM ${sessionOf(backend)} WHERE extract(epoch FROM session.backend_start) = ${mark}`,
   ],
-  // Its statement was cancelled, and its client has gone.
+  // The session's statement was canceled and its client has disconnected, so it normally ends on its own.
   endsWithin: 500,
-  // A pooler changes the name in the session, and not the one that `reset_val` keeps.
+  // A pooler changes the session's current `application_name`, but not its `reset_val`.
   nameAtStart: "SELECT reset_val AS name FROM pg_catalog.pg_settings WHERE name = 'application_name'",
   set({ idle = 0, lockWait = 1_000 }, { version }) {
     const settings: Record<string, string | number> = {
-      // The driver sends UTF-8 whatever the session says: with another encoding, two processes would write one key in two ways, and both get it.
+      // The driver always sends UTF-8. If the session assumed another encoding, two processes could store the same key
+      // as different bytes, and both would get the lock.
       client_encoding: "UTF8",
       default_transaction_isolation: "read committed",
       default_transaction_deferrable: "off",
       lock_timeout: lockWait,
       statement_timeout: lockWait + leftover,
       idle_in_transaction_session_timeout: idle || leftover,
-      // Not before `idle`: over a dead link, locks would end earlier than their holder knows.
+      // This must exceed the idle timeout. Otherwise, a dead connection would free locks sooner than their holder
+      // expects.
       tcp_keepalives_idle: Math.ceil(idle / 1_000) + 10,
       tcp_keepalives_interval: 5,
       tcp_keepalives_count: 3,
@@ -82,9 +86,10 @@ export const postgresSession: SessionStatements = {
     const assignments = Object.entries(settings).map(([name, value]) => `SET ${name} = '${value}'`);
     return [...assignments, writeAllTheSame].join("; ");
   },
-  // While a statement waits, the server notices only by this that its client has died.
+  // Without this, the server does not notice that a client has died while its statement is waiting for a lock.
   attempt: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
-  // A server that others replace ends its sessions; one that is set read-only does not.
+  // `wrote` is constant because a demoted primary closes its sessions. A server that is set to read-only keeps them
+  // open, so `writes` must be checked.
   heartbeat: `SELECT CASE WHEN pg_catalog.current_setting('default_transaction_read_only') = 'off' AND NOT pg_catalog.pg_is_in_recovery()
   THEN 1 ELSE 0 END AS writes, 1 AS wrote`,
   unlisted: [],
@@ -93,7 +98,7 @@ export const postgresSession: SessionStatements = {
   proxied: [],
   countsSeconds: false,
   standalone: (_, statement) => statement,
-  // SKIP LOCKED is younger than some servers, and so is the end of a session that stands still.
+  // Older servers lack features that dlock needs: SKIP LOCKED for leases, and `idle_session_timeout` for sessions.
   oldest: {
     postgres: {
       leases: { version: 90_600, name: "9.6" },
@@ -102,7 +107,10 @@ export const postgresSession: SessionStatements = {
   },
 };
 
-/** Other encodings have no character for some text, and one for two. `SQL_ASCII` keeps bytes as they are. */
+/**
+ * Rejects encodings that cannot represent some keys, or that map two characters to one. `SQL_ASCII` is safe because it
+ * stores bytes unchanged.
+ */
 function checkEncoding(encoding: string): void {
   if (encoding === "UTF8" || encoding === "SQL_ASCII") return;
   const accepted =

@@ -5,8 +5,9 @@ import { advisoryNumber } from "./statements/advisory-locks.js";
 import { locateInPostgres } from "./table-location.js";
 
 const insufficientPrivilege = "42501";
-// One process at a time creates the tables, and sees those that the one before it has committed. Not READ WRITE, which the session says: a
-// standby would refuse it as something that it never does.
+// The advisory lock lets one process at a time create the tables, and READ COMMITTED lets it see the tables that the
+// previous process created. READ WRITE is left to the session's default, because a standby would reject it as
+// unsupported, which is not a retryable error.
 const begin = (table: string) => `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '1s';
 SELECT pg_catalog.pg_advisory_xact_lock(${advisoryNumber("create", table)})`;
 
@@ -16,8 +17,8 @@ FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space
 WHERE space.nspname = :space AND class.relname = :table AND granted.grantee <> class.relowner AND granted.privilege_type IN ('UPDATE', 'DELETE', 'TRUNCATE')`;
 
 /**
- * Creates tables in one transaction, and resolves with their schema. Reports `TABLE_OPEN` if default privileges let other roles change them.
- * Rejects with `LockConfigError` when the role may not create them.
+ * Creates the tables in one transaction and resolves with their schema. Emits `TABLE_OPEN` if default privileges let
+ * other roles modify them. Rejects with `LockConfigError` if the role may not create tables.
  */
 export async function createInPostgres(
   search: TableSearch,
@@ -33,13 +34,13 @@ export async function createInPostgres(
   } catch (error) {
     throw codeOf(error) === insufficientPrivilege ? mayNotCreate(schema, error) : error;
   }
-  // Only of a new table: the rights on an older one may be those that somebody has granted.
+  // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
   const message = isThere ? undefined : await openTableWarning(schema, table, ask);
   if (message !== undefined) emit({ code: "TABLE_OPEN", message });
   return schema;
 }
 
-/** Resolves with a warning if other roles than the owner may change the table. */
+/** Resolves with a warning if roles other than the owner can modify the table. */
 export async function openTableWarning(schema: string, table: string, ask: Ask): Promise<string | undefined> {
   const names = (await ask(writers, { space: schema, table })).map(({ name }) => name);
   if (names.length === 0) return undefined;

@@ -3,19 +3,20 @@ import type { TablePlace, TableSearch } from "../contract/table-place.js";
 import { checkPostgresSchema } from "./names.js";
 import { chooseSchema, isOnPath, isSystem, schemasOf } from "./search-path.js";
 
-/** `reset_val` is the value with which the session began, by its role, database and server: no SET of a client is in it. */
+/** `reset_val` is the search path that the session started with. It is not affected by any client's SET. */
 const names = `SELECT pg_catalog.current_setting('search_path') AS path,
   (SELECT reset_val FROM pg_catalog.pg_settings WHERE name = 'search_path') AS start,
   CAST(current_user AS pg_catalog.text) AS role, CAST(session_user AS pg_catalog.text) AS login`;
-// The catalog shows tables too that this role may not use.
+// The catalog also lists tables on which this role has no privileges.
 const schemas = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL THEN 'no' ELSE 'yes' END AS has
 FROM pg_catalog.pg_namespace AS space LEFT JOIN pg_catalog.pg_class AS class
   ON class.relnamespace = space.oid AND class.relname = :table AND class.relkind IN ('r', 'p', 'v', 'm', 'f')
 WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
 
 /**
- * Resolves with the schema of the table. Reports `TABLE_ELSEWHERE` if another schema has one of that name too, and `TABLE_OF_ROLE` if other
- * roles have to be told where it is. Rejects with `LockConfigError` where another process could find another schema.
+ * Finds the table's schema. Emits `TABLE_ELSEWHERE` if another schema has a table with the same name, and
+ * `TABLE_OF_ROLE` if other roles must set the schema explicitly to find it. Rejects with `LockConfigError` if another
+ * process could resolve a different schema.
  */
 export async function locateInPostgres(search: TableSearch): Promise<TablePlace> {
   const { table, named, known, searchPath, hasOwnPath, isBorrowed, emit, ask } = search;
@@ -33,7 +34,7 @@ export async function locateInPostgres(search: TableSearch): Promise<TablePlace>
     if (there === undefined) {
       throw new LockConfigError("schema", named, `a schema of this database: CREATE SCHEMA makes one, dlock does not`);
     }
-    // Tables that are only ever reached by name, one for each tenant for example, are kept apart on purpose.
+    // Warn only about tables on the search path. The others, such as one table per tenant, are separate on purpose.
     const rivals = others(named).filter((name) => isOnPath(name, byDefault, roles));
     if (rivals.length > 0) emit(tableElsewhere(table, named, rivals));
     return { schema: named, exists: there.hasTable };

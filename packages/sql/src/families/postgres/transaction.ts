@@ -7,33 +7,33 @@ import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
 import { postgresOwnLease, postgresOwnNumber, postgresOwnRow } from "./statements/own-locks.js";
 
-/** The role of the transaction, and its rights to the table. */
+/** The transaction's role and its privileges on the table. The property names are column aliases. */
 interface Right {
   readonly role: string;
-  /** `on`: the transaction may only read. */
+  /** `on` if the transaction is read-only. */
   readonly reads: string;
-  /** true or `t`, by the parsers of the application. */
+  /** Whether the role may lock rows. The value is `true` or `t`, depending on the application's type parsers. */
   readonly may: unknown;
-  /** Row-level security hides every row. */
+  /** Whether row-level security hides every row from the role. */
   readonly hidden: unknown;
   readonly encoding: string;
 }
 
-/** An answer of `pg`, or of PGlite, which counts only what was written. */
+/** A result from `pg` or PGlite. PGlite's `affectedRows` counts only written rows. */
 interface Result {
   readonly rows: readonly unknown[];
   readonly rowCount?: number | null | undefined;
   readonly affectedRows?: number | undefined;
 }
 
-/** An answer of postgres.js. */
+/** A result from postgres.js. */
 interface Rows extends Array<unknown> {
   readonly count?: number | null | undefined;
 }
 
 const isTrue = (said: unknown) => said === true || said === "t";
 
-/** Transactions of PostgreSQL. */
+/** Transaction support for PostgreSQL. */
 export const postgresTransactions: TransactionFamily = {
   strategies: strategyNames,
   checkSchema: checkPostgresSchema,
@@ -47,13 +47,13 @@ export const postgresTransactions: TransactionFamily = {
   },
   heartbeat: "SHOW transaction_isolation",
   isBehindSnapshot(error) {
-    // With the same code, a serializable transaction has to be repeated since others have read what it wrote.
+    // SQLSTATE 40001 is also used when a serializable transaction must be retried because of read/write dependencies.
     const { message, cause } = error as Error & { readonly cause?: { readonly file?: unknown } };
-    // Prisma tells the message only.
+    // Prisma exposes only the message, not the source file.
     const isConflict = cause?.file === "predicate.c" || message.includes("read/write dependencies");
     return hasCode(error, ["40001"]) && !isConflict;
   },
-  // Not as a column: Prisma does not read the type void.
+  // Call the function in FROM, because Prisma cannot read a column of type void.
   notify: "SELECT 1 FROM pg_catalog.pg_notify(?, ?)",
   async checkRights(run, schema, table, key) {
     const sql = `SELECT CAST(current_user AS pg_catalog.text) AS role, pg_catalog.current_setting('transaction_read_only') AS reads,

@@ -1,12 +1,12 @@
 import type { UrlRules } from "../contract/driver/url-rules.js";
 
-/** Parameters, and those of their values that ask for no more than is done anyway. */
+/** Parameter values that request what dlock does anyway, and can therefore be dropped. */
 const asUsual: readonly (readonly [name: string, values: readonly string[]])[] = [
   ["sslaccept", ["strict"]],
   ["gssencmode", ["disable", "prefer"]],
 ];
 
-/** URLs of PostgreSQL, as libpq reads them. */
+/** The URL rules for PostgreSQL, which follow libpq. */
 export const postgresUrls: UrlRules = {
   schemes: ["postgres", "postgresql"],
   parameters: [
@@ -23,6 +23,8 @@ export const postgresUrls: UrlRules = {
     "options",
   ],
   standardize(query) {
-    for (const [name, usual] of asUsual) if (usual.includes(query[name] ?? "")) delete query[name];
+    for (const [name, usual] of asUsual) {
+      if (usual.includes(query[name] ?? "")) delete query[name];
+    }
   },
 };

@@ -1,14 +1,15 @@
 import { statsOf } from "./file.js";
 import type { Connection, FileSource } from "./file-source.js";
 
-/** Transactions between two looks at the size of the log. */
+/** The number of write transactions between two checks of the WAL size. */
 const lookEvery = 32;
-/** Bytes of the log from which on it is written back: as many as SQLite would wait for. */
+/** The WAL size that triggers a checkpoint. It matches SQLite's default of 1,000 pages. */
 const largest = 1_000 * 4_096;
 
 /**
- * Writes the log of one connection (`-wal`) back into the database. Left to SQLite, that happens beside the commits of others, and before 3.51.3
- * such a commit can be lost: a lease would be, that somebody holds. Here nobody can write meanwhile.
+ * Checkpoints the write-ahead log (WAL) for one connection. SQLite's automatic checkpoints run concurrently with other
+ * connections' commits. Before 3.51.3, that can lose a commit, and with it a lease that is still held. This class
+ * blocks all writers during the checkpoint.
  */
 export class Checkpoints {
   readonly #source: FileSource;
@@ -22,21 +23,26 @@ export class Checkpoints {
     this.#connection = connection;
     this.#log = `${file}-wal`;
     connection.exec("PRAGMA wal_autocheckpoint = 0");
-    // Beside a long read transaction the log grows; after it, the file shrinks.
+    // A long read transaction makes the WAL grow. This limit lets the file shrink again afterwards.
     connection.exec(`PRAGMA journal_size_limit = ${largest}`);
   }
 
-  /** To be called after each transaction that wrote. Never throws. */
+  /** Call this after each write transaction. It starts a checkpoint if the WAL is large enough, and never throws. */
   wrote(): void {
-    if (this.#writes++ % lookEvery > 0 || this.#running || (statsOf(this.#log)?.size ?? 0) < largest) return;
+    const isCheckDue = this.#writes % lookEvery === 0;
+    this.#writes += 1;
+    if (!isCheckDue || this.#running || (statsOf(this.#log)?.size ?? 0) < largest) return;
     this.#running = true;
-    void this.#run().finally(() => (this.#running = false));
+    void this.#run().finally(() => {
+      this.#running = false;
+    });
   }
 
-  /** Never rejects: the next one does what this one could not. */
+  /** Never rejects. If a checkpoint fails, the next one catches up. */
   async #run(): Promise<void> {
     try {
-      // A transaction keeps others from writing, and has no checkpoint in it: that needs a connection of its own.
+      // The transaction blocks other writers. A checkpoint cannot run inside a transaction, so it needs a second
+      // connection.
       const other = await this.#source.open();
       try {
         this.#connection.exec("BEGIN IMMEDIATE");
@@ -49,7 +55,7 @@ export class Checkpoints {
         await other.close();
       }
     } catch {
-      // Somebody else writes, or the file was closed.
+      // Another connection is writing, or the database was closed.
     }
   }
 }

@@ -11,35 +11,38 @@ import type { Connection, FileSource, OpenFile } from "./file-source.js";
 import { isSameFile, statsOf } from "./file.js";
 import { isRead, PreparedStatements } from "./prepared-statements.js";
 
-/** ms for which statements may follow one another before other events are handled. */
+/** How long statements may run back to back before yielding to the event loop. */
 const longestRun = 2;
 
-/** An open file. */
+/** An open connection and the state that belongs to it. */
 interface Open extends OpenFile {
   readonly statements: PreparedStatements;
   readonly checkpoints: Checkpoints;
   readonly file: string;
-  /** The whole path that was given, and its folder, if links in it lead to the file: a deploy may turn them. */
+  /**
+   * The configured absolute path and its directory, if the path reaches the file through symlinks. A deployment may
+   * repoint those links.
+   */
   readonly given: { readonly path: string; readonly folder: Stats | undefined } | undefined;
   readonly stats: Stats | undefined;
-  /** true: the file is known to be in WAL mode. */
+  /** Whether the file is known to be in WAL mode. */
   wal: boolean;
 }
 
 /**
- * One connection to an SQLite file. Its statements run in this thread, start to end within one call: none can take effect after its call
- * has settled, so that it is enough to look at the clock before each.
+ * A single connection to an SQLite file. Statements run synchronously on this thread, so none can take effect after its
+ * call has settled. It is therefore enough to check the deadline before each statement.
  */
 export class SqliteDatabase implements Database {
   readonly #source: FileSource;
   readonly #emit: (notice: ProviderNotice) => void;
   #open: Promise<Open> | undefined;
-  /** The path, as it was given until SQLite has said where the file is. */
+  /** The configured path, until SQLite reports the file's real path. */
   #file: string;
   #closed = false;
-  /** true: the file has been open before. */
+  /** Whether the file has ever been opened successfully. */
   #isProven = false;
-  /** Monotonic ms until which statements may still follow one another. */
+  /** The monotonic time until which statements may run without yielding. */
   #runsUntil = 0;
 
   constructor(source: FileSource, emit: (notice: ProviderNotice) => void) {
@@ -54,7 +57,8 @@ export class SqliteDatabase implements Database {
 
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     return this.#use(limits, (open) => {
-      // Not before the first statement that writes: by then the tables are known to be dlock's, and the file of others is left as it is.
+      // Switch to WAL only for the first write. By then, the tables are known to be dlock's, so a file that belongs to
+      // another program is never modified.
       if (isRead(sql)) return open.statements.run(sql, bindings);
       this.#enterWal(open);
       const reply = open.statements.run(sql, bindings);
@@ -67,9 +71,11 @@ export class SqliteDatabase implements Database {
     await this.#use(limits, (open) => this.#enterWal(open));
   }
 
+  /** Runs `work` on the open file. While the database is busy, it retries with exponential backoff and jitter. */
   async #use<Value>(limits: CallLimits, work: (open: Open) => Value): Promise<Value> {
     let busy: unknown;
-    // Only here: others run during each pause too, and a further turn after it would let the deadline say less about the reason.
+    // Yield only once. The backoff delays yield anyway, and yielding again after one could miss the deadline and hide
+    // that the database was busy.
     await this.#letOthersRun();
     for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {
       try {
@@ -82,7 +88,7 @@ export class SqliteDatabase implements Database {
         if (isBusy(error)) busy = error;
         const wait = ceiling * (0.5 + Math.random() / 2);
         const late = monotonicNow() + wait >= limits.deadline;
-        // An error that says who kept the file locked helps more than one that says that it is late.
+        // At the deadline, report the earlier busy error, which is more helpful than a plain timeout.
         if (late || !isBusy(error)) {
           throw sqliteFailure((late && busy) || error, this.#source, this.#file, this.#isProven);
         }
@@ -91,7 +97,9 @@ export class SqliteDatabase implements Database {
     }
   }
 
-  /** A loop of locks must not starve timers; drivers also free what statements leave once the event loop goes on. */
+  /**
+   * Keeps a tight loop of lock calls from starving timers. Drivers also need a turn of the event loop to free memory.
+   */
   async #letOthersRun(): Promise<void> {
     if (monotonicNow() < this.#runsUntil) return;
     await nextTurn();
@@ -113,7 +121,10 @@ export class SqliteDatabase implements Database {
     if (open !== undefined) await open.close();
   }
 
-  /** Puts the file into WAL mode, which lasts. Without it every writer would shut out readers, and most of those who wait only read. */
+  /**
+   * Switches the file to WAL mode, which is persistent. Without it, each write would block waiters, which mostly just
+   * read.
+   */
   #enterWal(open: Open): void {
     if (open.wal) return;
     open.connection.exec("PRAGMA journal_mode = WAL");
@@ -124,15 +135,17 @@ export class SqliteDatabase implements Database {
     open.wal = true;
   }
 
+  /** Resolves with the open file, and reopens it if the path now refers to a different file. */
   async #connected(): Promise<Open> {
     if (this.#closed) throw new LockClosedError();
-    const opening = (this.#open ??= this.#connect());
+    this.#open ??= this.#connect();
+    const opening = this.#open;
     const open = await opening;
     if (this.#closed) throw new LockClosedError();
     if (isSameFile(open.stats, statsOf(open.file)) && !isLedElsewhere(open)) return open;
     if (this.#open === opening) {
       this.#open = undefined;
-      // Other processes that open this path use another file now: locks in the old one exclude nobody.
+      // Other processes that open this path now get a different file, so locks in the old file no longer exclude them.
       const message = `${open.file} was replaced or removed while it was in use: locks held in it are lost`;
       this.#emit({ code: "DATABASE_REPLACED", message });
       await open.close();
@@ -151,27 +164,29 @@ export class SqliteDatabase implements Database {
   async #prepared(): Promise<Open> {
     const { field, value } = this.#source;
     const found = statsOf(value);
-    // SQLite would call a device locked, for ever.
+    // For a device, SQLite would report forever that the database is locked.
     if (found && !found.isFile() && !found.isDirectory()) {
       throw new LockConfigError(field, value, "a file, not a device");
     }
-    // Once before the application's own code may read in it, and once after it was opened, when its name is known for certain.
+    // Check access before opening, because the application's connection hook may read the file. It is checked again
+    // below, once the real path is known.
     if (found?.isFile()) checkAccess(this.#source, realpathSync(value));
     const opened = await this.#source.open();
     const { connection } = opened;
     try {
       const version = ask(connection, "SELECT sqlite_version() AS version", "version");
       if (!isRecent(version)) throw new LockConfigError("driver", `SQLite ${version}`, "SQLite 3.42 or later");
-      // The driver would wait inside the call and stall the whole process: busy is waited for on timers instead.
+      // The driver's busy handler would block the event loop, so `#use` retries with timers instead.
       connection.exec("PRAGMA busy_timeout = 0");
       const file = ask(connection, "PRAGMA database_list", "file");
       if (file === "") throw new LockConfigError(field, value, "a file: nobody else would see locks in memory");
       this.#file = file;
       checkAccess(this.#source, file);
-      // In other encodings SQLite makes one character of several.
+      // In other encodings, SQLite maps different characters to the same one, so distinct keys could collide.
       const encoding = ask(connection, "PRAGMA encoding", "encoding");
       if (encoding !== "UTF-8") throw new LockConfigError(field, file, `a database in UTF-8, not ${encoding}`);
-      // A machine that loses power loses its holds anyway, and tokens go on from the clock: no fsync per lock is needed.
+      // Skipping the fsync on each commit is safe: a power failure ends all holds anyway, and the clock keeps tokens
+      // increasing.
       connection.exec("PRAGMA synchronous = NORMAL");
       const [path, stats] = [resolve(value), statsOf(file)];
       return {
@@ -190,17 +205,18 @@ export class SqliteDatabase implements Database {
   }
 }
 
-/** Returns true if whoever opens the path that was given gets another file now. */
+/** Returns true if opening the configured path would now yield a different file. */
 function isLedElsewhere({ given, stats }: Open): boolean {
   if (given === undefined) return false;
   const now = statsOf(given.path);
   if (now !== undefined) return !isSameFile(stats, now);
-  // In another folder, the next one makes a new file. A link that is missing for a moment is being replaced.
+  // The file is missing. If the directory has changed, the next process will create a new file there. If the directory
+  // is missing too, a symlink is probably just being replaced.
   const folder = statsOf(dirname(given.path));
   return folder !== undefined && !isSameFile(given.folder, folder);
 }
 
-/** Returns a column of the first row of an answer. */
+/** Runs a query and returns one column of its first row. */
 function ask(connection: Connection, sql: string, column: string): string {
   const [row] = connection.prepare(sql).all({}) as Row[];
   return String(row?.[column]);

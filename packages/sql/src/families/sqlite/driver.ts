@@ -5,16 +5,15 @@ import { driverModules } from "../contract/driver/driver-modules.js";
 import { nodeDriver } from "./node-driver.js";
 
 const packages = ["better-sqlite3", "libsql"] as const;
-/** What can open an SQLite file: two packages, and Node itself from 22.13 on. */
+/** The supported SQLite drivers: two npm packages, and the module that is built into Node 22.13 and later. */
 export const drivers: readonly [...typeof packages, "node:sqlite"] = [...packages, "node:sqlite"];
-/** One of `drivers`. */
 export type Driver = (typeof drivers)[number];
 
 type Open = new (filename: string) => { close(): unknown };
 
 /**
- * Returns the driver that is wanted, else the first package that is installed and works here, else that of Node. Throws `LockConfigError`
- * that says what to install.
+ * Loads the requested driver. By default, it uses the first installed package that works, and falls back to
+ * `node:sqlite`. If no driver is available, it throws a `LockConfigError` that explains what to install.
  */
 export function loadDriver(wanted?: Driver): unknown {
   const troubles = new Set<string>();
@@ -37,7 +36,7 @@ function load(require: Require, name: Driver, troubles: Set<string>): unknown {
   try {
     if (name === "better-sqlite3") checkNode(require);
     const driver = require(name) as Open;
-    // Native parts are loaded, or found to be missing, only by the first connection.
+    // Open a connection as a test, because native addons are not loaded until the first connection.
     new driver(":memory:").close();
     return driver;
   } catch (error) {
@@ -46,7 +45,9 @@ function load(require: Require, name: Driver, troubles: Set<string>): unknown {
   }
 }
 
-/** Throws if this Node is too old for better-sqlite3. To be called before it is loaded: it would end the process, not throw. */
+/**
+ * Throws if Node is too old for the installed better-sqlite3. Loading it would crash the process instead of throwing.
+ */
 function checkNode(require: Require): void {
   const { version } = JSON.parse(readFileSync(require.resolve("better-sqlite3/package.json"), "utf8")) as {
     version: string;

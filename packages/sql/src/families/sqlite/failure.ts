@@ -4,7 +4,7 @@ import { messageOf } from "@dlock/core/adapter";
 import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isDanglingLink, isWritable, statsOf } from "./file.js";
 
-/** Primary result codes of SQLite, by number. */
+/** The names of SQLite's primary result codes. */
 const names: Readonly<Record<number, string>> = {
   3: "PERM",
   5: "BUSY",
@@ -17,19 +17,20 @@ const names: Readonly<Record<number, string>> = {
   26: "NOTADB",
 };
 
-/** Returns true if another connection is writing, opening or recovering the file: the same statement will succeed later. */
+/** Returns true if another connection is writing, opening or recovering the file, so the statement can be retried. */
 export function isBusy(error: unknown): boolean {
   return ["BUSY", "LOCKED", "PROTOCOL"].includes(resultOf(error));
 }
 
 /**
- * Returns the error of dlock for one of the driver: `LockConfigError` for a path that cannot work, else `LockBackendError`. `isProven`: it has worked, so
- * that its folder may come back, as during a deploy.
+ * Converts a driver error to a `LockConfigError` if the path cannot work, and to a `LockBackendError` otherwise.
+ * `hasOpened` means that the path has worked before, so a missing directory may reappear, for example during a
+ * deployment.
  */
 export function sqliteFailure(error: unknown, { field }: FileSource, file: string, isProven = false): LockError {
   if (error instanceof LockError) return error;
   const result = resultOf(error);
-  // This process may have no file descriptor left.
+  // The failure is probably temporary. For example, the process may have run out of file descriptors.
   if (result === "CANTOPEN" && (isProven || mayBeOpened(file))) {
     const message = `SQLite could not open ${file}, for now: ${messageOf(error)}`;
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
@@ -48,8 +49,8 @@ export function sqliteFailure(error: unknown, { field }: FileSource, file: strin
 }
 
 /**
- * Returns the primary result code, without SQLITE_. better-sqlite3 names extended codes, libsql numbers them, and neither has one for what
- * it could not open.
+ * Returns an error's primary result code without the `SQLITE_` prefix. better-sqlite3 reports extended codes by name
+ * and libsql by number. Neither sets a code when it cannot open the file, so that case is detected from the message.
  */
 function resultOf(error: unknown): string {
   if (typeof error !== "object" || error === null) return "";
@@ -60,13 +61,16 @@ function resultOf(error: unknown): string {
   return /Cannot open database|Unable to open connection/.test(String(message)) ? "CANTOPEN" : "";
 }
 
-/** Returns true if nothing speaks against the path. */
+/** Returns true if the file system shows no reason why the file could not be opened. */
 function mayBeOpened(file: string): boolean {
   const isPlace = statsOf(dirname(file))?.isDirectory() && !statsOf(file)?.isDirectory() && !isDanglingLink(file);
   return isPlace === true && isWritable(dirname(file)) && inaccessibleFile(file) === undefined;
 }
 
-/** Returns the file that would be accepted in place of this one, for a `LockConfigError`. `result`: the result code of SQLite. */
+/**
+ * Describes what is wrong with the file, as the `accepted` text of a `LockConfigError`. `result` is SQLite's result
+ * code.
+ */
 export function acceptedFile(file: string, result: string): string {
   if (result === "NOTADB") return `an SQLite database, or no file yet: ${file} is neither`;
   const directory = dirname(file);

@@ -5,12 +5,13 @@ import { acceptedFile } from "./failure.js";
 import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isMounted, statsOf } from "./file.js";
 
-/** Bits in the mode of a file: sticky, setgid, and read and write for others. */
+/** File mode bits: sticky, setgid, and read and write permission for others. */
 const [sticky, groupOfFolder, everybody] = [0o1000, 0o2000, 0o006];
 
 /**
- * Throws `LockConfigError` for a file that this user may not write, or not share. To be called before anything of the file is read: SQLite
- * then creates files beside it, which belong to this user, and keep the owner out for as long as they are there.
+ * Throws `LockConfigError` if this user cannot write the file or cannot safely share it with its owner. Call it before
+ * reading from the file: even a read makes SQLite create `-wal` and `-shm` files that belong to this user, which lock
+ * the owner out for as long as they exist.
  */
 export function checkAccess({ field }: FileSource, file: string): void {
   const [found, directory] = [statsOf(file), statsOf(dirname(file))];
@@ -24,9 +25,9 @@ export function checkAccess({ field }: FileSource, file: string): void {
       `a file in a mounted folder: ${file} is mounted alone, and SQLite keeps a part of its data in files beside it`,
     );
   }
-  // The system checks the rights of the real user: where the effective one is another, that says nothing.
+  // access(2) checks the real user ID, so its result is meaningless if the effective user ID differs.
   if (process.getuid?.() === user && inaccessibleFile(file) !== undefined) refuse(acceptedFile(file, "READONLY"));
-  // As root, SQLite gives those files to the owner.
+  // When running as root, SQLite assigns the `-wal` and `-shm` files to the database's owner.
   if (user === undefined || user === 0 || user === found.uid) return;
   const folder = dirname(file);
   if (directory.mode & sticky && user !== directory.uid) {
@@ -45,7 +46,7 @@ function isSharedByGroup({ mode, gid }: Stats): boolean {
   return (mode & everybody) !== everybody && process.getgroups?.().includes(gid) === true;
 }
 
-/** Systems on which new files always have the group of the folder. */
+/** The platforms on which new files always inherit their directory's group. */
 const ofFolder = ["darwin", "freebsd", "openbsd", "netbsd"];
 
 function groupOfNew({ mode, gid }: Stats): number | undefined {

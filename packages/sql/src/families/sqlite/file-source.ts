@@ -1,10 +1,10 @@
 import { LockConfigError } from "@dlock/core";
 import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } from "../contract/knex-client.js";
 
-/** The name of the driver for SQLite files in knex, also where a class puts libsql in its place. */
+/** knex's `driverName` for SQLite, which stays the same if a client subclass substitutes libsql. */
 export const fileDriver = "better-sqlite3";
 
-/** A connection of better-sqlite3 or libsql. */
+/** A connection with the API of better-sqlite3, which libsql shares. */
 export interface Connection {
   exec(sql: string): unknown;
   prepare(sql: string): Statement;
@@ -12,36 +12,37 @@ export interface Connection {
 }
 
 interface Statement {
-  /** true: the statement returns rows, by `all` and `get`. */
+  /** Whether the statement returns rows, and must be run with `all` or `get`. */
   readonly reader: boolean;
   all(bindings: object): unknown[];
-  /** The first row. */
+  /** Returns the first row. */
   get(bindings: object): unknown;
   run(bindings: object): { readonly changes: number };
 }
 
 type ClientClass = new (config: object) => KnexClient;
 
-/** A database file, and how to open a connection to it. */
+/** Identifies a database file and opens connections to it. */
 export interface FileSource {
-  /** The option that named the database, for errors. */
+  /** The name of the option that specified the database, for error messages. */
   readonly field: string;
   /** The value of that option. */
   readonly value: string;
   open(): Promise<OpenFile>;
 }
 
-/** An open connection, and how to close it. */
+/** An open connection, with the function that closes it. */
 export interface OpenFile {
   readonly connection: Connection;
   close(): Promise<unknown>;
 }
 
-// Without these knex prints to the console. Without a pool knex shares no connection, keeps none open and sets no timeouts.
+// The empty loggers and `useNullAsDefault` stop knex from printing to the console. Disabling the pool stops it from
+// sharing connections, keeping them open, or setting timeouts.
 const log = { warn: silent, error: silent, deprecate: silent, debug: silent };
 const apart = { pool: { max: 0 }, useNullAsDefault: true, log };
 
-/** Returns a file that is opened with `driver`: better-sqlite3, or libsql, which has the same interface. */
+/** Returns a source that opens the file with `driver`, a class with the API of better-sqlite3. */
 export function fileSource(field: string, filename: string, driver: unknown): FileSource {
   const Database = driver as new (filename: string) => Connection;
   const open = async () => {
@@ -52,8 +53,9 @@ export function fileSource(field: string, filename: string, driver: unknown): Fi
 }
 
 /**
- * Returns the file of a knex of the application, opened with the driver of that knex: a second SQLite library in one process would drop the
- * file locks of the first one. Its pool is not used, which may be full of the application's queries. Throws `LockConfigError`.
+ * Returns a source for the file of the application's knex instance. It uses that instance's driver, because a second
+ * SQLite library in the same process would drop the first library's file locks. It bypasses the pool, which the
+ * application's queries may exhaust. Throws `LockConfigError` if the instance is unsuitable.
  */
 export function knexFileSource(knex: KnexLike): FileSource {
   const application = knex.client as KnexClient;

@@ -3,7 +3,7 @@ import { defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
 import type { Database } from "../contract/database.js";
 import { tableExists } from "./statements/leases.js";
 
-/** Resolves with what there is to say about an SQLite file. One that cannot hold locks is refused when it is opened. */
+/** Reports the SQLite version and whether the lock table exists. An unsuitable file already fails when it is opened. */
 export async function diagnoseSqlite(database: Database, table: string): Promise<readonly Finding[]> {
   const question = `SELECT sqlite_version() AS version, EXISTS (${tableExists(table)}) AS found`;
   const { rows } = await database.query(question, {}, { deadline: monotonicNow() + defaultBackendTimeout });

@@ -1,6 +1,6 @@
 import type { Connection } from "./file-source.js";
 
-/** What dlock uses of `node:sqlite`. The oldest Node that dlock supports has no types for it. */
+/** The parts of `node:sqlite` that dlock uses. The types for the oldest supported Node version do not include it. */
 interface NodeSqlite {
   readonly DatabaseSync: new (filename: string) => Database;
 }
@@ -20,7 +20,7 @@ interface NodeStatement {
 
 type Row = Record<string, unknown>;
 
-/** Returns the SQLite of Node itself, with the interface of better-sqlite3; `undefined`: this Node has none. */
+/** Adapts `node:sqlite` to the API of better-sqlite3. Returns `undefined` if this Node version lacks the module. */
 export function nodeDriver(): (new (filename: string) => Connection) | undefined {
   const sqlite = quietly(() => process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined);
   return sqlite && driverOf(sqlite);
@@ -44,7 +44,7 @@ function driverOf(sqlite: NodeSqlite): new (filename: string) => Connection {
     }
 
     close(): void {
-      // The second time it would be an error.
+      // `node:sqlite` throws if a database is closed twice.
       if (!this.#closed) this.#database.close();
       this.#closed = true;
     }
@@ -52,9 +52,9 @@ function driverOf(sqlite: NodeSqlite): new (filename: string) => Connection {
 }
 
 function statementOf(statement: NodeStatement, sql: string): ReturnType<Connection["prepare"]> {
-  // Otherwise a number above 2 ** 53 is an error.
+  // Without this, reading an integer above 2 ** 53 throws.
   statement.setReadBigInts(true);
-  // A binding that the statement does not have is an error.
+  // `node:sqlite` throws on bindings that the statement does not use, so they are filtered out.
   const names = [...new Set(Array.from(sql.matchAll(/:([a-z]\w*)/gi), ([, name = ""]) => name))];
   const own = (bindings: object): object =>
     Object.fromEntries(names.map((name) => [name, (bindings as Row)[name]]).filter(([, value]) => value !== undefined));
@@ -66,7 +66,10 @@ function statementOf(statement: NodeStatement, sql: string): ReturnType<Connecti
   };
 }
 
-/** Gives an error the number of its result as libsql does. All errors of `node:sqlite` have the same code. */
+/**
+ * Runs `work` and copies SQLite's result code to `rawCode` on any error, as libsql does. `code` is of no use, because
+ * it is the same for all `node:sqlite` errors.
+ */
 function numbered<Value>(work: () => Value): Value {
   try {
     return work();
@@ -76,13 +79,20 @@ function numbered<Value>(work: () => Value): Value {
   }
 }
 
-/** Makes numbers of bigints, as the other drivers do: dlock reads large ones as text. */
+/**
+ * Converts bigints to numbers, as the other drivers do. No precision is lost, because dlock selects large values as
+ * text.
+ */
 function withNumbers<Found extends Row | undefined>(row: Found): Found {
-  for (const name in row) if (typeof row[name] === "bigint") (row as Row)[name] = Number(row[name]);
+  for (const name in row) {
+    if (typeof row[name] === "bigint") (row as Row)[name] = Number(row[name]);
+  }
   return row;
 }
 
-/** Some versions of Node warn that the module is experimental, which the user of dlock did not choose. */
+/**
+ * Suppresses the warning of some Node versions that SQLite is experimental, since the user did not choose the module.
+ */
 function quietly<Value>(load: () => Value): Value {
   const own = Object.getOwnPropertyDescriptor(process, "emitWarning");
   const emit = process.emitWarning.bind(process);

@@ -6,7 +6,7 @@ import { sqliteSchema } from "./schema-name.js";
 type RunPrepared = (bindings: Bindings) => Reply;
 const nothing: Reply = { rows: [], affected: 0 };
 
-/** The statements of one connection, a few dozen. Each is prepared at its first use, which takes as long as to run it. */
+/** Caches the few dozen prepared statements of one connection. Preparing a statement takes as long as running it. */
 export class PreparedStatements {
   readonly #connection: Connection;
   readonly #known = new Map<string, RunPrepared>();
@@ -16,10 +16,11 @@ export class PreparedStatements {
   }
 
   /**
-   * Runs one statement in a transaction of its own, start to end within this call, or several that belong together, with a semicolon at the
-   * end of a line between them. Returns the answer to the last one. Not left to autocommit: under libsql a prepared statement that met a
-   * locked database stays open, and what follows it on the connection reports success, is not committed and keeps everybody else out. `exec`
-   * leaves nothing open, and after BEGIN IMMEDIATE nothing is busy.
+   * Synchronously runs one statement, or several separated by a semicolon and a newline, and returns the last reply.
+   *
+   * Writes use an explicit transaction instead of autocommit. With libsql, a prepared statement that hits a locked
+   * database stays open. Later statements on that connection then report success without being committed, and block all
+   * other connections. `exec` leaves nothing open, and no statement can be busy after BEGIN IMMEDIATE.
    */
   run(sql: string, given: Bindings): Reply {
     const bindings = withLists(given);
@@ -42,7 +43,7 @@ export class PreparedStatements {
     try {
       return known(bindings);
     } catch (error) {
-      // It may have been left open.
+      // The failed statement may have been left open, so prepare it again next time.
       this.#known.delete(sql);
       throw error;
     }
@@ -52,12 +53,12 @@ export class PreparedStatements {
     try {
       this.#connection.exec("ROLLBACK");
     } catch {
-      // SQLite has rolled back already, after a failed COMMIT or on a full disk.
+      // SQLite has already rolled back, for example after a failed COMMIT or on a full disk.
     }
   }
 }
 
-/** SQLite has no lists: `json_each` makes rows of one. */
+/** Encodes array bindings as JSON, because SQLite cannot bind arrays. The statements expand them with `json_each`. */
 function withLists(bindings: Bindings): Bindings {
   const lists = Object.keys(bindings).filter((name) => typeof bindings[name] === "object");
   if (lists.length === 0) return bindings;
@@ -68,7 +69,7 @@ function prepared(connection: Connection, sql: string): RunPrepared {
   const statement = connection.prepare(putSchema(sql, sqliteSchema));
   if (isRead(sql)) return (bindings) => replyOf(statement.all(bindings));
   if (!statement.reader) return (bindings) => ({ rows: [], affected: statement.run(bindings).changes });
-  // What is written returns one row at most, and to ask for more would take as long as to write.
+  // A write returns at most one row, and `all` would take as long again as the write itself.
   return (bindings) => {
     const row = statement.get(bindings);
     return row ? replyOf([row]) : nothing;
@@ -79,7 +80,7 @@ function replyOf(rows: readonly unknown[]): Reply {
   return { rows: rows as Row[], affected: rows.length };
 }
 
-/** Returns true for a statement that writes nothing. */
+/** Returns true for a read-only statement. */
 export function isRead(sql: string): boolean {
   return sql.startsWith("SELECT");
 }

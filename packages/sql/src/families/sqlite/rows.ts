@@ -1,10 +1,10 @@
 import type { RowFamily } from "../contract/row-family.js";
 
-/** Rows of the application's on SQLite. */
+/** Describes how to update application rows on SQLite. */
 export const sqliteRows: RowFamily = {
   dialect: "sqlite3",
   integer: "BIGINT",
-  // A snapshot that is no longer the last, by name and, as libsql has it, by number.
+  // The transaction's snapshot is outdated. libsql reports this by number instead of by name.
   conflicts: ["SQLITE_BUSY_SNAPSHOT", 517],
   readsSnapshot: false,
 };

@@ -1,9 +1,9 @@
 import { LockConfigError } from "@dlock/core";
 
-/** The schema of the file itself: a temporary table, or one of an attached file, may have the same name. */
+/** The schema of the file itself. Statements name it because a temporary or attached table could have the same name. */
 export const sqliteSchema = "main";
 
-/** Returns the name of the one schema that an SQLite file has. Throws `LockConfigError` for any other. */
+/** Returns `schema` if it is `main`, the only schema in an SQLite file. Throws `LockConfigError` otherwise. */
 export function checkSqliteSchema(schema: unknown): string {
   if (schema === "main") return schema;
   throw new LockConfigError("schema", schema, '"main", or nothing: an SQLite file has one schema; name another file');

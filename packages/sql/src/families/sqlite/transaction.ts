@@ -5,7 +5,7 @@ import { checkSqliteSchema, sqliteSchema } from "./schema-name.js";
 import { sqliteLeases } from "./statements/leases.js";
 import { takeWriteLock } from "./write-lock.js";
 
-/** Transactions of SQLite. */
+/** Transaction support for SQLite. */
 export const sqliteTransactions: TransactionFamily = {
   strategies: ["version"],
   checkSchema: checkSqliteSchema,

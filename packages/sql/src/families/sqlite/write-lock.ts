@@ -6,9 +6,11 @@ import type { Connection } from "./file-source.js";
 import { sqliteRows } from "./rows.js";
 
 /**
- * Makes an SQLite transaction the one that writes, by a statement that changes nothing. By `exec`, since under libsql a
- * prepared statement that met a locked database spoils those that follow. Rejects when others write until `end` (monotonic ms), and with
- * `LockConfigError` when the transaction has read before another one wrote.
+ * Acquires SQLite's write lock for a transaction by running a no-op write, retrying with exponential backoff. It uses
+ * `exec` because, with libsql, a prepared statement that hits a locked database breaks the statements after it.
+ *
+ * Rejects if other connections keep the write lock until the monotonic `deadline`. Rejects with `LockConfigError` if
+ * another connection has written since the transaction first read.
  */
 export async function takeWriteLock(connection: Connection, table: string, end: number): Promise<void> {
   for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {

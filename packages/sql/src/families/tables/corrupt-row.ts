@@ -1,35 +1,38 @@
 import { type FencingToken, LockBackendError } from "@dlock/core";
 import { largestToken } from "@dlock/core/adapter";
 
-/** The largest version that another one can follow. */
+/** The largest version that can still be incremented. */
 const lastCountable = largestToken - 1n;
-/** ms: no lease lasts so long, also none of a clock that was set back. */
+/** No real lease has this much time left, even after the clock was set back. A later expiry means a corrupt row. */
 const longestLease = 365 * 24 * 60 * 60 * 1_000;
 
-/** Returns SQL that is true if another version can follow this one. Whatever the version is, the next number stays within 64 bits. */
+/** Returns an SQL condition that is true if `version` is valid and can be incremented without overflowing 64 bits. */
 export const countable = (version: string): string => `${version} BETWEEN 0 AND ${lastCountable}`;
 
 /**
- * Returns SQL for the name of the column of a lease that has a value which dlock never wrote, or NULL. `perMs`: units of the time in the
- * table that are one millisecond.
+ * Returns an SQL expression for the name of a lease's corrupt column, or NULL if the row is intact. `unitsPerMs` is the
+ * number of the table's time units in one millisecond.
  */
 export function corruptColumn(now: string, perMs: number): string {
   return `CASE WHEN version IS NULL OR NOT ${countable("version")} THEN 'version'
     WHEN expires IS NULL OR expires > ${now} + ${longestLease * perMs} THEN 'expires' END`;
 }
 
-/** Returns true if a lease, or a hold, ends later than any can. */
+/** Returns true if a lease or hold expires so far in the future that its row must be corrupt. */
 export function isTooLate(expires: bigint, clock: bigint, perMs: bigint): boolean {
   return expires > clock + BigInt(longestLease) * perMs;
 }
 
-/** Returns the ms until a lease ends; 0 for more than any lease can last, so that a claim tries to take it, which reports the row. */
+/**
+ * Converts a `remaining` column to milliseconds. A corrupt value yields 0, so that the waiter tries to acquire the
+ * lease immediately, and that attempt reports the corrupt row.
+ */
 export function remainingOf(value: unknown): number {
   const remaining = value === null ? 0 : Number(value);
   return remaining > longestLease ? 0 : remaining;
 }
 
-/** A value that dlock never wrote: in the row of a lease, or in that of a holder who shares it. */
+/** The column that contains a value dlock would never write, in either a lease row or a holder row. */
 export type RowDamage = "version" | "expires" | "holderToken" | "holderExpires";
 
 const damages: Readonly<Record<RowDamage, { readonly what: string; readonly repair: string }>> = {
@@ -52,7 +55,7 @@ const damages: Readonly<Record<RowDamage, { readonly what: string; readonly repa
   },
 };
 
-/** Returns the token in a text. Throws `LockBackendError` if the text is none. */
+/** Parses a stored fencing token. Throws `LockBackendError` if the value is not a valid token. */
 export function tokenIn(text: string, table: string, key: string, damage: RowDamage = "version"): FencingToken {
   const token = /^\d{1,19}$/.test(text) ? BigInt(text) : -1n;
   if (token >= (damage === "version" ? 0n : 1n) && token <= largestToken) return token;
@@ -60,7 +63,8 @@ export function tokenIn(text: string, table: string, key: string, damage: RowDam
 }
 
 /**
- * Returns the error for a row that dlock leaves as it is: to repair it, one has to know how large the tokens were, or who holds the lock.
+ * Returns the error for a corrupt row. dlock never repairs such a row itself, because a safe repair requires knowing
+ * the largest token ever issued, or whether the lock is still held.
  */
 export function corruptRow(table: string, key: string, damage: RowDamage): LockBackendError {
   const { what, repair } = damages[damage];

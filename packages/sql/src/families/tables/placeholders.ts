@@ -1,5 +1,8 @@
-/** Returns a statement with the placeholders `$1`, `$2` … in place of each `?`. */
+/** Replaces each `?` in a statement with a numbered placeholder: `$1`, `$2`, and so on. */
 export function numbered(sql: string): string {
   let count = 0;
-  return sql.replaceAll("?", () => `$${++count}`);
+  return sql.replaceAll("?", () => {
+    count += 1;
+    return `$${count}`;
+  });
 }

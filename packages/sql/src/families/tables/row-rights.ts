@@ -1,2 +1,2 @@
-/** The rights that dlock needs to the rows of its tables. */
+/** The privileges that dlock needs on its tables. */
 export const rowRights = "SELECT, INSERT, UPDATE, DELETE";

@@ -1,20 +1,20 @@
 import { LockConfigError } from "@dlock/core";
 
-/** The rules of a family of servers for names of schemas. */
+/** A database family's rules for schema names. */
 export interface SchemaNameRules {
-  /** Bytes. A server would cut off what is behind: silently, or so that two names become one. */
+  /** The server would truncate a longer name, either silently or so that two names collide. */
   readonly longest: number;
-  /** The schemas that are the server's own. */
+  /** Matches the server's system schemas. */
   readonly system: RegExp;
 }
 
 /**
- * Returns the name of a schema; on MySQL and MariaDB, of a database. Taken as it is written: it is always quoted. Throws `LockConfigError`
- * for any other value.
+ * Validates and returns a schema name (a database name on MySQL and MariaDB). The name is used verbatim, because dlock
+ * always quotes it. Throws `LockConfigError` if it is invalid.
  */
 export function checkSchemaName(schema: unknown, { longest, system }: SchemaNameRules): string {
   const size = typeof schema === "string" ? Buffer.byteLength(schema) : 0;
-  // A question mark would be a placeholder in statements that pass through a knex.
+  // knex would mistake a question mark in the name for a placeholder.
   if (typeof schema !== "string" || size === 0 || size > longest || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
     const accepted = `a name of at most ${longest} bytes, without control characters, ? and \\, and not between spaces`;
     throw new LockConfigError("schema", schema, accepted);

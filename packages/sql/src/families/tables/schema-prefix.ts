@@ -1,10 +1,14 @@
 /**
- * Stands before the name of each table of dlock's in a statement: `{schema}."dlock_leases"`. `putSchema` replaces it when the schema (on
- * MySQL and MariaDB the database) is known, so that no statement depends on the search path of a session.
+ * A placeholder that precedes every dlock table name in a statement, as in `{schema}."dlock_leases"`. `putSchema`
+ * replaces it once the schema (the database on MySQL and MariaDB) is known, so that no statement depends on a session's
+ * search path.
  */
 export const inSchema = "{schema}.";
 
-/** Puts the schema into a statement. `schema` is quoted; without it, the tables are those of the session that runs the statement. */
+/**
+ * Replaces the schema placeholders in a statement. `schema` must be quoted. If it is omitted, the table names are left
+ * unqualified.
+ */
 export function putSchema(sql: string, schema?: string): string {
   return sql.replaceAll(inSchema, () => (schema === undefined ? "" : `${schema}.`));
 }

@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
 
-/** Bytes of a key that is stored as it is. */
+/** Keys up to this length are stored verbatim. */
 const longest = 450;
 
-/** No key has this character. */
+/** Flags a name that is already in truncated form. No real key contains this character. */
 const cutMark = "\0";
 
-/** Bytes that a column for stored keys has to hold; within what any index of MySQL, MariaDB and PostgreSQL takes. */
+/** The size of the key column in bytes. It fits the index limits of MySQL, MariaDB and PostgreSQL. */
 export const storedKeyLength: number = longest + 65;
 
 /**
- * Returns the key as it stands in a table of a server. A long key is cut, and its hash stands behind it: that is longer than any key that
- * is stored as it is, so that no two keys are stored alike.
+ * Converts a key to the form in which a server stores it. A long key is truncated and followed by its hash. The result
+ * is longer than any verbatim key, so the two forms cannot collide.
  */
 export function storedKey(key: string): string {
   if (Buffer.byteLength(key) <= longest) return key;
@@ -20,19 +20,26 @@ export function storedKey(key: string): string {
   return `${head(key)}~${hash}`;
 }
 
-/** Returns a name that `storedKey` turns into this stored key, if that is a cut one. The whole key is not known. */
+/**
+ * Returns a stand-in name for a truncated key, whose original cannot be recovered. `storedKey` maps that name back to
+ * `stored`. Returns `undefined` if the key was not truncated.
+ */
 export function nameOfCut(stored: string): string | undefined {
   return Buffer.byteLength(stored) === storedKeyLength ? stored + cutMark : undefined;
 }
 
-/** Returns a stored key for a row of dlock's own. No lock has it: it is longer than a whole key, and shorter than one that is cut. */
+/**
+ * Returns a stored key for one of dlock's internal rows. It cannot collide with a lock's key, because it is longer than
+ * any verbatim key and shorter than any truncated key.
+ */
 export function reservedKey(name: string): string {
   return name.padEnd(longest + 1, "~");
 }
 
-/** Returns the first characters of the key, padded to `longest`. */
+/** Truncates the key at a character boundary and pads it to exactly `maxVerbatimBytes`. */
 function head(key: string): string {
-  let [text, bytes] = ["", 0];
+  let text = "";
+  let bytes = 0;
   for (const character of key) {
     bytes += Buffer.byteLength(character);
     if (bytes > longest) break;

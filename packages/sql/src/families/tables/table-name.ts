@@ -1,8 +1,8 @@
 import { LockConfigError } from "@dlock/core";
 
 /**
- * Returns the name of a table. Throws `LockConfigError` for any other value. SQLite would take a table called as one of its functions for
- * that function, in every statement on the file.
+ * Validates and returns a table name, or throws `LockConfigError`. `json_each` is rejected because a table of that name
+ * would shadow SQLite's function in every statement on the file.
  */
 export function checkTable(table: unknown): string {
   if (typeof table === "string" && /^(?!sqlite_|json_each$)[a-z_]\w{0,49}$/i.test(table)) return table;

@@ -5,21 +5,21 @@ import { ProtocolError } from "./protocol-error.js";
 
 type Done = (error?: Error | null) => void;
 
-/** Looks at all that passes one connection. An error that it throws ends the connection. */
+/** Inspects all traffic on one connection. If a guard throws, the connection is destroyed. */
 interface StreamGuard {
-  /** Is called with whole messages that are about to be sent. */
+  /** Receives complete messages just before they are sent. */
   ask(sent: Buffer): void;
-  /** Returns the part of the received data that the driver may see. */
+  /** Validates incoming data and returns the part that may be passed to the driver. */
   take(received: Buffer): Buffer;
 }
 
 /**
- * The stream that a driver takes for its socket. Its guard looks at all data before the driver does. An error that the driver throws over a reply
- * ends this connection, and not the process.
+ * A stream that the driver uses as its socket. The guard validates incoming data before the driver sees it. If the
+ * driver throws while parsing a reply, only this connection is destroyed, instead of the process crashing.
  */
 export class DriverStream<Guard extends StreamGuard> extends Duplex {
   readonly guard: Guard;
-  /** true: the server has said something, perhaps before this stream had a socket. */
+  /** Whether the server has sent any data, including during TLS negotiation before a socket was attached. */
   heard = false;
   readonly #given = new AbortController();
   #socket: Duplex | undefined;
@@ -29,18 +29,18 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     this.guard = guard;
   }
 
-  /** Aborts when this stream is given up. */
+  /** Aborts when this stream is destroyed. */
   protected get given(): AbortSignal {
     return this.#given.signal;
   }
 
-  /** Sends and receives through this socket from now on. */
+  /** Starts sending and receiving through `socket`. */
   protected attach(socket: Duplex): void {
     this.#socket = socket;
-    // Calls keep the process alive, connections do not.
+    // Only pending calls should keep the process alive, not idle connections.
     if (socket instanceof Socket) {
       socket.unref();
-      // Where the first address of a host failed, Node has given the socket another handle.
+      // If the host's first address fails, Node retries with a new handle, which must be unreferenced too.
       socket.once("connect", () => socket.unref());
     }
     onAbort(this.given, () => socket.destroy());
@@ -49,7 +49,9 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     socket.on("close", () => this.destroy());
   }
 
-  /** Returns the socket and forgets it. Until there is another one, any data from the driver ends the connection. */
+  /**
+   * Detaches and returns the socket. Until another socket is attached, any write by the driver fails the connection.
+   */
   protected detach(): Duplex {
     const socket = this.#socket;
     if (socket === undefined) throw new Error("it is not connected");
@@ -77,7 +79,10 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     return this;
   }
 
-  /** Never throws, whatever a listener does. */
+  /**
+   * Destroys the stream if one of the driver's listeners throws, so that the error does not become an uncaught
+   * exception.
+   */
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     try {
       return super.emit(event, ...values);
@@ -119,7 +124,9 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     this.heard = true;
     try {
       const admitted = this.guard.take(data);
-      if (admitted.length > 0 && !this.push(admitted)) this.#socket?.pause();
+      if (admitted.length === 0) return;
+      const hasCapacity = this.push(admitted);
+      if (!hasCapacity) this.#socket?.pause();
     } catch (error) {
       this.destroy(error as Error);
     }

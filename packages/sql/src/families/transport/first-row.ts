@@ -1,4 +1,7 @@
-/** Returns the first row of an answer, whatever library gave it: some have the rows in an object or in a list. `undefined`: there is none. */
+/**
+ * Returns the first row of any library's query result, or `undefined` if it has no rows. Libraries variously nest the
+ * rows in an array or in a `rows` property.
+ */
 export function firstRow(answer: unknown): object | undefined {
   if (Array.isArray(answer)) return firstRow(answer[0]);
   if (typeof answer !== "object" || answer === null) return undefined;

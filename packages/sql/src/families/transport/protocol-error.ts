@@ -1,4 +1,4 @@
-/** The other side sent something that no database server sends there: it is broken, hostile, or something else that listens. */
+/** The peer violated the database protocol: it is broken, malicious, or not a database server at all. */
 export class ProtocolError extends Error {
   static {
     this.prototype.name = "ProtocolError";

@@ -5,19 +5,18 @@ import { LockConfigError } from "@dlock/core";
 import { onAbort } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
 
-/** The address of a server. */
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
-  /** The path of a Unix socket, in place of host and port. */
+  /** The path of a Unix socket. If set, it is used instead of the host and port. */
   readonly path?: string | undefined;
-  /** Makes the socket, where a knex of the application has one of its own. */
+  /** Creates the socket, if the application supplies its own through the driver's `stream` setting. */
   readonly dial?: (() => Socket) | undefined;
 }
 
 /**
- * Resolves when it is connected; rejects with `LockConfigError` where there is no such address. The socket has an error listener for its
- * whole life; an abort destroys it, then and later.
+ * Opens a socket and resolves once it is connected. Rejects with `LockConfigError` if the address is invalid. The
+ * socket always has an error listener, and aborting `signal` destroys it even after it has connected.
  */
 export async function dial({ host, port, path, dial: make }: ServerAddress, signal: AbortSignal): Promise<Socket> {
   signal.throwIfAborted();
@@ -26,11 +25,11 @@ export async function dial({ host, port, path, dial: make }: ServerAddress, sign
   onAbort(signal, () => socket.destroy());
   socket.setNoDelay(true);
   try {
-    // Node would go by the port.
+    // Given an empty path, Node would connect over TCP instead.
     if (path === "") throw new Error("the path is empty");
-    // Node would connect to this machine.
+    // Without a host string, Node would connect to localhost.
     if (typeof host !== "string") throw new Error("the host is no text");
-    // In the way of the drivers: a stream of the application may know no other.
+    // Use the same `connect` signatures as the drivers, because a custom stream may support no others.
     if (path === undefined) socket.connect(port, host);
     else socket.connect(path);
   } catch (error) {
@@ -42,8 +41,8 @@ export async function dial({ host, port, path, dial: make }: ServerAddress, sign
 }
 
 /**
- * Returns the error for an address that Node refuses, which looks at it only now. It comes from the URL, from the environment or from the
- * settings of a knex of the application.
+ * Returns the error for an address that Node rejected. Node validates the address only when connecting, and it may have
+ * come from the URL, the environment or the application's knex settings.
  */
 function addressError({ host, port, path }: ServerAddress, error: unknown): LockConfigError {
   const refuse = (field: string, value: unknown, accepted: string) =>
@@ -54,8 +53,8 @@ function addressError({ host, port, path }: ServerAddress, error: unknown): Lock
 }
 
 /**
- * Resolves when TLS is up on the socket and the certificate was found to be the host's. The socket has an error listener for its whole
- * life; an abort destroys it, then and later.
+ * Upgrades a socket to TLS, and resolves once the handshake has finished and the certificate has been verified for
+ * `host`. The TLS socket always has an error listener, and aborting `signal` destroys it even after the handshake.
  */
 export async function secure(
   socket: Duplex,
@@ -71,7 +70,7 @@ export async function secure(
   return secured;
 }
 
-/** Resolves with the first event of this name. Rejects if the socket fails or closes before it. */
+/** Waits for the named event. Rejects if the socket fails or closes first. */
 export function event(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
   return new Promise((resolve, reject) => {
     socket.once(name, resolve).once("error", reject);

@@ -1,19 +1,19 @@
 import { LockConfigError } from "@dlock/core";
 import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
-/** Advice for people who have to mend a refusal, in the words of their driver. */
+/** Advice for TLS error messages, phrased in terms of one driver's settings. */
 export interface TlsAdvice {
-  /** For a server that has no TLS. */
+  /** What to do if the server does not support TLS. */
   readonly none: string;
-  /** To trust a private authority. */
+  /** How to trust a private certificate authority. */
   readonly authority: string;
-  /** To show a certificate of one's own. */
+  /** How to present a client certificate. */
   readonly certificate: string;
-  /** To ask for no proof who the server is. */
+  /** How to skip verification of the server. */
   readonly noProof: string;
 }
 
-/** The code of an error that says that the server has no TLS. */
+/** The error code for a server that does not support TLS. */
 export const noTls = "DLOCK_NO_TLS";
 
 const wanted: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => string) | undefined>> = {
@@ -26,13 +26,13 @@ const wanted: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => string
   purpose: () => "a certificate for servers, with the extended key usage serverAuth and a strong key",
   client: ({ certificate }) => `a certificate of ours that the server takes: ${certificate}`,
   version: () => "a version of TLS that both sides speak: tls: { minVersion }",
-  // The server had said in clear that it speaks TLS: it may do so the next time.
+  // The server had just announced that it supports TLS, so a retry may succeed.
   plain: undefined,
 };
 
 /**
- * Returns the error for TLS that people have to mend, since waiting does not help; `undefined` for any other failure. `what` names the
- * server.
+ * Converts a TLS failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
+ * failure. `server` identifies the server in the message.
  */
 export function tlsRefusal(error: Error, what: string, advice: TlsAdvice): LockConfigError | undefined {
   const refuse = (accepted: string, said: string) =>

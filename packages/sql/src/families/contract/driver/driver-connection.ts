@@ -1,36 +1,45 @@
 import type { BoundStatement, Reply } from "../database.js";
 
-/** A connection of a driver, by what is used of it here. */
+/** A driver-independent view of one database connection. */
 export interface DriverConnection {
-  /** The number that the server gave to the session at the log-in. A pooler of PostgreSQL makes it up. */
+  /** The session ID that the server reported at login. A PostgreSQL pooler reports a made-up ID. */
   readonly backend: number | null;
-  /** Host and port that it connects to; `undefined` for a Unix socket or a stream of a knex of the application. */
+  /** The remote host and port, or `undefined` for a Unix socket or a stream that the application supplied. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
-  /** PostgreSQL: the address and port of this end of the connection; `undefined` for a Unix socket. */
+  /** The local address and port, or `undefined` for a Unix socket. PostgreSQL only. */
   readonly localAddress?: string | undefined;
-  /** true: the server has said something since it was connected to. */
+  /** Whether the server has sent any data on this connection. */
   readonly heard: boolean;
-  /** The driver's own connection object, for what a knex of the application does to its connections. */
+  /**
+   * The driver's own connection object, which is passed to the application's connection hooks, such as knex's
+   * `afterCreate`.
+   */
   readonly raw: unknown;
-  /** Resolves after the log-in. */
+  /** Connects and logs in. */
   connect(): Promise<void>;
   /**
-   * Runs statements one after another, and none after one that fails; PostgreSQL gets them all in one round trip. Several statements must
-   * bear to be rolled back and run again.
+   * Runs statements in order and stops at the first failure. PostgreSQL receives them all in one round trip. A batch of
+   * several statements must be safe to roll back and run again.
    */
   query(statements: readonly BoundStatement[]): Promise<readonly Reply[]>;
-  /** Asks the server, on another connection, to end whatever this one does. Never rejects. */
+  /** Cancels the running statement through a separate connection. Never rejects. */
   cancel(): Promise<void>;
-  /** MySQL and MariaDB: `cancel` can end the session only by `terminate`, which is not known before the log-in. */
+  /**
+   * Supplies the function that `cancel` uses to kill the session on MySQL and MariaDB. It is set late because the
+   * session is unknown before login.
+   */
   cancelBy?(terminate: () => Promise<void>): void;
-  /** PostgreSQL: to be called when no pooler stands between. Statements that come again are prepared by name from then on. */
+  /** Starts using named prepared statements for repeated SQL. Call it only if there is no pooler. PostgreSQL only. */
   prepareByName?(): void;
-  /** PostgreSQL: to be called when other clients share the session at the same time. Each call is one message from then on. */
+  /**
+   * Starts sending each call as a single message with its values inlined. Call it if other clients use the same session
+   * concurrently. PostgreSQL only.
+   */
   sendAsText?(): void;
   end(): Promise<void>;
   destroy(): void;
-  /** Calls back once it has ended, for whatever reason. */
+  /** Registers a listener for the end of the connection, whatever the cause. */
   onEnd(ended: (reason: unknown) => void): void;
-  /** PostgreSQL: calls back with every notification that LISTEN brings. */
+  /** Registers a listener for notifications on the channels subscribed with LISTEN. PostgreSQL only. */
   onNotification?(listener: (channel: string, payload: string) => void): void;
 }

@@ -1,10 +1,10 @@
 import type { ReadSecret } from "@dlock/core/adapter";
 
-/** A server that a URL names, and how to log in. */
+/** A server's URL, with the TLS options and credentials that were configured separately. */
 export interface NamedServer {
   readonly url: string;
-  /** Options of `node:tls`, checked. Not typed as such, since users of this package may have no `@types/node`. */
+  /** Validated `node:tls` options. The type is `object` because users may not have `@types/node` installed. */
   readonly tls?: object | undefined;
-  /** Resolves with the password; default: the one in the URL. */
+  /** Fetches the current password. By default, the password in the URL is used. */
   readonly password?: ReadSecret | undefined;
 }

@@ -2,19 +2,22 @@ import type { LockConfigError } from "@dlock/core";
 import type { DriverConnection } from "./driver-connection.js";
 import type { NamedServer } from "./named-server.js";
 
-/** Connects to a family of servers, with the driver that an application installs. */
+/** Opens connections to one database family, using the driver package that the application installed. */
 export interface ServerDriver {
-  /** The package of the driver, which is also what knex calls it. */
+  /** The driver's package name, which is also its client name in knex. */
   readonly name: "pg" | "mysql2";
-  /** Checks the URL, and returns a function that resolves with the driver's settings for the next connection. */
+  /** Validates the URL and returns a function that builds the driver settings for each new connection. */
   settingsOf(server: NamedServer): () => Promise<object>;
-  /** The driver's settings for a URL that a knex of the application was given as text. */
+  /** Returns the driver settings for a knex instance that was configured with a connection string. */
   settingsOfText(url: string): object;
-  /** Makes a connection that is not connected yet. `checksHost`: as a `ServerSource` has it. `name`: PostgreSQL: that of the session. */
+  /**
+   * Creates a connection without connecting it. `checksHost` is the MySQL default for verifying the host name in the
+   * server's certificate. `name` is the PostgreSQL `application_name`.
+   */
   open(module: unknown, settings: object, checksHost: boolean, name?: string): DriverConnection;
   /**
-   * The error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `server` names
-   * the server in the message.
+   * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
+   * failure. `server` identifies the server in the message.
    */
   refusalOf(error: Error, server: string): LockConfigError | undefined;
 }

@@ -1,9 +1,15 @@
-/** The rules for URLs of a family of servers. */
+/** Describes the URLs of one database family. */
 export interface UrlRules {
-  /** Without the colon. */
+  /** The URL schemes, without the colon. */
   readonly schemes: readonly string[];
-  /** The parameters that say how to connect. The rest is an option of dlock's, misspelt, or for a knex of one's own. */
+  /**
+   * The query parameters that configure the connection. Any other parameter is a dlock option, a typo, or a driver
+   * setting that is only available through the application's own knex instance.
+   */
   readonly parameters: readonly string[];
-  /** Rewrites what other tools put into a query, as dlock reads it. Throws `LockConfigError` for what contradicts itself. */
+  /**
+   * Rewrites other tools' query parameters, in place, to the form that dlock reads. Throws `LockConfigError` if they
+   * contradict each other.
+   */
   readonly standardize: (query: Record<string, string>) => void;
 }

@@ -1,37 +1,46 @@
-/** The statements about one mode of an advisory lock; `:id` is the lock as the server knows it. `taken` is t or 1. */
+/**
+ * The statements for an advisory lock in one mode. `:id` identifies the lock on the server. `take` and `wait` return a
+ * column `taken`, which is `t` or 1 on success.
+ */
 export interface AdvisoryModeStatements {
   readonly take: string;
   readonly wait: string;
   readonly free: string;
 }
 
-/** Statements about the exclusive locks of several claims. */
+/** Statements that acquire or release the exclusive locks of several claims in one round trip. */
 interface TogetherStatements {
-  /** Frees the locks of `:ids`, which is a JSON array of every `:id`. */
+  /** Releases the locks in `:ids`, a JSON array of lock IDs. */
   readonly free: string;
   /**
-   * Returns statements that are run together. The last one takes those locks of `:wanted` that are free, and counts their next tokens in the
-   * table of leases: `claim`, `taken`, and `token`, which is null if none can follow the version there. It ends with `lockTimeout` soon if it
-   * cannot count, and may have taken locks by then. `:wanted` is a JSON array of objects with `id`, `key`, `claim` and `owner`.
+   * Returns statements to run as one batch. `:wanted` is a JSON array of objects with `id`, `key`, `claim` and `owner`.
+   * The last statement acquires the requested locks that are free, and issues their fencing tokens from the lease
+   * table. It returns `claim`, `taken` and `token`; `token` is null if the stored version cannot be incremented.
+   *
+   * If the lease table is locked, the statement soon fails with a `lockTimeout` code. It may already have acquired some
+   * of the locks by then.
    */
   take(table: string): readonly string[];
 }
 
-/** The advisory locks of one family of servers. */
+/** A database family's advisory lock statements. */
 export interface AdvisoryLockStatements {
-  /** The `:id` of a key. Keys that share one wait for each other, and no more. */
+  /** Returns the `:id` for a key. A hash collision is safe: it only makes the two keys wait for each other. */
   idOf(table: string, key: string): string;
   readonly exclusive: AdvisoryModeStatements;
-  /** Statements about the exclusive locks of several claims. Left out: lock and token are asked for one after the other, for each claim. */
+  /** If omitted, each claim acquires its lock and its token with separate requests. */
   readonly together?: TogetherStatements | undefined;
-  /** Left out: the server has no shared ones. */
+  /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
-  /** Makes an exclusive lock a shared one, without a moment in between. */
+  /** Atomically converts an exclusive lock to a shared lock. */
   readonly downgrade?: string | undefined;
-  /** Frees all locks of the session. For a wait that ended with an error: the server may have granted the lock at that very moment. */
+  /**
+   * Releases all of the session's locks. Run it after a wait fails, because the server may have granted the lock just
+   * as the error occurred.
+   */
   readonly freeAll?: string | undefined;
-  /** A row if somebody has the lock alone. */
+  /** Returns a row if the lock is held exclusively. */
   readonly held: string;
-  /** Finds `owner` and `token` of those readers in the table of readers whose sessions share the lock. */
+  /** Selects `owner` and `token` from the readers table for each reader whose session still holds the shared lock. */
   readers?(table: string): string;
 }

@@ -2,88 +2,99 @@ import type { Bindings, Row } from "../database.js";
 import type { LeaseStatements, RunStatement } from "./leases.js";
 
 /**
- * The statements of the `version` strategy about those who share a lease, in one dialect. Bindings are those of `LeaseStatements`, `:claims`
- * and `:group`, the name of the holder group, which stands in the lease for all of them. Statements that write to both tables do so at once.
+ * One dialect's statements for shared locks and semaphores under the `version` strategy. The holders of a key form a
+ * group that shares one lease: the lease's `claim` column contains the group's name, and each holder has a row in the
+ * holders table.
  *
- * Every join and every renewal changes the lease: earlier releases let a claim enter only if the lease is as it was when they counted the holders.
+ * The bindings are those of `LeaseStatements`, plus `:claims` and `:group` (the group's name). Statements that write to
+ * both tables do so atomically.
+ *
+ * Every join and renewal must change the lease row. Earlier dlock versions count the holders first, and then admit a
+ * claim only if the lease row has not changed since.
  */
 export interface HolderStatements {
-  /** Creates what is missing, any number of times. */
+  /** Idempotent DDL that creates the holders table. */
   readonly schema: readonly string[];
-  /** A row if the table is there; `old` is 1 if the table has `oldGroupColumn`. */
+  /** Returns a row if the table exists. The column `old` is 1 if the table has the `legacyGroupColumn`. */
   readonly exists: string;
-  /** Creates an index, by which a step need not read all holders of a key. It is not in `schema`, because the column depends on the table. */
+  /**
+   * Creates an index that spares statements from scanning all holders of a key. It is not part of `schema` because the
+   * name of the group column depends on the existing table.
+   */
   readonly index?: string;
-  /** Units of the time in the table that are one millisecond. */
+  /** The number of the table's time units in one millisecond. */
   readonly perMs: bigint;
-  /** Returns a label as it stands in `:entering`; default: the label itself. */
+  /** Encodes an owner label for the JSON in `:entering`. By default, labels are not encoded. */
   readonly textInJson?: (text: string) => string;
-  /** Inserts a free lease, unless the key has one. */
+  /** Inserts a free lease row unless the key already has a row. */
   readonly insertLease: string;
   /**
-   * Finds the `Occupancy` of each of the `:keys`, as the `:claims` see it; numbers are text. Also counts `stale` rows: these wait to write for
-   * longer than any claim asks for. They were written while the clock was ahead, by a claim that would have written its row anew if it
-   * lived.
+   * Selects the `Occupancy` of each of the `:keys` from the point of view of the `:claims`. Numbers are returned as
+   * strings.
+   *
+   * It also counts `stale` rows: waiting writers whose expiry is further ahead than any claim would set it. Such a row
+   * was written while the clock was ahead, and its claim is dead, because a live claim would have rewritten it.
    */
   readonly look: string;
   /**
-   * Adds the claims in `:entering` to the group, in their order, as long as it has fewer than `:room` others. The lease has to be that of the
-   * group, which it waits for, or as it was seen (`:seen`, `:version`, `:until`). Resolves with `claim` and `token` of those who are in.
+   * Adds the claims in `:entering` to the group, in order, until the group has `:room` holders. The lease must either
+   * belong to the group, in which case the statement waits for its row lock, or be unchanged since the caller read it
+   * (`:seen`, `:version` and `:until`). Resolves with the `claim` and `token` of each admitted claim.
    */
   join(run: RunStatement, bindings: JoinBindings): Promise<readonly Row[]>;
-  /** Finds `claim` and `token` of those of the `:claims` who are in the group that has the lease. */
+  /** Selects `claim` and `token` for each of the `:claims` that belongs to the group holding the lease. */
   readonly tokens: string;
-  /** Restarts the time of those of the `:claims` who are in the group and whose time has not ended. */
+  /** Renews each of the `:claims` that is in the group and has not expired. */
   readonly renew: string;
-  /** The rows that `renew` counts beside those of the claims. */
+  /** How many rows `renew` reports as affected in addition to the claims' own rows. */
   readonly renewedBesides: number;
-  /** Makes every later version exceed `:floor`, on the same condition. */
+  /** Makes every later version exceed `:floor`, provided that the claim is in the group and has not expired. */
   readonly raise: string;
-  /** Makes the claim's own lease that of a holder group, with the claim in it. */
+  /** Transfers the claim's exclusive lease to a holder group that contains the claim. */
   downgrade(run: RunStatement, bindings: Bindings): Promise<boolean>;
-  /** Deletes the rows of the `:claims`, which are in the group or wait to write. */
+  /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. */
   readonly leave: string;
-  /** Lets the lease of a group end with the last who is in it. */
+  /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
   readonly settle: string;
-  /** Writes that the claim waits to write, for `:ttl` ms. */
+  /** Records the claim as a waiting writer for `:ttl` ms. */
   readonly wait: string;
-  /** Finds `claim`, `owner`, `token` and `remaining` of all in the group. */
+  /** Selects `claim`, `owner`, `token` and `remaining` for every holder in the group. */
   readonly holders: string;
-  /** Gives the row of `:claim` the claim `:revoked`, as long as its token is `:token`. */
+  /** Changes the row's claim from `:claim` to `:revoked`, provided that its token is still `:token`. */
   readonly revoke: string;
   /** Deletes the `stale` rows of the `:keys`. */
   readonly deleteStale: string;
-  /** Deletes some rows of claims that died long ago, and those that are stale. */
+  /** Deletes a batch of long-expired and stale rows. */
   readonly sweep: string;
 }
 
-/** `entering`: the `EnteringClaim`s, as JSON. `owner`: the label that the lease shows. */
+/** `entering` is a JSON array of `JoiningClaim` objects, and `owner` is the label to store in the lease row. */
 type JoinBindings = Bindings &
   Readonly<Record<"key" | "owner" | "group" | "seen" | "entering", string>> & { readonly claims: readonly string[] };
 
-/** A claim that wants to join a group. */
+/** A claim that is trying to join a holder group. */
 export interface EnteringClaim {
   readonly claim: string;
   readonly owner: string;
-  /** Counts from 0. */
+  /** The claim's zero-based index in the batch. The SQL reads this property by name. */
   readonly place: number;
 }
 
-/** Returns SQL that is true if a lease with this `claim` belongs to a group. */
+/** Returns an SQL condition that is true if a lease's `claim` value is the name of a holder group. */
 export const isGroupClaim = (claim: string): string => `(${claim} LIKE 'shared/%' OR ${claim} LIKE 'limit=%/%')`;
 
-/** Stands in every statement for the column with the name of the holder group. `putGroupColumn` replaces it when the column is known. */
+/** A placeholder for the name of the group column. `putGroupColumn` replaces it once the table has been inspected. */
 export const groupColumn = "{group}";
-/** The column in tables of the first release. Nothing else is different there. */
+/** The name of the group column in tables created by the first release. Those tables are otherwise identical. */
 export const oldGroupColumn = "company";
 const newGroupColumn = "holder_group";
 
-/** Puts the column into a statement. */
+/** Replaces the `groupColumn` placeholder in a statement. */
 export function putGroupColumn(sql: string, column: string = newGroupColumn): string {
   return sql.replaceAll(groupColumn, column);
 }
 
-/** Returns the column of the table that `exists` has found; `undefined` if it found no table of holders. */
+/** Returns the name of the group column, given the result of `exists`, or `undefined` if there is no holders table. */
 export function groupColumnOf(found: Row | undefined): string | undefined {
   const old = found?.["old"] ?? undefined;
   if (old === undefined) return undefined;
@@ -91,8 +102,9 @@ export function groupColumnOf(found: Row | undefined): string | undefined {
 }
 
 /**
- * Returns the statements of the leases, with a `schema` and an `exists` for both tables. Whoever grants rights needs both from the first use
- * on, and the first downgrade has no round trip to lose for a look at the column.
+ * Extends the lease statements so that `schema` and `exists` cover the holders table too. Both tables must exist from
+ * the first use so that an administrator can grant privileges on them. This also saves the first downgrade a round trip
+ * to read the column name.
  */
 export function withHolders(leases: LeaseStatements, holders: HolderStatements): LeaseStatements {
   const exists = `SELECT (SELECT holders.old FROM (${holders.exists}) AS holders) AS old FROM (${leases.exists}) AS leases`;
@@ -100,18 +112,18 @@ export function withHolders(leases: LeaseStatements, holders: HolderStatements):
 }
 
 /**
- * The time at which the lease of a holder group ended once all had left; that of a single claim ended at 0. It tells whose turn it was
- * last.
+ * The `expires` value of a lease after its last group holder has left. An exclusive release writes 0 instead, so the
+ * value shows whether readers or a writer had the last turn.
  */
 export const groupGone = 1n;
-/** Stands in place of the name of a group in the row of a claim that waits to write. */
+/** The group name in the row of a waiting writer. */
 export const writer = "writer";
-/** ms for which new readers let a writer go first. The writer asks anew twice as often. */
+/** How long new readers yield to a waiting writer. The writer refreshes its row after half of this time. */
 export const precedence = 2_000;
-/** ms from now within which the time of every writer that waits ends, with room for a clock that is corrected. A later time is stale. */
+/** The furthest ahead that a waiting writer's row can expire, allowing for clock corrections. Later rows are stale. */
 export const credible: number = 2 * precedence;
 
-/** Returns the name of the table of holders beside a table of leases. */
+/** Returns the name of the holders table that belongs to a lease table. */
 export function holderTable(table: string): string {
   return `${table}_holders`;
 }

@@ -1,111 +1,129 @@
 import type { Bindings, Reply } from "../database.js";
 
 /**
- * The statements of the `version` strategy in one dialect, or how to run them. Each is one autocommit statement that reads the database's
- * clock; bindings are `:key`, `:keys`, `:claim` (a claim's id), `:owner` (its label) and `:ttl` (whole ms).
+ * One dialect's statements for the `version` strategy. Each runs in autocommit mode and uses the database's clock. The
+ * bindings are `:key`, `:keys`, `:claim` (the claim's ID), `:owner` (its label) and `:ttl` (whole milliseconds).
  */
 export interface LeaseStatements {
-  /** The number of the layout: of the columns, and of what they mean. A release that changes either counts it up. */
+  /** The version of the table layout. Increment it whenever the columns or their meaning change. */
   readonly layout: number;
-  /** Returns a key as the table has it. */
+  /** Converts a key to the form in which the table stores it. */
   stored(key: string): string;
-  /** Creates what is missing, any number of times. */
+  /** Idempotent statements that create the table. */
   readonly schema: readonly string[];
-  /** Inserts the row that tells the layout, unless it is there. The last statement of `schema`. */
+  /** Inserts the row that records the layout version, unless it exists. This is also the last statement of `schema`. */
   readonly mark: string;
-  /** A row if the table is there. */
+  /** Returns a row if the table exists. */
   readonly exists: string;
-  /** The `layout` the table was created with and, of a server, the `clock`. */
+  /** Selects the table's `layout` version and, except on SQLite, the server's `clock`. */
   readonly look: string;
-  /** Takes the lease if it is free or the claim's own. */
+  /** Acquires the lease if it is free or already belongs to the claim. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<Taken>;
   /**
-   * Takes those leases whose rows are there and free, and waits for no row that somebody else is writing. Resolves with the token of each claim
-   * that has its lease now. Left out: leases are taken one by one.
+   * Acquires each lease whose row exists and is free, skipping rows that another session has locked. Resolves with the
+   * tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
    */
   takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
-  /** Restarts the lease if it is the claim's and has not ended. */
+  /** Renews the lease if it belongs to the claim and has not expired. */
   readonly renew: string;
   /**
-   * Restarts the leases of the `:keys` that belong to one of the `:claims` and have not ended, for the same `:ttl`. Leaves out rows that somebody
-   * else is writing, instead of waiting for them.
+   * Renews the unexpired leases of the `:keys` that belong to one of the `:claims`, all with the same `:ttl`. It skips
+   * rows that another session has locked instead of waiting for them.
    */
   readonly renewAll: string;
-  /** Makes every later version exceed `:floor`, if the lease is the claim's and has not ended. */
+  /** Makes every later version exceed `:floor`, provided that the lease belongs to the claim and has not expired. */
   readonly raise: string;
-  /** Ends the lease if it is the claim's. */
+  /** Releases the lease if it belongs to the claim. */
   readonly giveUp: string;
-  /** Ends the leases of the `:keys` that belong to one of the `:claims`, as `renewAll` restarts them. Left out: leases end one by one. */
+  /**
+   * Releases the leases of the `:keys` that belong to one of the `:claims`, skipping locked rows like `renewAll`. If
+   * omitted, leases are released one at a time.
+   */
   readonly giveUpAll?: string | undefined;
-  /** Finds `key` of each of the `:keys`, and `remaining`: ms until its lease ends, zero or less when it has. */
+  /**
+   * Selects `key` and `remaining` for each of the `:keys`. `remaining` is the time left on the lease in milliseconds,
+   * and is zero or negative once it has expired.
+   */
   readonly remaining: string;
-  /** Finds `claim`, `owner`, `token` as text and `remaining` of the lease, if it is held. */
+  /** Selects the lease's `claim`, `owner`, `token` (as a string) and `remaining`, if the lease is held. */
   readonly holder: string;
-  /** Finds the first keys behind `:after`, as they are stored, that have a lease; with `:all` = 1 also those that had one lately. Where keys are bytes, `:after` is the column `position`: bytes that are not UTF-8 would not survive as text. */
+  /**
+   * Selects one page of the stored keys after `:after` that have a live lease. With `:all` = 1, it includes keys that
+   * had a lease recently. If the dialect stores keys as bytes, `:after` is taken from the `position` column, because
+   * bytes that are not valid UTF-8 would not survive conversion to a string.
+   */
   readonly keys: string;
-  /** Servers: finds `claim`, `owner` and `token` of the last acquisition of a key, also when its lease has ended. */
+  /**
+   * Selects `claim`, `owner` and `token` of the key's last acquisition, even if the lease has expired. Not on SQLite.
+   */
   readonly last?: string | undefined;
-  /** Ends the lease of `:claim` as long as its version is `:version`: a repeat leaves every later lease alone. */
+  /**
+   * Ends the lease of `:claim` only if its version is still `:version`, so that a retry cannot evict a later holder.
+   */
   readonly evict: string;
-  /** Gives the lease of `:claim` the claim `:revoked`, on the same condition. */
+  /** Changes the lease's claim from `:claim` to `:revoked`, only if its version is still `:version`. */
   readonly revoke: string;
-  /** Deletes some of the rows that no token depends on any more. */
+  /** Deletes a batch of old rows that are no longer needed to keep tokens increasing. */
   readonly sweep: string;
   /** ms that sweeping may take. */
   readonly sweepFor: number;
 }
 
-/** The statements on a server, where the table also counts the tokens of strategies that keep their locks elsewhere. */
+/** The lease statements on a server, where the lease table also issues fencing tokens for the other strategies. */
 export interface ServerLeaseStatements extends LeaseStatements {
   /**
-   * Resolves with the next token of the key, for a claim that has the lock already; `undefined`: no token can follow the version there,
-   * which stays as it is.
+   * Issues the key's next token to a claim that already holds the lock. If the stored version cannot be incremented, it
+   * leaves the row unchanged and resolves with `undefined`.
    */
   nextToken(
     run: RunStatement,
     bindings: Pick<TakeBindings, "key" | "claim" | "owner"> & Bindings,
   ): Promise<bigint | undefined>;
-  /** Makes every later version exceed `:floor`, whoever has the lease, and keeps the row for another day at least. */
+  /**
+   * Makes every later version exceed `:floor` regardless of who holds the lease, and keeps the row for at least a day.
+   */
   readonly raiseAny: string;
   readonly last: string;
 }
 
-/** Runs one autocommit statement. */
+/** Runs one statement in autocommit mode. */
 export type RunStatement = (sql: string, bindings: Bindings) => Promise<Reply>;
 
-/** The ways in which a claim takes a lease that others may wait for: the binding `:turn`. */
+/** Values for the `:turn` binding, which tells `take` how to treat a lease that is marked as having a queue. */
 export const turns = {
-  /** It does not take a lease that has the mark of a queue. */
+  /** The claim must not overtake the queue, so it does not acquire a marked lease. */
   newcomer: 0,
-  /** It takes the lease in any case, and removes the mark. */
+  /** The claim ignores the mark, and clears it when it acquires the lease. */
   alone: 1,
-  /** It takes the lease in any case, and leaves the mark for those who still wait. */
+  /** The claim ignores the mark, and keeps it for the waiters that remain in the queue. */
   beforeOthers: -1,
-  /** As `beforeOthers`, while the lease is most likely still held: a refusal need not say why. */
+  /** Like `beforeOthers`, but the lease is probably still held, so a failed attempt need not look up the reason. */
   early: -2,
 } as const;
 
-/** One of `turns`. */
 export type Turn = (typeof turns)[keyof typeof turns];
 
-/** The lease that a claim wants. */
+/** A claim's request for a lease. */
 export interface TakeBindings {
   readonly key: string;
   readonly claim: string;
   readonly owner: string;
   readonly ttl: number;
   readonly turn: Turn;
-  /** µs by the clock of the server, from which on the lease is not taken any more; 0 where no statement can be late. */
+  /**
+   * The time on the server's clock, in microseconds, from which the statement must not acquire the lease. It is 0 if
+   * statements cannot arrive late, as on SQLite.
+   */
   readonly deadline: number;
 }
 
 interface Taken {
-  /** `undefined`: the lease is not free. */
+  /** The fencing token, or `undefined` if the lease was not acquired. */
   readonly token?: bigint | undefined;
-  /** The claim that has it instead, as far as that is known. */
+  /** The claim that holds the lease instead, if known. */
   readonly holder?: string | undefined;
-  /** The column of the row that has a value which dlock never wrote: the lease was not taken then. */
+  /** The column that contains a value dlock would never write, which prevented the acquisition. */
   readonly corrupt?: "version" | "expires" | undefined;
-  /** The server's clock, in µs. */
+  /** The server's clock, in microseconds. */
   readonly clock?: number | undefined;
 }

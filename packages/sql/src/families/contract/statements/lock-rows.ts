@@ -3,50 +3,55 @@ import type { Codes } from "../failure-codes.js";
 import type { OwnTable } from "./own-table.js";
 
 /**
- * The statements about the rows that are locked; `:key` is a stored key, `:gate` what `gateOf` says. Nothing is ever written to a row:
- * whoever has it locked, holds.
+ * The statements of the `for-update` strategy. Each key has a row that is never updated: holding the row lock is
+ * holding the lock. `:key` is a stored key, and `:gate` is the result of `gateOf`.
  */
 export interface LockRowStatements extends OwnTable {
   /** Begins the transaction that keeps the row locked. */
   readonly begin: string;
   /**
-   * To be sent behind what locks the row. PostgreSQL keeps the snapshot of a statement until the next one, and CREATE INDEX CONCURRENTLY waits for
-   * every older one: these need none.
+   * Statements to send after locking the row. PostgreSQL keeps a statement's snapshot until the next statement runs,
+   * and CREATE INDEX CONCURRENTLY waits for all older snapshots. These statements take no snapshot, so they drop the
+   * old one and the holder does not block index builds.
    */
   readonly forget: readonly string[];
-  /** Ends it, and frees whatever else the session has locked. */
+  /** Ends the transaction and releases any other locks that the session holds. */
   readonly free: readonly string[];
   /**
-   * PostgreSQL: takes `:gate` for the session, as `take` does for the transaction, and counts the next token, as `takeWithToken` of the advisory
-   * locks. Left out: it is counted when the row is locked.
+   * Acquires `:gate` as a session-level lock and issues the next token, like an advisory lock batch. (`take` acquires
+   * the gate only for the transaction.) PostgreSQL only; if omitted, the token is issued after the row is locked.
    */
   readonly takeGate?: readonly string[] | undefined;
-  /** Locks the row if it is there and free. Finds it then. */
+  /** Locks and returns the row if it exists and is free. */
   readonly take: Readonly<Record<LockMode, string>>;
   /**
-   * MySQL and MariaDB: locks the row in a transaction of the application, or fails with one of the codes `locked`. There, whoever skips a locked row
-   * locks the gap behind it, into which others insert theirs.
+   * Locks the row inside an application transaction, or fails with one of the `locked` codes. MySQL and MariaDB need
+   * this because SKIP LOCKED would lock the gap after the skipped row, blocking inserts of other keys.
    */
   readonly takeInTransaction?: { readonly sql: string; readonly locked: Codes } | undefined;
-  /** Waits until the row is free, and locks it. Finds nothing if it is not there. */
+  /** Waits until the row is free, then locks and returns it. Returns no row if it does not exist. */
   readonly wait: Readonly<Record<LockMode, string>>;
-  /** Finds the row if it is there, free or not. */
+  /** Returns the row if it exists, whether or not it is locked. */
   readonly look: string;
   readonly insert: string;
-  /** `insert` fails with one of these when somebody else was faster. */
+  /** The codes with which `insert` fails when another session inserted the row first. */
   readonly inserted: Codes;
   /**
-   * For servers where an insert waits for whoever has locked the same row meanwhile: claims `enter` one at a time by `:id`, which is `idOf`
-   * the key, and look once more.
+   * A mutex around `insert`, for servers on which an insert blocks if another session has inserted and locked the same
+   * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and checks for the row again before it
+   * inserts.
    */
   readonly alone?:
     | { readonly enter: string; readonly leave: string; readonly idOf: (key: string) => string }
     | undefined;
-  /** PostgreSQL: the number that `take` and `wait` lock beside the row. */
+  /**
+   * Returns the ID of the key's gate: an advisory lock that `take` and `wait` acquire with the row, so that readers
+   * cannot starve a writer. PostgreSQL only.
+   */
   readonly gateOf?: ((key: string) => string) | undefined;
-  /** A row if somebody has it locked alone. */
+  /** Returns a row if the key's row is locked exclusively. */
   readonly held: string;
-  /** Finds some `key`s for which no token is counted any more, to `remove` them. */
+  /** Selects a batch of `key`s that no longer have a row in the lease table, so that `remove` can delete them. */
   readonly idle: string;
   readonly remove: string;
 }

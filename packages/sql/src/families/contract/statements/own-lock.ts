@@ -1,14 +1,17 @@
-/** A lock that a transaction of the application waits for on its own connection, and has until it ends. */
+/** A lock that an application transaction acquires on its own connection and holds until the transaction ends. */
 export interface OwnLock {
-  /** Takes the lock if it is free, or the transaction's already. Finds a row then. Its placeholders are `names`. */
+  /** Acquires the lock if it is free or the transaction already holds it, and returns a row on success. */
   readonly take: string;
-  /** The key, or the number, of the lock. */
+  /** The values for the placeholders of `take`: the lock's key, its advisory lock ID, or both. */
   readonly names: readonly string[];
   /**
-   * Sets what `wait` waits for; its placeholders are the first two names, the ms until the wait is over, and the ms that would do. Finds nothing where
-   * the server cannot wait for the transaction; else `holder`, the claim that has the lease, and `odd`, the column that is damaged.
+   * Stores the parameters of `wait` in the transaction. Its placeholders are the first two `values`, the milliseconds
+   * left until the deadline, and the preferred length of this wait in milliseconds.
+   *
+   * It returns no row if the transaction cannot wait on the server. Otherwise, it returns `holder` (the claim that
+   * holds the lease) and `odd` (the name of a corrupt column).
    */
   readonly prepare: string;
-  /** Waits for the lock, and may take it. The server ends it, with the transaction, if that waits for itself. */
+  /** Waits for the lock and may acquire it. On a deadlock, the server aborts the statement and the transaction. */
   readonly wait: string;
 }

@@ -1,6 +1,6 @@
-/** A table of dlock's, beside that of the leases. */
+/** A table that dlock keeps in addition to the lease table. */
 export interface OwnTable {
   readonly name: string;
-  /** Statements that create what is missing, any number of times. */
+  /** Idempotent DDL that creates the table. */
   readonly schema: readonly string[];
 }

@@ -1,58 +1,69 @@
 import { groupColumn as group } from "./holders.js";
 
 /**
- * The statements about the queue of a lease, in one dialect. A place is a row in the table of holders, whose token is a ticket: the time
- * at which its claim came. While claims wait, the `day` of the lease is negative: this mark makes a newcomer's attempt fail.
- * Exclusion depends on none of this, and earlier releases ignore it.
+ * One dialect's statements for the queue of waiters on a lease. A queue entry is a row in the holders table, and its
+ * `token` column holds a ticket: the time at which the claim arrived. While claims are waiting, the lease is marked by
+ * a negative `day`, which makes a newcomer's attempt fail.
+ *
+ * The queue only provides fairness. Mutual exclusion does not depend on it, and earlier dlock versions ignore it.
  */
 export interface QueueStatements {
-  /** Returns a key as it stands in `:places`; default: the key itself. */
+  /** Encodes a key for the JSON in `:places`. By default, keys are not encoded. */
   readonly textInJson?: (text: string) => string;
   /**
-   * Writes the `:places`, which are `EnteringPlace`s as JSON, or restarts their time. `:process` stands in place of an owner. A ticket from
-   * a clock that was ahead becomes the present time, or everybody who comes would stand before it.
+   * Inserts or renews the entries in `:places`, a JSON array of `NewQueueEntry` objects, with `:process` as their
+   * owner. A ticket issued while the clock was ahead is reset to the current time; otherwise, every new arrival would
+   * overtake it.
    */
   readonly enter: string;
   /**
-   * Finds `key`, `holder`, `version`, `clock`, `remaining` (ms), `unmarked` and the number of `places` for each of the `:keys` that has a lease, in
-   * one row or more. Among these is a row with `claim`, `ticket`, `waited` (ms) and `nth` (from 1) for the first place, and for each place
-   * of the `:process`.
+   * Reads the queues of those `:keys` that have a lease row. Every result row describes the lease with `key`, `holder`,
+   * `version`, `clock`, `remaining` (ms), `unmarked` and `places` (the queue length).
+   *
+   * Each key yields at least one row. The first queue entry and each entry of `:process` get a row that also has
+   * `claim`, `ticket`, `waited` (ms) and `nth` (the one-based position).
    */
   readonly look: string;
-  /** Marks the leases of the `:keys` that `look` calls `unmarked`. Waits for nobody's row. */
+  /** Marks the leases of the `:keys` that `read` reported as `unmarked`. It skips locked rows. */
   readonly mark: string;
-  /** Deletes the places of the `:claims`, which wait for the `:keys`. */
+  /** Deletes the entries of the `:claims` from the queues of the `:keys`. */
   readonly leave: string;
-  /** Deletes the places of the `:key` before `:ticket`. */
+  /** Deletes the entries that are ahead of `:ticket` in the queue of `:key`. */
   readonly pass: string;
 }
 
-/** A place, as `enter` writes it. */
+/** A queue entry in the form that `enqueue` expects. */
 export interface EnteringPlace {
   readonly key: string;
   readonly claim: string;
-  /** Unix µs; "0": now. */
+  /** The arrival time in Unix microseconds, or "0" for the current time. */
   readonly ticket: string;
 }
 
-/** Stands in place of the name of a group in the row of a claim that has a place. */
+/** The group name in the row of a queue entry. */
 export const place = "place";
-/** ms after which a place ends, unless it is written again. */
+/** How long a queue entry lasts unless it is renewed. */
 export const placeTtl = 10_000;
-/** The end of the `owner` of a lease that a transaction is about to pin, in all releases. */
+/** Ends the `owner` of a lease that a transaction is about to pin. It must stay the same in all dlock versions. */
 export const inTransaction = "in a transaction";
 
-/** Returns SQL that is true for a lease that needs the mark. A write to the lease of a transaction could make that transaction fail. */
+/**
+ * Returns an SQL condition that is true for a lease that still needs the queue mark. It excludes leases that belong to
+ * a transaction, because writing to that row could make the transaction fail.
+ */
 export const isUnmarked = (now: string): string =>
   `day > 0 AND expires > ${now} AND owner NOT LIKE '%${inTransaction}'`;
 
-/** The names of the tables, the quoted name of the column `key`, and the clock in Unix µs. */
+/**
+ * The SQL fragments that differ between servers: the table names, the quoted `key` column, and the clock in Unix µs.
+ */
 type Dialect = Readonly<Record<"leases" | "holders" | "key" | "now", string>>;
 
-/** Returns the statements that are the same on all servers. */
+/** Returns the queue statements that all servers have in common. */
 export function commonQueueStatements({ leases, holders, key, now }: Dialect): Omit<QueueStatements, "enter" | "mark"> {
-  // The limit keeps the subquery from being merged, so the clock is read once for a key. A place that ends too late was written while the
-  // clock was ahead. The holder may not have deleted its place yet.
+  // The LIMIT stops the planner from merging the subquery, so the clock is read once per key. The join ignores entries
+  // that expire implausibly late, which were written while the clock was ahead. It also ignores the holder's own entry,
+  // which may not have been deleted yet.
   const look = `SELECT * FROM (
   SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unmarked,
     (greatest(lease.expires, lease.clock) - lease.clock) / 1000.0 AS remaining,

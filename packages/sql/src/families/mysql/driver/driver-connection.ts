@@ -4,7 +4,7 @@ import { connectionOf, type Done, type MysqlClient, type MysqlDriver, type Strea
 import { MysqlStream } from "./stream.js";
 import { connectionOptions } from "./url-settings.js";
 
-/** A connection of `mysql2`, over a stream that looks at all that the server says. */
+/** A `mysql2` connection that runs over a `MysqlStream`, which validates everything the server sends. */
 export class MysqlDriverConnection implements DriverConnection {
   readonly raw: MysqlClient;
   #stream: MysqlStream | undefined;
@@ -16,22 +16,25 @@ export class MysqlDriverConnection implements DriverConnection {
     const stream: StreamSetting = (options) => {
       const { host = "localhost", port = 3306, socketPath: path, keepAliveInitialDelay = 0 } = options.config;
       const there = typeof given === "function" ? given(options) : given;
-      return (this.#stream = new MysqlStream({ host, port: Number(port), path }, keepAliveInitialDelay, there));
+      this.#stream = new MysqlStream({ host, port: Number(port), path }, keepAliveInitialDelay, there);
+      return this.#stream;
     };
     const secure = ({ config }: MysqlClient, done: (error?: unknown) => void) => {
       const securing = this.#stream?.secure(connectionOptions(config.ssl || {}, checksHost));
-      // In a new error: the driver writes over its code.
       securing
         ?.then(
           () => done(),
+          // Wrap the error, because the driver overwrites its `code`.
           (cause: Error) => done(new Error(cause.message, { cause })),
         )
-        // An error of the log-in, which `done` throws.
+        // `done` continues the login synchronously, and can throw.
         .catch((error: Error) => this.#stream?.destroy(error));
     };
     this.raw = connectionOf(driver, { ...settings, stream }, secure);
-    // An error without a listener would end the process.
-    this.raw.on("error", (error) => (this.#ended ??= error));
+    // An `error` event without a listener would crash the process.
+    this.raw.on("error", (error) => {
+      this.#ended ??= error;
+    });
   }
 
   get backend(): number | null {
@@ -61,11 +64,12 @@ export class MysqlDriverConnection implements DriverConnection {
   #run({ text: sql, values }: BoundStatement): Promise<Reply> {
     const answered = new Promise<unknown>((resolve, reject) => {
       const done: Done = (error, result) => (error ? reject(error) : resolve(result));
-      // The server binds: escaping here would depend on its sql_mode. Some statements cannot be prepared; they bind nothing.
+      // Let the server bind the values, because client-side escaping would depend on its sql_mode. Statements without
+      // values are sent as plain queries, since some of them cannot be prepared.
       if (values.length === 0) this.raw.query({ sql }, done);
       else this.raw.execute({ sql }, values, done);
     });
-    // Not in `done`, where nobody would catch the error for a number that is none.
+    // Convert the result outside `done`. `replyOf` throws on a malformed number, and nothing would catch that there.
     return answered.then(replyOf);
   }
 
@@ -73,10 +77,10 @@ export class MysqlDriverConnection implements DriverConnection {
     this.#terminate = terminate;
   }
 
-  /** A session that is given up in the middle of a statement would go on until a lock wait of it ends. */
+  /** Kills the session. Otherwise, an abandoned statement would keep running until its lock wait timed out. */
   async cancel(): Promise<void> {
-    if (this.#stream !== undefined) this.#stream.guard.isGivenUp = true;
-    // If this fails, the server ends the session when its wait for a lock ends.
+    if (this.#stream !== undefined) this.#stream.guard.abandon();
+    // If the kill fails, the server still ends the session once the lock wait is over.
     await this.#terminate?.().catch(() => {});
   }
 
@@ -86,7 +90,7 @@ export class MysqlDriverConnection implements DriverConnection {
 
   destroy(): void {
     this.raw.destroy();
-    // The driver would leave it half open.
+    // The driver would leave the socket half open.
     this.#stream?.destroy();
   }
 
@@ -94,7 +98,7 @@ export class MysqlDriverConnection implements DriverConnection {
     const end = () => ended(this.#ended ?? new Error("the connection ended"));
     this.raw.on("end", end);
     this.raw.on("error", ended);
-    // For a reset in the middle of a statement the driver emits nothing: only the statement fails.
+    // If the connection is reset during a statement, the driver fails that statement but emits no event.
     this.#stream?.on("close", end);
   }
 }

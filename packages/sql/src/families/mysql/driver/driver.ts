@@ -5,7 +5,9 @@ import { mysqlRefusal } from "./login-refusal.js";
 import type { MysqlDriver } from "./mysql2.js";
 import { mysqlSettings } from "./url-settings.js";
 
-/** Whatever an application likes to change about values, statements are written for these. */
+/**
+ * These override the application's settings, because dlock's statements depend on how values are encoded and parsed.
+ */
 const fixedSettings = {
   charset: "utf8mb4",
   enableKeepAlive: true,
@@ -18,21 +20,21 @@ const fixedSettings = {
   nestTables: false,
   namedPlaceholders: false,
   multipleStatements: false,
-  // The stream looks at packets.
+  // The reply guard can only inspect uncompressed packets.
   compress: false,
   flags: ["-LOCAL_FILES"],
 };
 
 /**
- * Returns the settings without the way to read files: a server could ask for any file of this machine, with the answer to any statement.
- * It is left out, and not `undefined`: older drivers print a warning for each setting that they do not know.
+ * Removes `infileStreamFactory`, with which a server could request any local file in reply to any statement. The
+ * property is dropped instead of set to `undefined`, because older drivers print a warning for every unknown setting.
  */
 function withoutFiles(given: { readonly infileStreamFactory?: unknown }): object {
   const { infileStreamFactory: _, ...settings } = given;
   return settings;
 }
 
-/** MySQL and MariaDB through the driver `mysql2`. */
+/** Connects to MySQL and MariaDB with the `mysql2` driver. */
 export const mysqlDriver: ServerDriver = {
   name: "mysql2",
   settingsOf: mysqlSettings,

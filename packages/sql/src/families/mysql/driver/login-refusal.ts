@@ -15,8 +15,8 @@ const hostUnproved = 'ssl={"verifyIdentity": false, …} in the URL takes one fo
 const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
 
 /**
- * Returns the error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `what`
- * names the server.
+ * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
+ * failure. `server` identifies the server in the message.
  */
 export function mysqlRefusal(error: Error, what: string): LockConfigError | undefined {
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
@@ -29,11 +29,11 @@ export function mysqlRefusal(error: Error, what: string): LockConfigError | unde
   }
   if (error instanceof TypeError && /SSL profile/.test(error.message)) return refuse("a profile of mysql2", "ssl");
   if (errno === insecureTransport || /insecure transport/i.test(error.message)) return refuse(`one over TLS: ${tls}`);
-  // Old drivers do not know this way to log in.
+  // Older drivers do not know this authentication plugin, and report it differently.
   if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" || /unknown plugin mysql_clear_password/.test(textOf(error))) {
     return refuse(`one over TLS that proves who it is: ${tls}`);
   }
-  // The driver writes over the code of this error.
+  // Match on the message, because the driver overwrites this error's code.
   if (/allowPublicKeyRetrieval/.test(textOf(error))) return refuse(`one that lets us in over TLS: ${publicKey}`);
   if (/using unknown plugin/.test(textOf(error))) return refuse("a user whose way to log in the driver knows");
   if (errno === hostDenied) {
@@ -44,6 +44,6 @@ export function mysqlRefusal(error: Error, what: string): LockConfigError | unde
       `one that lets us in; some users are let in over TLS only, ${tls}, or with a certificate, ${advice.certificate}`,
     );
   }
-  // A server refuses a certificate of the client only after TLS is up.
+  // A server rejects a client certificate only after the handshake, so that failure is not a HANDSHAKE_SSL_ERROR.
   return tlsRefusal(error, what, advice);
 }

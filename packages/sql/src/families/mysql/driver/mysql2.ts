@@ -3,29 +3,29 @@ import { LockConfigError } from "@dlock/core";
 import type { MysqlSsl } from "./url-settings.js";
 
 /**
- * `mysql2`, by what is used of it here. What its documentation does not promise says so, and was seen in 2.1.0 to 3.27.0.
- * `test/server/driver-insides.test.ts` tells when a version changes it.
+ * The parts of `mysql2` that dlock uses. Members marked as undocumented were verified in 2.1.0 to 3.27.0, and
+ * `test/server/driver-internals.test.ts` fails if a version changes them.
  */
 export interface MysqlDriver {
   createConnection(settings: object): MysqlClient;
 }
 
-/** Undocumented: the settings, as the driver has completed them. */
+/** Undocumented: the connection settings after the driver has applied its defaults. */
 export interface MysqlConfig {
   readonly host?: string | undefined;
   readonly port?: number | string | undefined;
   readonly socketPath?: string | undefined;
   readonly ssl: MysqlSsl | false;
   readonly keepAliveInitialDelay?: number | undefined;
-  /** From 3.26.1 on. Older versions ask every server for its public key. */
+  /** Added in 3.26.1. Older versions always request the server's public key. */
   allowPublicKeyRetrieval?: boolean;
 }
 
-/** A connection of `mysql2`. */
+/** A `mysql2` connection. */
 export interface MysqlClient {
   readonly threadId: number | null;
   readonly config: MysqlConfig;
-  /** Undocumented: begins TLS on the stream, and calls back when it is up. */
+  /** Undocumented: upgrades the stream to TLS and calls `done` after the handshake. */
   startTLS(done: (error?: unknown) => void): void;
   connect(done: (error: unknown) => void): void;
   query(query: object, done: Done): unknown;
@@ -37,18 +37,20 @@ export interface MysqlClient {
 
 export type Done = (error: unknown, result?: unknown) => void;
 
-/** The setting `stream`. Undocumented: a function is called at once, with the completed settings. */
+/** The driver's `stream` setting. Undocumented: a function is called synchronously, with the resolved settings. */
 export type StreamSetting = Duplex | ((options: { readonly config: MysqlConfig }) => Duplex);
 
-/** Undocumented: the settings that a pool gives to its connections. */
+/** Undocumented: exposes the settings that a pool uses for its connections. */
 export interface MysqlPool {
-  /** The pool behind a pool of `mysql2/promise`. */
+  /** The underlying pool of a `mysql2/promise` pool. */
   readonly pool?: MysqlPool | undefined;
-  /** A cluster has none. */
+  /** Missing on a pool cluster. */
   readonly config?: { readonly connectionConfig?: Readonly<Record<string, unknown>> };
 }
 
-/** The settings that say how to connect. The rest is about values, for which dlock has settings of its own. */
+/**
+ * The driver settings that control how to connect. The others control value conversion, which dlock configures itself.
+ */
 export const connecting: readonly string[] = [
   "host",
   "port",
@@ -72,20 +74,22 @@ export const connecting: readonly string[] = [
   "disableEval",
 ];
 
-/** Returns those settings of a pool that say how to connect. */
+/** Picks the connection-related settings from a pool's settings. */
 export function connectingSettings(pool: Readonly<Record<string, unknown>>): object {
-  // `false` is the default of each, and an older copy of the driver would warn of a setting that it does not know.
+  // Skip `false`: it is the default for all of these, and an older driver would warn about settings it does not know.
   const said = connecting.flatMap((name) =>
     pool[name] === undefined || pool[name] === false ? [] : [[name, pool[name]]],
   );
-  // A pool without this setting is of an older driver, which asks for the key; the driver of these connections may be another copy.
+  // A pool without this setting comes from an older driver, which always requests the key. Preserve that behavior
+  // explicitly, because dlock's connections may use a newer version of the driver.
   const { allowPublicKeyRetrieval = true } = pool;
   return { ...Object.fromEntries(said), ...(allowPublicKeyRetrieval ? { allowPublicKeyRetrieval } : {}) };
 }
 
 /**
- * Makes a connection whose TLS is begun by `secure`: that of the driver does not check IP addresses, and knows no other name than the one that was
- * dialled. Throws `LockConfigError` if the driver cannot do what the settings ask for.
+ * Creates a connection that uses `secure` for the TLS handshake. The driver's own handshake does not verify IP
+ * addresses and cannot verify a name other than the host it connected to. Throws `LockConfigError` if this version of
+ * the driver does not allow replacing the handshake.
  */
 export function connectionOf(
   driver: MysqlDriver,
@@ -97,7 +101,7 @@ export function connectionOf(
     throw new LockConfigError("driver", "this version of mysql2", "an older one: this one begins TLS in another way");
   }
   client.startTLS = (done) => secure(client, done);
-  // Older drivers would warn of a setting that they do not know.
+  // Apply this setting afterwards, and only if it exists, because older drivers warn about unknown settings.
   const { config } = client;
   if (retrieval !== undefined && "allowPublicKeyRetrieval" in config) {
     config.allowPublicKeyRetrieval = retrieval === true || retrieval === "true";

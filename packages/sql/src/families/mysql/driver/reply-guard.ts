@@ -2,27 +2,30 @@ import { ProtocolError } from "../../transport/protocol-error.js";
 
 const headerLength = 4;
 const errorMarker = 0xff;
-/** The first byte of an answer with which the server asks for a file of this machine. */
+/** The first byte of a LOCAL INFILE request, with which the server requests a file from the client. */
 const fileMarker = 0xfb;
-/** The longest error, in bytes. */
 const longestError = 10_000;
 /**
- * Bytes of memory that an answer may need in the driver. Keys have up to 1 kB, and an answer is a few rows, for `inspect` a few thousand.
+ * Limits the memory that one reply may use in the driver. Real replies are far smaller: keys have up to 1 kB, and a
+ * reply has a few rows, or a few thousand for `inspect`.
  */
 const most = 256 * 2 ** 20;
-/** Bytes of memory that the driver needs for a packet. */
+/** The driver's estimated memory overhead for each packet. */
 const each = 200;
-/** Bytes of memory that it needs for each byte of a packet: one may be a column that is null, with its name in the row. */
+/**
+ * The driver's worst-case memory use per packet byte: one byte can encode a NULL column, which becomes a named
+ * property.
+ */
 const eachByte = 40;
 
 /**
- * Checks the packets of one connection before the driver gets them. The driver accepts packets that are out of order, and keeps as much of
- * an answer as the server likes to send.
+ * Validates a connection's packets before the driver sees them. On its own, the driver accepts packets that are out of
+ * sequence, and buffers a reply of any size.
  */
 export class MysqlReplyGuard {
   readonly #header = Buffer.alloc(headerLength);
   #filled = 0;
-  /** Bytes until the next header. */
+  /** The number of bytes left until the next header. */
   #body = 0;
   #next = 0;
   #mustBeError = false;
@@ -31,17 +34,21 @@ export class MysqlReplyGuard {
   #answered = false;
   #first = true;
   #kept = 0;
+  #isAbandoned = false;
 
   /**
-   * true: whatever the driver still sends ends the connection. It goes on by itself with the next step of what it was asked when an answer
-   * comes late.
+   * Makes any further write fail the connection. Otherwise, a late reply would cause the driver to send the next step
+   * of a call that has already been abandoned.
    */
-  isGivenUp = false;
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
 
-  /** To be called with whole packets that are sent. */
+  /** Records complete outgoing packets, to work out which sequence ID the reply must have. */
   ask(packets: Buffer): void {
-    if (this.isGivenUp) throw new Error("the connection was given up");
-    // A command begins with packet 0; with others, the server could make the driver begin to count anew.
+    if (this.#isAbandoned) throw new Error("the connection was given up");
+    // Reset the memory count only for a new command, which starts with sequence ID 0. The server can provoke other
+    // packets from the driver, and could use them to evade the limit.
     if (packets[3] === 0) this.#kept = 0;
     this.#answered = true;
     this.#first = true;
@@ -50,7 +57,10 @@ export class MysqlReplyGuard {
     }
   }
 
-  /** Returns the data. Throws `ProtocolError` if it is not an answer: none of it may be used then. */
+  /**
+   * Validates incoming data and returns it unchanged. Throws `ProtocolError` if any of it is invalid, in which case all
+   * of it must be discarded.
+   */
   take(received: Buffer): Buffer {
     for (let at = 0; at < received.length;) {
       if (this.#body > 0) {
@@ -70,7 +80,7 @@ export class MysqlReplyGuard {
     return received;
   }
 
-  /** Checks the first byte of a packet, which says what it is. */
+  /** Checks the first byte of a packet's body, which identifies the packet type. */
   #begin(marker: number | undefined): void {
     if (!this.#begins) return;
     this.#begins = false;
@@ -80,7 +90,7 @@ export class MysqlReplyGuard {
   }
 
   #count(length: number, sequence: number): void {
-    // Data that comes in clear behind the greeting would be taken for data that came over TLS.
+    // Plaintext injected after the greeting would be mistaken for data that arrived over TLS.
     if (this.#greeted && !this.#answered) {
       throw new ProtocolError("the server did not wait for an answer to its greeting");
     }
@@ -88,7 +98,7 @@ export class MysqlReplyGuard {
     this.#body = length;
     this.#kept += length * eachByte + each;
     if (this.#kept > most) throw new ProtocolError("the answer is longer than any");
-    // The error with which a server ends a session may have any number.
+    // Only an error packet may be out of sequence: the error with which a server ends a session can have any ID.
     this.#mustBeError = sequence !== this.#next;
     if (this.#mustBeError && (length === 0 || length > longestError)) {
       throw new ProtocolError("a packet came out of its order");

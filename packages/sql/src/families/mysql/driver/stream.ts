@@ -4,13 +4,16 @@ import { DriverStream } from "../../transport/driver-stream.js";
 import { dial, secure, type ServerAddress } from "../../transport/socket.js";
 import { MysqlReplyGuard } from "./reply-guard.js";
 
-/** The stream that `mysql2` takes for its socket. It connects at once, and stays the same when TLS begins. */
+/**
+ * The stream that `mysql2` uses as its socket. It connects immediately, and the driver keeps using it after the TLS
+ * upgrade.
+ */
 export class MysqlStream extends DriverStream<MysqlReplyGuard> {
   readonly #host: string;
-  /** Host and port; `undefined` for a Unix socket or a stream of a knex of the application. */
+  /** The remote host and port, or `undefined` for a Unix socket or a stream that the application supplied. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
 
-  /** `there`: a stream of a knex of the application, used in place of a socket to the address. */
+  /** If the application supplies a `customStream`, it is used instead of connecting to `address`. */
   constructor(address: ServerAddress, keepAlive: number, there: Duplex | undefined) {
     super(new MysqlReplyGuard());
     this.#host = address.host;
@@ -19,7 +22,7 @@ export class MysqlStream extends DriverStream<MysqlReplyGuard> {
     else this.#open(address, keepAlive).catch((error: unknown) => this.destroy(error as Error));
   }
 
-  /** Resolves when TLS is up, after the driver has asked for it. Rejects with what node:tls says. */
+  /** Upgrades to TLS once the driver has sent its SSL request. Rejects with the error from `node:tls`. */
   async secure(tls: ConnectionOptions): Promise<void> {
     this.attach(await secure(this.detach(), this.#host, tls, this.given));
   }

@@ -4,15 +4,18 @@ import { checkFields } from "@dlock/core/adapter";
 import { currentTls, withSecureContext, tlsFields } from "@dlock/core/tls";
 import type { NamedServer } from "../../contract/driver/named-server.js";
 
-/** The option `ssl` of mysql2: options of `node:tls`, and `verifyIdentity`: the certificate has to be for the host. */
+/**
+ * mysql2's `ssl` option: the `node:tls` options plus `verifyIdentity`, which requires the certificate to match the
+ * host.
+ */
 export type MysqlSsl = ConnectionOptions & { readonly verifyIdentity?: boolean | undefined };
 
 const accepted =
   "an object in JSON, percent-encoded, {} verifies the server, or the name of a profile of mysql2; leave ssl out to connect in clear";
 
 /**
- * Sends the password as it is, where a server asks for that: for the tokens of cloud services, which it cannot compare in another way. The driver does so
- * only where it is told to.
+ * Sends the password unhashed if the server requests it. Cloud services need this to validate authentication tokens.
+ * The driver does not do it by default.
  */
 const clearPassword = {
   authPlugins: {
@@ -23,7 +26,10 @@ const clearPassword = {
   },
 };
 
-/** Checks the URL, and returns a function that resolves with the settings of `mysql2` for the next connection. Throws `LockConfigError`. */
+/**
+ * Validates the URL and returns a function that builds the `mysql2` settings for each new connection. Throws
+ * `LockConfigError`.
+ */
 export function mysqlSettings({ url, tls, password }: NamedServer): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
   const parameters = new URLSearchParams(query);
@@ -37,7 +43,7 @@ export function mysqlSettings({ url, tls, password }: NamedServer): () => Promis
     (wanted !== undefined &&
       (wanted as MysqlSsl).rejectUnauthorized !== false &&
       (wanted as MysqlSsl).verifyIdentity !== false);
-  // A copy each: the driver writes to it.
+  // Build a new object each time, because the driver mutates it.
   return async () => ({
     uri,
     ...(password === undefined ? {} : { password: await password() }),
@@ -47,7 +53,10 @@ export function mysqlSettings({ url, tls, password }: NamedServer): () => Promis
   });
 }
 
-/** Returns the setting for `allowPublicKeyRetrieval`. Throws `LockConfigError` for anything but `true`: older drivers ask for the key in any case. */
+/**
+ * Parses `allowPublicKeyRetrieval`. Any value but `true` throws `LockConfigError`, because older drivers would request
+ * the key anyway.
+ */
 function retrievalOf(said: string | null): object {
   if (said === null) return {};
   if (said === "true") return { allowPublicKeyRetrieval: true };
@@ -55,7 +64,7 @@ function retrievalOf(said: string | null): object {
 }
 
 const tlsParameters = ["ssl", "ssl-mode", "sslaccept"] as const;
-/** Modes of TLS in URLs that other tools print. Each one that asks for TLS verifies the server here. */
+/** Maps the TLS modes in other tools' URLs to whether they enable TLS. In dlock, all of them also verify the server. */
 const modes: Readonly<Record<string, boolean>> = {
   DISABLED: false,
   REQUIRED: true,
@@ -70,8 +79,8 @@ const ofPostgres: Readonly<Record<string, string>> = {
 };
 
 /**
- * Rewrites the mode of TLS in a query as MySQL itself has it: other tools write it in their own way, or in that of PostgreSQL. Throws
- * `LockConfigError` for two modes.
+ * Normalizes the TLS mode in `query`, in place, to MySQL's own `ssl-mode`. Other tools spell it differently or use
+ * PostgreSQL's values. Throws `LockConfigError` if the mode is set twice.
  */
 export function standardMode(query: Record<string, string>): Record<string, string> {
   const [name, other] = Object.keys(query).filter((each) => /^ssl[-_]?mode$/i.test(each));
@@ -84,8 +93,8 @@ export function standardMode(query: Record<string, string>): Record<string, stri
 }
 
 /**
- * Returns the TLS that a query asks for; `undefined`: none. Throws `LockConfigError` for two parameters, and for a value that could mean
- * that there is no TLS.
+ * Returns the query's TLS settings, or `undefined` if it does not enable TLS. Throws `LockConfigError` if two
+ * parameters configure TLS, or if a value could silently result in an unencrypted connection.
  */
 export function tlsOf(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
   const given = tlsParameters.filter((name) => query[name] !== undefined);
@@ -105,11 +114,11 @@ export function tlsOf(query: Readonly<Record<string, string>>): MysqlSsl | strin
   return modes[said] ? sslOf("{}") : undefined;
 }
 
-/** Returns the value of `ssl=`, checked. Throws `LockConfigError` for one that could mean that there is no TLS. */
+/** Parses the value of `ssl=`. Throws `LockConfigError` if it could silently result in an unencrypted connection. */
 function sslOf(text: string): MysqlSsl | string {
   const parsed = parse(text);
   if (parsed === undefined) {
-    // The name of a profile, and not of a mode.
+    // Treat it as the name of a mysql2 SSL profile, unless it looks like a TLS mode.
     if (/^(?!require|verify|prefer|disable)[a-z][\w .-]*$/i.test(text)) return text;
     throw new LockConfigError("ssl", text, accepted);
   }
@@ -125,7 +134,7 @@ function sslOf(text: string): MysqlSsl | string {
   return withSecureContext("ssl", parsed);
 }
 
-/** Returns the value of a text in JSON; `undefined` if it is none. */
+/** Parses JSON, and returns `undefined` if it is invalid. */
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -134,7 +143,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** Returns the options of `node:tls` for those of mysql2. `checksHost`: the default of `verifyIdentity`. */
+/** Converts mysql2's `ssl` option to `node:tls` options. `checksHost` is the default for `verifyIdentity`. */
 export function connectionOptions({ verifyIdentity, ...ssl }: MysqlSsl, checksHost: boolean): ConnectionOptions {
   return (verifyIdentity ?? checksHost) ? ssl : { ...ssl, checkServerIdentity: () => undefined };
 }

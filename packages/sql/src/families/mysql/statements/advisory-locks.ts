@@ -2,15 +2,18 @@ import { createHash } from "node:crypto";
 import { waitSlice } from "../../contract/session.js";
 import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
 
-/** The name that is locked, as an expression: such locks are of the whole server, and names short and without case. */
+/**
+ * An SQL expression for the lock's name. It includes the database because named locks are server-wide, and it is hashed
+ * because their names are short and case-insensitive.
+ */
 export const lockName = "CONCAT('dlock:', LEFT(SHA2(CONCAT(:schema, :id), 256), 48))";
 
-/** The `:id` in `lockName`. */
+/** Returns the value to bind as `:id` in `lockName`. */
 export function lockId(table: string, key: string): string {
   return createHash("sha256").update(`${table}:${key}`).digest().toString("hex");
 }
 
-/** The locks by name of MySQL and MariaDB, which have no shared ones. */
+/** Advisory locks on MySQL and MariaDB, built on GET_LOCK, which has no shared mode. */
 export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   idOf: lockId,
   exclusive: {

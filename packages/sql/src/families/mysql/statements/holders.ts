@@ -15,44 +15,50 @@ import { hexColumn, textInJson } from "./json-text.js";
 import { dayAgo, notLate, now, tableExists, today, ttl } from "./leases.js";
 
 /**
- * Stands in place of the name of a group in the row of a claim that has yet to join one: no lease has this name, also none that is free.
+ * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the
+ * empty `claim` of a free lease.
  */
 const nobody = "nobody";
 
 /**
- * The holders who share leases, on MySQL and MariaDB. One statement cannot both insert and update there: a row is inserted before, without
- * effect. Whatever a statement reads that also writes is the last state, so that a row that it has locked fits the others.
+ * The statements for shared leases on MySQL and MariaDB. A single statement cannot insert into one table and update
+ * another, so a join first inserts an inert holder row, and then updates that row and the lease together. Statements
+ * that write always read the latest committed data, so the locked lease is consistent with the holder rows.
  */
 export function mysqlHolders(name: string): HolderStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
-  // A hold that was taken while the clock was ahead is a hold. A claim that only waits writes its row anew.
+  // Only rows of waiting claims can be stale, because a live waiter keeps rewriting its row. A hold that was granted
+  // while the clock was ahead is still valid.
   const believed = credible * 1_000;
   const stale = `${group} IN ('${writer}', '${nobody}') AND expires > ${now} + ${believed}`;
-  // By one look at the clock, which takes longer than all the rest for a row.
+  // Reuse `lease.clock`, because reading the clock costs more than everything else that is done for a row.
   const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
   const seen = "claim = :seen AND version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)";
-  // In every statement the lease comes first, by force: others that are about to write wait for it.
+  // Force every statement to lock the lease row first, so that concurrent writers queue up on that row.
   const leaseAndMine = (
     key: string,
     claims = ":claim",
   ) => `STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = ${key}
 STRAIGHT_JOIN ${holders} AS mine FORCE INDEX (PRIMARY) ON mine.\`key\` = lease.\`key\` AND mine.claim IN (${claims})`;
-  // The limit keeps the subquery from being merged: else the time would be read once for each table.
+  // The LIMIT stops the optimizer from merging the subquery, which would read the clock once for each table.
   const moment = `(SELECT ${now} + ${ttl} AS ends LIMIT 1) AS moment ${leaseAndMine(":key", ":claims")}`;
-  // Column by column from the left, so that the time comes last.
+  // MySQL applies assignments from left to right. `expires` must come last, because every condition reads it.
   const anew = ["owner", "token", group, "expires"].map(
     (column) => `${column} = IF(expires <= ${now}, VALUES(${column}), ${column})`,
   );
-  // Until it joins, a claim has its place for a token. Another attempt of the claim may have joined already.
+  // Until a claim joins, its `token` column holds its index in the batch. An unexpired row is left unchanged, because
+  // another attempt of the same claim may have joined already.
   const placeAll = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 SELECT :key, id, '${nobody}', CONVERT(UNHEX(label) USING utf8mb4), place, ${now} FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
   id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ${hexColumn("label", "owner")}, place INT PATH '$.place'
 )) AS wanted ON DUPLICATE KEY UPDATE ${anew.join(", ")}`;
-  // The place that the claim had in the queue becomes this row: else its deletion could come between this statement and the next.
+  // Convert the claim's queue entry, if it has one, into the pending row. Otherwise, the deletion of that entry could
+  // remove the row between this statement and the next.
   const place = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires) VALUES (:key, :claim, '${nobody}', '', 0, ${now})
 ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queued}', ${now}, expires),
   ${group} = IF(${group} = '${queued}', '${nobody}', ${group})`;
-  // The lease of a group is waited for: only statements of dlock lock it. A transaction may keep a free one locked.
+  // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
+  // skipped if it is locked, because an application transaction may keep it locked for a long time.
   const joinOr = (locked: "" | "SKIP LOCKED") => `UPDATE (
   SELECT \`key\`, GREATEST(version + 1, ${now}) AS next, ${now} + ${ttl} AS ends,
     CAST(:room AS SIGNED) - (SELECT COUNT(*) FROM ${holders} AS other

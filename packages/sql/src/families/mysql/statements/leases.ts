@@ -10,35 +10,35 @@ const duplicate = 1062;
 const lockWaitTimeout = 1205;
 
 /**
- * The clock at the moment at which a row is looked at, in Unix µs, and never a local time, which goes back by an hour in autumn. Only
- * SYSDATE goes on during a statement, in the time zone of the session: it is used where that is UTC, else the time of the statement's
- * start.
+ * The current time in Unix µs. It must never be derived from local time, which goes back an hour when daylight saving
+ * time ends. Only SYSDATE advances during a statement, but it uses the session's time zone. So this uses SYSDATE if the
+ * session is in UTC, and the statement's start time otherwise.
  */
 export const now: string = `TIMESTAMPDIFF(MICROSECOND, '1970-01-01', IF(@@time_zone = '${utc}', SYSDATE(6), UTC_TIMESTAMP(6)))`;
-/** The day, in days since 1970. */
+/** The current day, in days since 1970. */
 export const today: string = `(${now} DIV 86400000000)`;
-// By the clock of the statement's start: an index cannot be used with a clock that goes on. `SET timestamp` changes this one; the clock beside it
-// in the same condition makes that harmless.
+// This uses the statement's start time, because an index cannot be used with a clock that advances. `SET timestamp` can
+// fake this time, which is harmless because the same condition also checks `now`.
 const yesterday = "TIMESTAMPDIFF(DAY, '1970-01-01', UTC_TIMESTAMP()) - 1";
 /** The time one day ago, in Unix µs. */
 export const dayAgo: string = `${now} - 86400000000`;
-/** The binding `:ttl` (ms), in µs. */
+/** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
-/** True as long as the statement may take effect. */
+/** An SQL condition that is true until the statement's deadline. */
 export const notLate: string = `${now} < CAST(:deadline AS SIGNED)`;
 
-/** Returns a statement that finds a row, with these columns, if the table is there. */
+/** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM information_schema.tables WHERE table_schema = :schema AND table_name = '${name}'`;
 
 /**
- * The leases on MySQL and MariaDB, which have no `RETURNING` for an update: the token comes back as LAST_INSERT_ID. Times, versions and
- * days are those of PostgreSQL.
+ * The lease statements for MySQL and MariaDB. An UPDATE cannot use `RETURNING` there, so the token is returned through
+ * LAST_INSERT_ID. Times, versions and days work as in `postgresLeases`.
  */
 export function mysqlLeases(name: string): ServerLeaseStatements {
   const table = `${inSchema}\`${name}\``;
-  // Joined, because an update cannot skip a row that a transaction has locked, and must not wait for it; by force, because
-  // a small table would be scanned, and others' rows be waited for.
+  // An UPDATE must not wait for a row that a transaction has locked, but it has no SKIP LOCKED, so it joins a SELECT
+  // that does. The index is forced because the server would scan a small table, and wait for the rows of other keys.
   const joined = `STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY)`;
   const isFree = `expires <= ${now} AND ${countable("version")} AND (day >= 0 OR CAST(:turn AS SIGNED) <> 0)`;
   const day = `${today} * IF(CAST(:turn AS SIGNED) < 0, -1, 1)`;
@@ -49,7 +49,8 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
 ) AS free ${joined} ON lease.\`key\` = free.\`key\`
 SET lease.version = LAST_INSERT_ID(free.next), lease.claim = :claim, lease.owner = :owner,
   lease.expires = ${now} + ${ttl}, lease.day = ${day}`;
-  // MariaDB can refuse to wait for the row instead, which takes a third of the time. Column by column from the left: the version comes first.
+  // MariaDB can disable lock waits for one statement instead, which takes a third of the time. Assignments are applied
+  // from left to right, so `version` must come first, while `claim` and `expires` still have their old values.
   const updateAtOnce = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR UPDATE ${table}
 SET version = LAST_INSERT_ID(IF(claim = :claim AND expires > ${now}, version, GREATEST(version + 1, ${now}))),
   claim = :claim, owner = :owner, expires = ${now} + ${ttl}, day = ${day}
@@ -60,9 +61,11 @@ WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND 
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${notLate}`;
-  // Changes nothing, and is refused like any other write while somebody has locked the whole table.
+  // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
+  // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
-  // Column by column from the left, so that the version comes last; 0 says that none can follow it.
+  // Assignments are applied from left to right, so `version` must come last. An insert ID of 0 signals that the version
+  // cannot be incremented.
   const bump = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES (:key, :claim, :owner, LAST_INSERT_ID(${now}), 0, ${today}) ON DUPLICATE KEY UPDATE
   claim = IF(${countable("version")}, :claim, claim), owner = IF(${countable("version")}, :owner, owner),
@@ -89,7 +92,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
     exists: tableExists(name),
     look: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
-      // MySQL takes the first term for a comment.
+      // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
       const updated = await (isMariadb ? run(updateAtOnce, bindings).catch(unlessLocked) : run(update, bindings));
       if (updated !== undefined && updated.affected > 0) return { token: updated.insertId };
@@ -98,7 +101,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
-      // Nobody holds it, and yet it could not be taken.
+      // The lease is free, but the update was blocked. Throw if that is because the whole table is locked.
       if (updated === undefined && Number(found?.["free"]) === 1) await run(touch, {});
       if (holder) return { clock, holder: Buffer.from(holder).toString(), corrupt: column ?? undefined };
       try {
@@ -107,7 +110,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
           ? { token: inserted.insertId }
           : { clock: Math.max(clock, Number(bindings.deadline)) };
       } catch (error) {
-        // Somebody else was first, or has yet to commit.
+        // Another claim inserted the row first, and may not have committed yet.
         const code = codeOf(error);
         if (code !== duplicate && code !== lockWaitTimeout) throw error;
         if (code === lockWaitTimeout) await run(touch, {});
@@ -130,7 +133,7 @@ WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
     giveUpAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0`,
-    // GREATEST: with the smallest time the difference would overflow, and the answer about all other keys be lost.
+    // Without GREATEST, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
     remaining: `SELECT \`key\`, (GREATEST(expires, ${now}) - ${now}) / 1000 AS remaining FROM ${table} WHERE \`key\` IN (:keys)`,
     holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000 AS remaining FROM ${table}
 WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
@@ -147,7 +150,7 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
   };
 }
 
-/** Returns nothing if the error says that somebody else has locked the row. */
+/** Swallows the error for a row that another session has locked, and rethrows any other error. */
 function unlessLocked(error: unknown): undefined {
   if (codeOf(error) !== lockWaitTimeout) throw error;
 }

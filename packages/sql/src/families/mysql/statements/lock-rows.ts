@@ -3,10 +3,10 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { lockId, lockName } from "./advisory-locks.js";
 
-/** MySQL has it with SKIP LOCKED in these words only, MariaDB in those; each takes the other's for a comment. */
+/** MySQL and MariaDB need different syntax for a shared lock with SKIP LOCKED. Each treats the other's as a comment. */
 const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
 
-/** The rows that the strategy `for-update` locks on MySQL and MariaDB. */
+/** The statements of the `for-update` strategy on MySQL and MariaDB. */
 export function mysqlLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}\`${table}_rows\``;
   const look = `SELECT \`key\` FROM ${rows} WHERE \`key\` = :key`;
@@ -25,7 +25,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
     wait: { exclusive: `${look} FOR UPDATE`, shared: `${look} ${forShare}` },
     look,
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
-    // A duplicate, and the end of a wait for whoever has locked the first one.
+    // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     inserted: [1062, 1205],
     alone: {
       enter: `SELECT GET_LOCK(${lockName}, 1) AS taken`,
@@ -36,7 +36,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
 AND NOT EXISTS (${look} ${forShare} SKIP LOCKED)`,
     idle: `SELECT \`key\` FROM ${rows} AS idle
 WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}\`${table}\` AS lease WHERE lease.\`key\` = idle.\`key\`) LIMIT 128`,
-    // A row that a transaction has locked would keep all others locked meanwhile.
+    // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE idle FROM (
   SELECT \`key\` FROM ${rows} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS free STRAIGHT_JOIN ${rows} AS idle FORCE INDEX (PRIMARY) ON idle.\`key\` = free.\`key\``,

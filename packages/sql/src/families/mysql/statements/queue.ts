@@ -10,7 +10,7 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { hexColumn, textInJson } from "./json-text.js";
 import { now } from "./leases.js";
 
-/** The queues of leases on MySQL and MariaDB. */
+/** The queue statements for MySQL and MariaDB. */
 export function mysqlQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
   return {

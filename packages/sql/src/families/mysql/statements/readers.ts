@@ -3,7 +3,7 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { dayAgo } from "./leases.js";
 
-/** The readers, on MySQL and MariaDB. */
+/** The statements for the readers table on MySQL and MariaDB. */
 export function mysqlReaders(table: string): ReaderStatements {
   const name = `${table}_readers`;
   const readers = `${inSchema}\`${name}\``;

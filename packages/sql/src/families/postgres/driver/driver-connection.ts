@@ -11,37 +11,39 @@ import { StatementBatch, StatementNames } from "./statement-batch.js";
 import { PostgresStream } from "./stream.js";
 
 interface OwnSettings {
-  /** That of a knex of the application. */
+  /** A custom stream from the application's driver settings. */
   readonly stream?: StreamSetting;
+  /** Whether the URL has `channel_binding=require`. */
   readonly mustBind?: boolean;
-  /** That of a URL. It does not depend on the version of the driver, which knows nothing of the TLS here. */
+  /** Whether the URL has `sslnegotiation=direct`. dlock handles TLS itself, so this works with any driver version. */
   readonly directTls?: boolean;
 }
 
-/** Leaves values as the server wrote them: the application's parsers commonly turn bigints into numbers. */
+/**
+ * Leaves all values as strings. The application's global type parsers often convert bigints to numbers, losing digits.
+ */
 const types = { getTypeParser: () => (text: unknown) => text };
-/** The number of a cancel request in the protocol of PostgreSQL. */
+/** The request code of a CancelRequest message in the PostgreSQL protocol. */
 const cancelRequest = 80877102;
-/** SQLSTATEs: somebody has changed the type of a column, or deallocated what was prepared. */
+/** The SQLSTATEs for a prepared statement that became invalid, because a column type changed or it was deallocated. */
 const staleStatement: readonly unknown[] = ["0A000", "26000"];
-/** ms that a cancel request may take. */
 const cancelTimeout = 1_000;
 
 const quotedOrPlaceholder = /"[^"]*"|'[^']*'|\$(\d+)/g;
 
 const ignore = (): void => {};
 
-/** A connection of `pg`, over a stream that looks at all that the server says. */
+/** A `pg` connection that runs over a `PostgresStream`, which validates everything the server sends. */
 export class PostgresDriverConnection implements DriverConnection {
   readonly raw: PgClient;
   readonly #stream: PostgresStream;
   readonly #address: PostgresAddress;
-  /** true: a knex of the application has one socket, and no other can be made. */
+  /** Whether the application supplied a socket instead of a socket factory, so that no second socket can be opened. */
   readonly #single: boolean;
   #names: StatementNames | undefined;
   #sendsText = false;
   #ended: unknown;
-  /** The answer to the last statements. */
+  /** The result of the most recent `query` call. */
   #answer: Promise<unknown> = Promise.resolve();
 
   constructor(driver: PgDriver, settings: object, name?: string) {
@@ -56,14 +58,16 @@ export class PostgresDriverConnection implements DriverConnection {
     this.#single = typeof stream === "object";
     this.#address = { host, port, tls: tlsOf(ssl), direct: directTls ?? sslNegotiation === "direct", dial };
     this.#stream.address = this.#address;
-    // The stream sees to it: what the driver asks and hears in clear would not be looked at.
+    // The stream negotiates TLS itself. If the driver did, that traffic would bypass the reply guard.
     this.raw.ssl = false;
     this.raw.connection.ssl = false;
-    // Each call has a deadline of its own. That of the application would end waits, and with them the connection.
+    // Each call has its own deadline. The application's timeout would interrupt lock waits and close the connection.
     this.raw.connectionParameters.query_timeout = 0;
     if (name !== undefined) this.raw.connectionParameters.application_name = name;
-    // An error without a listener would end the process.
-    this.raw.on("error", (error) => (this.#ended ??= error));
+    // An `error` event without a listener would crash the process.
+    this.raw.on("error", (error) => {
+      this.#ended ??= error;
+    });
   }
 
   get backend(): number | null {
@@ -97,19 +101,21 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
-    return (this.#answer = this.#query(statements));
+    const replies = this.#query(statements);
+    this.#answer = replies;
+    return replies;
   }
 
   async #query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     const [first] = statements;
-    // Without values the text may be several statements, in one transaction.
+    // Without values, use the simple query protocol, which can run several statements in one transaction.
     if (first?.values.length === 0 && statements.length === 1) return [await this.#runText(first.text)];
     if (this.#sendsText) return this.#runInline(statements);
     try {
       return await this.#runBatch(statements);
     } catch (error) {
       if (this.#names === undefined || !staleStatement.includes(codeOf(error))) throw error;
-      // It was refused before it began.
+      // The server rejected the stale statement before running it, so it is safe to retry without named statements.
       this.#names = undefined;
       if (statements.length > 1) await this.#runText("ROLLBACK");
       return await this.#runBatch(statements);
@@ -120,7 +126,10 @@ export class PostgresDriverConnection implements DriverConnection {
     return replyOf(await this.raw.query({ text, types }));
   }
 
-  /** PGlite's socket server mixes the messages of its clients, so values that are sent apart may be bound to the statement of another client. */
+  /**
+   * Sends the statements as one message with their values inlined. PGlite's socket server interleaves the messages of
+   * its clients, so separately sent values could be bound to another client's statement.
+   */
   async #runInline(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     const inline = ({ text, values }: BoundStatement): string =>
       text.replaceAll(quotedOrPlaceholder, (found, index?: string) =>
@@ -139,8 +148,8 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   /**
-   * Sends a cancel request, which needs the key of the session and no log-in. Over TLS if the connection is: whoever reads the key could
-   * use it.
+   * Sends a cancel request, which needs the session's secret key but no login. It uses TLS if this connection does,
+   * because an eavesdropper could reuse the key.
    */
   async cancel(): Promise<void> {
     const { backendKey } = this.#stream.guard;
@@ -150,13 +159,14 @@ export class PostgresDriverConnection implements DriverConnection {
     packet.writeInt32BE(cancelRequest, 4);
     try {
       const socket = await openSocket(this.#address, AbortSignal.timeout(cancelTimeout));
-      // The server answers by closing; a pooler would not even look if we closed first.
+      // The server acknowledges by closing the socket. If the client closed it first, a pooler would ignore the
+      // request.
       await new Promise((resolve) => socket.once("close", resolve).resume().write(packet));
-      // Only now it tells the session. If the client were gone before that, the log would have a FATAL.
+      // The session is only signaled now, so wait for its reply. Disconnecting earlier would log a FATAL on the server.
       const heard = this.#answer.then(ignore, ignore);
       await Promise.race([heard, delay(cancelTimeout, { background: true })]);
     } catch {
-      // The server ends what runs there when it notices that nobody listens.
+      // Canceling is best effort. The server also stops the statement when it notices that the client is gone.
     }
   }
 
@@ -186,6 +196,6 @@ function replyOf(result: PgResult | PgResult[]): Reply {
 function tlsOf(ssl: unknown): ConnectionOptions | undefined {
   if (!ssl) return undefined;
   if (typeof ssl !== "object") return {};
-  // The driver hides it from enumeration.
+  // The driver makes `key` non-enumerable, so the spread would miss it.
   return { ...ssl, ...("key" in ssl ? { key: ssl.key as string } : {}) };
 }

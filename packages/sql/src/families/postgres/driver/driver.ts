@@ -7,7 +7,7 @@ import { postgresSettings } from "./url-settings.js";
 
 const fixedSettings = { keepAlive: true, keepAliveInitialDelayMillis: tcpKeepAliveDelay, pipeline: false };
 
-/** PostgreSQL through the driver `pg`. */
+/** Connects to PostgreSQL with the `pg` driver. */
 export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,

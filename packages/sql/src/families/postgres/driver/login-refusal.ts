@@ -10,13 +10,13 @@ const advice = {
   noProof: "sslmode=no-verify, or tls: { rejectUnauthorized: false }",
 };
 
-/** Messages of servers and poolers, whose codes differ, and the advice for each. */
+/** Maps login errors to advice. It matches on messages, because servers and poolers use different codes. */
 const said: readonly (readonly [RegExp, string])[] = [
   [
     /no pg_hba\.conf entry.*(?:no encryption|SSL off)|^SSL (?:connection is )?required/is,
     "one that lets us in; over TLS it may: sslmode=verify-full",
   ],
-  // PgBouncer says this for every rule that refuses a client.
+  // PgBouncer uses this message for every rule that rejects a client.
   [/^login rejected/i, "one that lets us in; it may do so over TLS (sslmode=verify-full), or another user"],
   [/valid client certificate/i, `one that lets us in: a certificate of ours, ${certificate}`],
   [/certificate authentication failed/i, `one that lets us in: a certificate for this user, ${certificate}`],
@@ -31,8 +31,8 @@ const said: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Returns the error for a refused log-in that people have to mend, since waiting does not help; `undefined` for any other failure. `what`
- * names the server.
+ * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
+ * failure. `server` identifies the server in the message.
  */
 export function postgresRefusal(error: Error, what: string): LockConfigError | undefined {
   const refusal = tlsRefusal(error, what, advice);
@@ -40,7 +40,7 @@ export function postgresRefusal(error: Error, what: string): LockConfigError | u
   const { severity } = error as { readonly severity?: unknown };
   if (severity === undefined && !error.message.startsWith("SASL: ")) return undefined;
   const text = textOf(error);
-  // Some poolers put a name of the error before it.
+  // Some poolers prefix the message with an error name in parentheses.
   const reason = text.replace(/^\(E[A-Z]+\) /, "");
   const wanted = said.find(([pattern]) => pattern.test(reason))?.[1];
   return wanted === undefined

@@ -1,12 +1,12 @@
 import { LockConfigError } from "@dlock/core";
 
-/** Ways to log in that servers may ask for and the driver does not know, by their numbers. */
+/** The authentication methods that the driver does not support, by protocol code. */
 const unknownLogins: Readonly<Record<number, string>> = { 2: "Kerberos", 6: "SCM", 7: "GSSAPI", 9: "SSPI" };
 
-/** The length of each kind of message that has only one, in bytes. */
+/** The body length, in bytes, of each fixed-size message type. */
 const lengths: Readonly<Record<string, number>> = { "1": 0, "2": 0, "3": 0, I: 0, K: 8, Z: 1, c: 0, n: 0, s: 0 };
 
-/** Reads each other kind of message as the protocol of PostgreSQL has it. */
+/** For each variable-size message type, a function that consumes a body as the PostgreSQL protocol defines it. */
 const shapes: Readonly<Record<string, (body: MessageReader) => unknown>> = {
   R: (body) => authentication(body, body.number(4)),
   A: (body) => [body.skip(4), body.text(), body.text()],
@@ -23,32 +23,42 @@ const shapes: Readonly<Record<string, (body: MessageReader) => unknown>> = {
 };
 
 function authentication(body: MessageReader, kind: number): void {
-  // None and in clear, MD5 with its salt, SASL with its mechanisms, and how that goes on.
+  // The codes are 0 (success), 3 (cleartext password), 5 (MD5 salt), 10 (SASL mechanisms), and 11 and 12 (SASL data).
   if (kind === 0 || kind === 3) return;
   const unknown = unknownLogins[kind];
   if (unknown !== undefined) {
     const accepted = "one by password or certificate: a line in pg_hba.conf that lets this user in by scram-sha-256";
     throw new LockConfigError("database", `a log-in by ${unknown}`, accepted);
   }
-  if (kind === 5) body.skip(4);
-  else if (kind === 10) while (body.text() > 0);
-  else if (kind === 11 || kind === 12) body.skip(body.left);
-  else body.fail();
+  if (kind === 5) {
+    body.skip(4);
+  } else if (kind === 10) {
+    // An empty string ends the list of mechanisms.
+    let length = body.text();
+    while (length > 0) length = body.text();
+  } else if (kind === 11 || kind === 12) {
+    body.skip(body.left);
+  } else {
+    body.fail();
+  }
 }
 
 function fields(body: MessageReader): void {
   while (body.number(1) !== 0) body.text();
 }
 
-/** Reads the bodies of messages, one at a time. Once something was missing in one, `left` is never 0 again. */
+/**
+ * A cursor that validates one message body at a time. After a failed read, `remaining` stays negative for that body.
+ */
 export class MessageReader {
   #bytes: Buffer = Buffer.alloc(0);
   #end = 0;
   #at = 0;
 
   /**
-   * Returns true if the message whose body is at `from` to `end` is well-formed. The driver would read on behind its end where a text has no end, and for ever where fields
-   * have no last one. Throws `LockConfigError` if the server asks for a log-in that the driver does not know.
+   * Returns true if the message body between `from` and `end` is well-formed. The driver would read past the end of an
+   * unterminated string, and loop forever on an unterminated field list. Throws `LockConfigError` if the server
+   * requests an authentication method that the driver does not support.
    */
   isMessage(kind: string, bytes: Buffer, from: number, end: number): boolean {
     const shape = shapes[kind];
@@ -73,14 +83,14 @@ export class MessageReader {
     else this.#at += length;
   }
 
-  /** Reads a signed number of so many bytes; 0 if it is missing. */
+  /** Reads a signed big-endian integer of `length` bytes. Returns 0 if the body is too short. */
   number(length: number): number {
     const at = this.#at;
     this.skip(length);
     return this.left < 0 ? 0 : this.#bytes.readIntBE(at, length);
   }
 
-  /** Reads a text with the NUL at its end, and returns its length. */
+  /** Consumes a NUL-terminated string and returns its length. */
   text(): number {
     const from = this.#at;
     const end = this.left > 0 ? this.#bytes.indexOf(0, from) : -1;
@@ -90,7 +100,7 @@ export class MessageReader {
     return isMissing ? 0 : end - from;
   }
 
-  /** Reads a number of two bytes, and calls `read` as often as it says. */
+  /** Reads a 16-bit count and calls `read` that many times. */
   repeat(read: () => unknown): void {
     const times = this.number(2);
     if (times < 0) this.fail();

@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import type { Reply, Row } from "../../contract/database.js";
 
 /**
- * `pg`, by what is used of it here. What its documentation does not promise says so, and was seen in 8.2.0 to 8.23.1.
- * `test/server/driver-insides.test.ts` tells when a version changes it.
+ * The parts of `pg` that dlock uses. Members marked as undocumented were verified in 8.2.0 to 8.23.1, and
+ * `test/server/driver-internals.test.ts` fails if a version changes them.
  */
 export interface PgDriver {
   readonly Client: new (settings: object) => PgClient;
@@ -12,13 +12,13 @@ export interface PgDriver {
 export interface PgClient {
   readonly host: string;
   readonly port: number;
-  /** Undocumented, here and in `connection`: false keeps the driver from asking for TLS. */
+  /** Undocumented: setting this and `connection.ssl` to false stops the driver from negotiating TLS. */
   ssl: unknown;
-  /** Undocumented, both: the settings of these names, in a version that knows them. */
+  /** Undocumented: this and `enableChannelBinding` reflect the settings, in driver versions that support them. */
   readonly sslNegotiation?: unknown;
   readonly enableChannelBinding?: unknown;
   readonly connection: { ssl: unknown };
-  /** Undocumented: `query_timeout` is read for each query, `application_name` at the log-in. */
+  /** Undocumented: the driver reads `query_timeout` for each query, and `application_name` at login. */
   readonly connectionParameters: { query_timeout?: unknown; application_name?: unknown };
   connect(): Promise<unknown>;
   query(query: PgQuery): unknown;
@@ -37,7 +37,7 @@ export interface PgResult {
   readonly rowCount: number | null;
 }
 
-/** Undocumented: a query that sends itself. The client calls the other methods as the answers come. */
+/** Undocumented: a query that writes its own protocol messages. The client calls its handlers as replies arrive. */
 export interface PgQuery {
   callback: (error: unknown, replies: readonly Reply[]) => void;
   submit(connection: PgConnection): void;
@@ -48,7 +48,7 @@ export interface PgQuery {
   handleError(error: unknown): void;
 }
 
-/** Undocumented: what a query sends itself with. */
+/** Undocumented: the low-level connection to which a `PgQuery` writes. */
 export interface PgConnection {
   readonly stream: { cork(): void; write(message: Buffer): unknown; uncork(): void };
   close(statement: { readonly type: "S"; readonly name: string }): void;
@@ -58,10 +58,10 @@ export interface PgConnection {
   execute(portal: object): void;
 }
 
-/** The setting `stream`: a socket that is not connected, or the function that makes it. */
+/** The driver's `stream` setting: an unconnected socket, or a function that creates one. */
 export type StreamSetting = Socket | ((settings: object) => Socket);
 
-/** Undocumented: what a pool makes its clients of. */
+/** Undocumented: the client class and options from which a pool creates its clients. */
 export interface PgPoolParts {
   readonly totalCount: number;
   readonly waitingCount: number;

@@ -2,31 +2,31 @@ import { LockConfigError } from "@dlock/core";
 import { ProtocolError } from "../../transport/protocol-error.js";
 import { MessageReader } from "./message.js";
 
-/** The kinds of messages that may come. Nothing is copied, and no answer comes in pages. */
+/** The message types that the server may send. dlock uses neither COPY nor cursors, so their messages are excluded. */
 const known = "123ACDEIKNRSTZnt";
-/** The kinds that may come at any time, without a question. */
+/** The message types that may arrive at any time, even with no request in flight. */
 const unasked = "AENS";
-/** The kinds with which a statement ends: complete, failed, empty, suspended, closed. */
+/** The message types that end a statement: CommandComplete, ErrorResponse, EmptyQueryResponse and CloseComplete. */
 const ends = "CEI3";
-/** The kinds that the driver keeps until the reply is complete. */
+/** The message types that the driver buffers until the reply is complete. */
 const kept = "123CDEIRTnt";
-/** Bytes that the driver needs for a message beside those of the message. */
+/** The driver's estimated memory overhead for each message. */
 const each = 200;
-/** Bytes that the driver needs for each column of a row. */
+/** The driver's estimated memory overhead for each column of a row. */
 const eachColumn = 50;
-/** The largest number of steps of a log-in. */
 const longestLogin = 10;
 const headerLength = 5;
-/** Bytes of a message, and of a reply, at most. Keys have up to 1 kB, and a reply is a few rows, for `inspect` a few thousand. */
+// Real messages and replies are far smaller than these limits: keys have up to 1 kB, and a reply has a few rows, or a
+// few thousand for `inspect`.
 const longest = 16 * 2 ** 20;
 const most = 64 * 2 ** 20;
 const nothing = Buffer.alloc(0);
-/** The log-in that is bound to the certificate of the server. */
+/** The SASL mechanism that uses channel binding, which ties the login to the server's certificate. */
 const bound = "SCRAM-SHA-256-PLUS\0";
 
 /**
- * Checks the messages of one connection before the driver gets them. The driver believes every length, and takes any message for the answer
- * to its last question.
+ * Validates a connection's messages before the driver sees them. On its own, the driver trusts every length field, and
+ * treats any message as the reply to its latest request.
  */
 export class PostgresReplyGuard {
   readonly #reader = new MessageReader();
@@ -35,25 +35,30 @@ export class PostgresReplyGuard {
   #hasStarted = false;
   #parts: Buffer[] = [];
   #size = 0;
-  /** Bytes that the next message needs to be complete. */
+  /** The number of bytes that must be buffered before parsing can continue. */
   #needed = headerLength;
-  /** The number of requests without an answer; the start-up message is the first. */
+  /** The number of requests awaiting a reply. It starts at 1 for the startup message. */
   #asked = 1;
   #ended = true;
   #steps = 0;
   #kept = 0;
-  /** The number of columns in the rows of the present statement. */
+  /** The number of columns in the current statement's rows. */
   #columns = 0;
+  #backendKey: Buffer | undefined;
 
-  /** The body of the message by which a session can be cancelled: its process id and its secret key. */
-  backendKey: Buffer | undefined;
-
-  /** `mustBind`: the log-in has to be bound to the certificate of the server. */
   constructor(mustBind = false) {
     this.#mustBind = mustBind;
   }
 
-  /** Throws `LockConfigError` if the log-in has to be bound and was not: a server may let a client in without asking for a log-in. */
+  /** The session's process ID and secret key, as needed for a cancel request. */
+  get backendKey(): Buffer | undefined {
+    return this.#backendKey;
+  }
+
+  /**
+   * Throws `LockConfigError` if channel binding is required but was not used. This must also be checked after
+   * connecting, because a server can accept a client without any authentication.
+   */
   checkBinding(): void {
     if (!this.#mustBind || this.#isBound) return;
     const accepted =
@@ -61,22 +66,29 @@ export class PostgresReplyGuard {
     throw new LockConfigError("channel_binding", "require", accepted);
   }
 
-  /** To be called with whole messages that are about to be sent. Throws as `checkBinding` does for a password, or a part of a log-in. */
+  /**
+   * Records complete outgoing messages. Throws `LockConfigError` instead of letting credentials be sent without the
+   * required channel binding.
+   */
   ask(messages: Buffer): void {
-    // The start-up message has no kind.
-    if (!this.#hasStarted) return void (this.#hasStarted = true);
+    // The startup message has no type byte, and is already counted.
+    if (!this.#hasStarted) {
+      this.#hasStarted = true;
+      return;
+    }
     if (this.#mustBind && kindAt(messages, 0) === "p") {
-      // The first message of a log-in says which one it is.
+      // The first authentication message names the mechanism.
       this.#isBound ||= messages.toString("latin1", headerLength, headerLength + bound.length) === bound;
       this.checkBinding();
     }
     for (let at = 0; at + headerLength <= messages.length; at += 1 + Math.max(4, messages.readUInt32BE(at + 1))) {
-      if ("QS".includes(kindAt(messages, at))) this.#asked++;
+      if ("QS".includes(kindAt(messages, at))) this.#asked += 1;
     }
   }
 
   /**
-   * Returns the messages that are complete by now. Throws `ProtocolError` if one of them is not an answer: none of them may be used then.
+   * Buffers incoming data and returns the messages that are now complete. Throws `ProtocolError` if any of them is
+   * invalid, in which case all of them must be discarded.
    */
   take(received: Buffer): Buffer {
     this.#parts.push(received);
@@ -95,7 +107,7 @@ export class PostgresReplyGuard {
       if (!this.#reader.isMessage(kind, all, at + headerLength, end)) {
         throw noAnswer(`a malformed message of the kind ${JSON.stringify(kind)}`);
       }
-      if (kind === "K") this.backendKey = Buffer.from(all.subarray(at + headerLength, end));
+      if (kind === "K") this.#backendKey = Buffer.from(all.subarray(at + headerLength, end));
       if ("DT".includes(kind)) this.#row(kind, all.readUInt16BE(at + headerLength));
       this.#complete(kind, end - at);
       at = end;
@@ -111,7 +123,7 @@ export class PostgresReplyGuard {
     if (this.#asked === 0 && !unasked.includes(kind)) throw new ProtocolError("an answer that nobody had asked for");
   }
 
-  /** The driver copies the names of all columns for each row, whatever is in it. */
+  /** Counts a row's memory by column, because the driver creates a property for each column even if it is empty. */
   #row(kind: string, columns: number): void {
     if (kind === "T") this.#columns = columns;
     else if (columns !== this.#columns) throw noAnswer(`a row of ${columns} columns, not ${this.#columns}`);
@@ -120,12 +132,15 @@ export class PostgresReplyGuard {
 
   #complete(kind: string, length: number): void {
     if (kept.includes(kind)) this.#kept += length + each;
-    if (kind === "R" && ++this.#steps > longestLogin) throw noAnswer("a log-in without end");
+    if (kind === "R") {
+      this.#steps += 1;
+      if (this.#steps > longestLogin) throw noAnswer("a log-in without end");
+    }
     if (this.#kept > most) throw new ProtocolError(`an answer of more than ${most} bytes`);
     if (ends.includes(kind)) this.#ended = true;
     if (kind !== "Z") return;
     if (!this.#ended) throw new ProtocolError("the answer to a statement ended before the statement");
-    this.#asked--;
+    this.#asked -= 1;
     this.#kept = 0;
     this.#steps = longestLogin;
     this.#ended = false;

@@ -4,26 +4,26 @@ import { ProtocolError } from "../../transport/protocol-error.js";
 import { dial, event, secure, type ServerAddress } from "../../transport/socket.js";
 import { noTls } from "../../transport/tls-refusal.js";
 
-/** The address of a PostgreSQL server, and how to speak TLS with it. */
+/** The address and TLS settings of a PostgreSQL server. */
 export interface PostgresAddress extends Omit<ServerAddress, "path"> {
-  /** Options of `node:tls`; `undefined`: no TLS. */
+  /** The `node:tls` options, or `undefined` for an unencrypted connection. */
   readonly tls: ConnectionOptions | undefined;
-  /** TLS from the first byte on, without asking whether the server has it. */
+  /** Whether to start the TLS handshake immediately, without sending an SSLRequest first. */
   readonly direct: boolean;
 }
 
 const sslRequest = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
 
 /**
- * Resolves when it may be written to, and TLS is up if it was asked for. An abort destroys it, then and later. Calls `heard` when the server has
- * answered about TLS.
+ * Opens a socket and negotiates TLS if it is configured. Calls `onTlsReply` when the server accepts the SSLRequest.
+ * Aborting `signal` destroys the socket even after it has connected.
  */
 export async function openSocket(
   to: PostgresAddress,
   signal: AbortSignal,
   heard: () => void = () => {},
 ): Promise<Socket> {
-  // A host that starts with a slash is the folder of a Unix socket.
+  // A host that starts with a slash is the directory of a Unix socket.
   const path = to.host.startsWith("/") ? `${to.host}/.s.PGSQL.${to.port}` : undefined;
   const socket = await dial({ ...to, path }, signal);
   if (to.tls === undefined) return socket;
@@ -41,8 +41,8 @@ async function askForTls(socket: Socket): Promise<void> {
   if (answer === "S") return;
   socket.destroy();
   if (answer === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
-  // The server is out of processes or memory, which passes. The text is not used: nothing proves that it is the server's.
+  // The server is temporarily out of processes or memory. Its message is not shown, because it is unauthenticated.
   if (answer.startsWith("E")) throw new Error("the server could not answer whether it has TLS");
-  // More than one byte in clear would be taken for what the server said over TLS.
+  // The reply must be exactly one byte. Extra plaintext would be mistaken for data that arrived over TLS.
   throw new ProtocolError("no answer of PostgreSQL to the question whether it has TLS");
 }

@@ -4,35 +4,38 @@ import { ProtocolError } from "../../transport/protocol-error.js";
 import type { PgConnection, PgQuery } from "./pg.js";
 
 /**
- * The message Sync. `connection.sync()` of pg 8.2.0 sends a Flush behind it, which stops the server's timers for an idle session: the locks
- * of a process that stands still would never end.
+ * A raw Sync message. In pg 8.2.0, `connection.sync()` follows it with a Flush, which stops the server's idle session
+ * timers, so the locks of a stalled process would never be released.
  */
 const sync = Buffer.from("S\0\0\0\x04", "latin1");
-/** Each keeps a plan in the memory of the server, some ten kB. A provider has about twenty statements. */
+/** Each named statement keeps a plan of some tens of kB in server memory. A provider uses about twenty statements. */
 const most = 64;
 
-/** The name that a connection has for a text. */
+/** The name under which a connection prepares a statement. */
 interface StatementName {
   readonly name: string;
-  /** true: the server knows the statement by it. */
+  /** Whether the server has prepared the statement under this name. */
   isPrepared: boolean;
 }
 
 /**
- * The names of the statements that one connection has prepared, so that the server parses and plans them once. Only those that come a second
- * time get one, and never more than `most`.
+ * Names the prepared statements of one connection, so that the server parses and plans each only once. A statement gets
+ * a name on its second use, up to a total of `maxNamedStatements`.
  */
 export class StatementNames {
   readonly #names = new Map<string, StatementName | undefined>();
   #count = 0;
 
-  /** Returns the name to send a text with; `undefined`: it is sent without. */
+  /** Returns the name for a statement, or `undefined` if it should be sent unnamed. */
   of(text: string): StatementName | undefined {
     const known = this.#names.get(text);
     if (known !== undefined || this.#count === most) return known;
-    if (!this.#names.has(text)) return void this.#names.set(text, undefined);
+    if (!this.#names.has(text)) {
+      this.#names.set(text, undefined);
+      return undefined;
+    }
     this.#count += 1;
-    // By its text: behind something that moves clients between connections, a name must not mean another statement.
+    // Derive the name from the SQL, so that it means the same statement even if a proxy moves clients between sessions.
     const name = `dlock_${createHash("sha256").update(text).digest("hex").slice(0, 32)}`;
     const added = { name, isPrepared: false };
     this.#names.set(text, added);
@@ -40,13 +43,13 @@ export class StatementNames {
   }
 }
 
-/** Statements that are sent together. `pg` runs it like a query of its own, and calls its methods as the answers come. */
+/** Sends several statements in one round trip. `pg` treats it as a query and calls its handlers as replies arrive. */
 export class StatementBatch implements PgQuery {
-  /** Is called once, with an error or with the reply to each statement. */
+  /** Called once, with either an error or the replies to all statements. */
   callback: PgQuery["callback"];
   readonly #statements: readonly BoundStatement[];
   readonly #names: StatementNames | undefined;
-  /** Names that the server will know after this. */
+  /** The named statements that this batch prepares. */
   readonly #preparing: StatementName[] = [];
   readonly #replies: Reply[] = [];
   #columns: readonly string[] = [];
@@ -66,9 +69,10 @@ export class StatementBatch implements PgQuery {
     connection.stream.cork();
     for (const { text, values } of this.#statements) {
       const known = this.#names?.of(text);
-      if (known === undefined) connection.parse({ text });
-      else if (!known.isPrepared) {
-        // A batch that failed may have come as far as preparing it.
+      if (known === undefined) {
+        connection.parse({ text });
+      } else if (!known.isPrepared) {
+        // Close it first, because an earlier batch may have prepared it before failing.
         connection.close({ type: "S", name: known.name });
         connection.parse({ name: known.name, text });
         this.#preparing.push(known);
@@ -77,7 +81,7 @@ export class StatementBatch implements PgQuery {
       connection.describe({ type: "P" });
       connection.execute({});
     }
-    // The server skips all that stands between a failed statement and this.
+    // After a failed statement, the server skips everything up to this Sync.
     connection.stream.write(sync);
     connection.stream.uncork();
   }
@@ -88,11 +92,13 @@ export class StatementBatch implements PgQuery {
 
   handleDataRow({ fields }: { readonly fields: readonly unknown[] }): void {
     const row: Record<string, unknown> = {};
-    this.#columns.forEach((name, place) => (row[name] = fields[place]));
+    this.#columns.forEach((name, place) => {
+      row[name] = fields[place];
+    });
     this.#rows.push(row);
   }
 
-  /** `text` is as `INSERT 0 1`. */
+  /** `text` is a command tag such as `INSERT 0 1`, which ends with the row count. */
   handleCommandComplete({ text }: { readonly text: string }): void {
     this.#replies.push({ rows: this.#rows, affected: Number(text.slice(text.lastIndexOf(" ") + 1)) || 0 });
     this.#rows = [];
@@ -100,7 +106,7 @@ export class StatementBatch implements PgQuery {
 
   handleReadyForQuery(): void {
     const [answered, asked] = [this.#replies.length, this.#statements.length];
-    // The last reply may then be that to another statement than the last one.
+    // If the counts differ, replies could be attributed to the wrong statements.
     if (answered !== asked) return this.callback(new ProtocolError(`${answered} answers to ${asked} statements`), []);
     for (const name of this.#preparing) name.isPrepared = true;
     this.callback(undefined, this.#replies);

@@ -3,9 +3,9 @@ import { DriverStream } from "../../transport/driver-stream.js";
 import type { PostgresReplyGuard } from "./reply-guard.js";
 import { openSocket, type PostgresAddress } from "./socket.js";
 
-/** The stream that `pg` takes for its socket. TLS is up when it emits `connect`. */
+/** The stream that `pg` uses as its socket. It emits `connect` only after any TLS handshake has finished. */
 export class PostgresStream extends DriverStream<PostgresReplyGuard> {
-  /** The address to connect to. It is set before `pg` calls `connect`, whose arguments say less. */
+  /** Must be set before `pg` calls `connect`, because the arguments of that call lack the TLS settings. */
   address: PostgresAddress | undefined;
   #localAddress: string | undefined;
 
@@ -20,8 +20,10 @@ export class PostgresStream extends DriverStream<PostgresReplyGuard> {
   }
 
   async #open(address: PostgresAddress): Promise<void> {
-    const socket = await openSocket(address, this.given, () => (this.heard = true));
-    // The driver looks for it, where a knex of the application binds the log-in to the certificate.
+    const socket = await openSocket(address, this.given, () => {
+      this.heard = true;
+    });
+    // The driver needs `getPeerCertificate` on its stream for channel binding.
     if (socket instanceof TLSSocket) {
       Object.assign(this, { getPeerCertificate: (detailed: boolean) => socket.getPeerCertificate(detailed) });
     }

@@ -12,8 +12,9 @@ const bindings = ["require", "prefer", "disable"] as const;
 type Parameter = "ssl" | "sslmode" | "sslnegotiation" | "channel_binding" | "connect_timeout" | keyof typeof files;
 
 /**
- * Checks the URL, and returns a function that resolves with the settings of `pg` for the next connection. TLS or not is decided here, and
- * not by the driver; the environment decides only where the URL does not. Throws `LockConfigError`.
+ * Validates the URL and returns a function that builds the `pg` settings for each new connection. dlock, not the
+ * driver, decides whether to use TLS, and environment variables apply only if the URL leaves that open. Throws
+ * `LockConfigError`.
  */
 export function postgresSettings({ url, tls, password }: NamedServer): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
@@ -37,15 +38,15 @@ export function postgresSettings({ url, tls, password }: NamedServer): () => Pro
 }
 
 /**
- * Returns the address with the password behind its user. For the driver this place goes before a setting beside the URL even if it is
- * empty, and in early versions before a parameter too.
+ * Inserts the password into the URL's userinfo. The driver prefers the URL's password, even an empty one, to a separate
+ * `password` setting. Early versions also prefer it to a query parameter.
  */
 function withPassword(address: string, password: string): string {
   const login = /\/\/(?:([^:/]*)(?::[^/]*)?@)?/;
   return address.replace(login, (_, user: string = "") => `//${user}:${encodeURIComponent(password)}@`);
 }
 
-/** Returns a function that resolves with the TLS options for the next connection; `undefined`: no TLS. */
+/** Returns a function that builds the TLS options for each new connection, or `undefined` if TLS is off. */
 function tlsOfQuery(
   read: (name: Parameter) => string | undefined,
   tls: object | undefined,
@@ -57,23 +58,25 @@ function tlsOfQuery(
   });
   if (tls !== undefined) return () => currentTls(tls);
   const [name] = said[0] ?? [];
-  // In libpq, "system" stands for the authorities that are known anyway.
+  // As in libpq, `sslrootcert=system` selects the default certificate authorities instead of a file.
   const paths = said.filter((each) => each.join() !== "sslrootcert,system");
   if (mode !== undefined) checkMode("sslmode", mode);
   if (name !== undefined && (mode === "disable" || (mode === "no-verify" && name === "sslrootcert"))) {
     throw new LockConfigError("sslmode", mode, `verify-full with ${name}, or the URL without ${name}`);
   }
-  if (paths.some((path) => path[0] === "sslcert") !== paths.some((path) => path[0] === "sslkey")) {
+  const hasCert = paths.some(([parameter]) => parameter === "sslcert");
+  const hasKey = paths.some(([parameter]) => parameter === "sslkey");
+  if (hasCert !== hasKey) {
     throw new LockConfigError(name ?? "sslcert", "alone", "both sslcert and sslkey, or neither");
   }
   const inherited = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
   if (inherited === undefined || inherited === "disable") return undefined;
   const verify = inherited === "no-verify" ? { rejectUnauthorized: false } : {};
-  // Read anew for each connection: certificates are renewed while a process runs.
+  // Reread the files for each connection, because certificates can be renewed while the process runs.
   return () =>
     readRenewable(paths, async () => {
       const found: Record<string, string> = {};
-      // One after the other: if several are missing, the error always names the first.
+      // Read them sequentially, so that the error always names the first of several missing files.
       for (const path of paths) {
         const [kind, content] = await load(path);
         found[kind] = content;
@@ -82,7 +85,7 @@ function tlsOfQuery(
     });
 }
 
-/** Returns the mode that `sslmode` and `ssl` ask for. `ssl` says only whether there is TLS. */
+/** Combines `sslmode` and the boolean `ssl` parameter into one mode. */
 function modeOf(mode: string | undefined, ssl: string | undefined): string | undefined {
   if (ssl === undefined) return mode;
   checkOneOf("ssl", ssl, ["true", "false"]);
@@ -93,8 +96,8 @@ function modeOf(mode: string | undefined, ssl: string | undefined): string | und
 }
 
 /**
- * Returns the settings for `channel_binding`: a log-in that is bound to the certificate of the server cannot be passed on by somebody in
- * between.
+ * Returns the settings for `channel_binding`, which ties the login to the server's certificate so that a man in the
+ * middle cannot relay it.
  */
 function bindingOf(said: string | undefined, hasTls: boolean): object {
   if (said === undefined) return {};
@@ -105,7 +108,7 @@ function bindingOf(said: string | undefined, hasTls: boolean): object {
   return { enableChannelBinding: said !== "disable" && hasTls, mustBind: said === "require" };
 }
 
-/** Returns the timeout of a connection in ms; 0: only the timeouts of dlock, which are shorter than most. */
+/** Converts `connect_timeout` to milliseconds. 0 leaves only dlock's own timeouts, which are usually shorter anyway. */
 function timeoutOf(seconds: string | undefined): number {
   if (seconds === undefined) return 0;
   if (/^\d{1,6}$/.test(seconds)) return Number(seconds) * 1_000;
@@ -142,7 +145,7 @@ async function load([name, path]: readonly [keyof typeof files, string]): Promis
   try {
     content = await readFile(path, "utf8");
   } catch (error) {
-    // Out of descriptors: it passes.
+    // Running out of file descriptors is temporary, so it is not a configuration error.
     if (["EMFILE", "ENFILE", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     throw new LockConfigError(name, path, `a file that can be read: ${(error as Error).message}`, undefined, error);
   }

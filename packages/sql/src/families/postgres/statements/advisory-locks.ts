@@ -4,38 +4,43 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { counted, countToken } from "./leases.js";
 
 /**
- * The number that is locked for a key; such locks are of one database. It leaves out the schema, as in all releases: providers with different
- * schemas wait for each other.
+ * Returns the advisory lock ID for a key. Advisory locks are scoped to the database. For compatibility with all earlier
+ * versions, the ID does not include the schema, so providers in different schemas wait for each other.
  */
 export function advisoryNumber(table: string, key: string): string {
   return String(createHash("sha256").update(`${table}:${key}`).digest().readBigInt64BE());
 }
 
-/** Frees all such locks of the session. */
+/** Releases all of the session's advisory locks. */
 export const freeAll = "SELECT pg_catalog.pg_advisory_unlock_all()";
 
 const number = "CAST(:id AS bigint)";
 
-/** The sessions that have such a lock in a mode, and a condition on them. */
+/** Returns the FROM and WHERE parts of a query for the sessions that hold an advisory lock in the given mode. */
 const granted = (id: string, mode: "ExclusiveLock" | "ShareLock") => `pg_catalog.pg_locks
 JOIN pg_catalog.pg_database ON pg_database.oid = pg_locks.database AND datname = pg_catalog.current_database()
 WHERE locktype = 'advisory' AND objsubid = 1 AND granted AND mode = '${mode}'
 AND (CAST(classid AS bigint) << 32) | CAST(objid AS bigint) = ${id}`;
 
-/** A row if a claim has the lock alone. A transaction of the application has it in both modes, and counts no token. `id` is an expression. */
+/**
+ * Builds a statement that returns a row if a claim holds the lock exclusively. `id` is an SQL expression. It excludes
+ * application transactions, which hold the lock in both modes and are not issued a token.
+ */
 export function advisoryHeld(id: string): string {
   return `SELECT 1 AS held FROM ${granted(id, "ExclusiveLock")}
 AND pid NOT IN (SELECT pid FROM ${granted(id, "ShareLock")} AND pid IS NOT NULL)`;
 }
 
 /**
- * Returns statements for one transaction, of which the last one takes the locks that are free, and counts their tokens. `wanted` is a source
- * of rows with `id`, `key`, `claim` and `owner`. The rows of the table are looked at after the locks were taken, whatever the snapshot of the
- * statement: ON CONFLICT goes by the latest version. Not for a wait: the statement locks the table of leases, and whoever changes that table
- * would wait for it, and everybody else behind him.
+ * Returns statements for one transaction that acquire the free locks and issue their tokens. `requests` is a row source
+ * with the columns `id`, `key`, `claim` and `owner`. The tokens are current despite the statement's older snapshot,
+ * because ON CONFLICT reads the latest row version after the lock is acquired.
  *
- * It locks the table before it looks at the lock: so it must not wait for long. That is set before it, since its own settings would come
- * after the table.
+ * Do not use this to wait for a lock. The statement holds a lock on the lease table, so DDL on that table would queue
+ * up behind it, and all other statements behind the DDL.
+ *
+ * The statement locks the table before it tries the advisory locks, so it needs a short `lock_timeout`. That is set by
+ * a separate statement, because a setting in the same statement would take effect after the table is locked.
  */
 export const takeAndCount = (table: string, wanted: string): readonly string[] => [
   "SELECT pg_catalog.set_config('lock_timeout', '200ms', true)",
@@ -48,7 +53,7 @@ ${countToken(`${inSchema}"${table}"`, `SELECT key, claim, owner, ${counted} FROM
 
 const waitToShare = `CAST(pg_catalog.pg_advisory_lock_shared(${number}) AS text) = ''`;
 
-/** The locks by number of PostgreSQL. */
+/** Advisory locks on PostgreSQL. */
 export const postgresAdvisoryLocks: AdvisoryLockStatements = {
   idOf: advisoryNumber,
   exclusive: {
@@ -70,12 +75,13 @@ FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
     wait: `SELECT ${waitToShare} AS taken`,
     free: `SELECT pg_catalog.pg_advisory_unlock_shared(${number})`,
   },
-  // The locks of one session do not exclude each other. This form is granted at once although it could wait; the one that
-  // does not wait is refused while a writer waits.
+  // A session's own locks never conflict, so the blocking function grants the shared lock immediately. The `try`
+  // variant would fail while a writer is waiting.
   downgrade: `SELECT CASE WHEN ${waitToShare} THEN pg_catalog.pg_advisory_unlock(${number}) END AS taken`,
   freeAll,
   held: advisoryHeld(number),
-  // One session has at most one lock of an id, so that what earlier ones left there under its number is older.
+  // A process ID can be reused, so the table may contain leftover rows for it. A session holds a lock only once, so the
+  // row with the largest token is the current one.
   readers: (table) => `SELECT DISTINCT ON (backend) owner, token FROM ${inSchema}"${table}_readers" WHERE key = :key
 AND backend IN (SELECT pid FROM ${granted(number, "ShareLock")}) ORDER BY backend, token DESC`,
 };

@@ -11,7 +11,10 @@ import {
 import { inSchema } from "../../tables/schema-prefix.js";
 import { dayAgo, notifying, notLate, now, set, tableExists, today, ttl } from "./leases.js";
 
-/** The holders who share leases, on PostgreSQL. Statements with a semicolon at the end of a line between them are one transaction. */
+/**
+ * The statements for shared leases on PostgreSQL. Statements separated by a semicolon and a newline run in one
+ * transaction.
+ */
 export function postgresHolders(
   name: string,
   { notify = false }: { readonly notify?: boolean } = {},
@@ -19,18 +22,20 @@ export function postgresHolders(
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
   const mine = (claims: string) =>
     `mine.key = lease.key AND mine.claim IN (${claims}) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
-  // A hold that was taken while the clock was ahead is a hold. A claim that only waits writes its row anew.
+  // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
+  // while the clock was ahead is still valid.
   const believed = credible * 1_000;
   const stale = `${group} = '${writer}' AND expires > ${now} + ${believed}`;
-  // By one look at the clock, which takes longer than all the rest for a row.
+  // Reuse `lease.clock`, because reading the clock costs more than everything else that is done for a row.
   const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
   const isWriter = `holder.${group} = '${writer}'`;
   const seen = "claim = :seen AND version = CAST(:version AS bigint) AND expires = CAST(:until AS bigint)";
   const enter = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
   const withNotify = (statement: string) => notifying(name, notify, statement);
-  // Waits for whoever changes the lease of a group, and so sees in the next statement what they did. Only statements of dlock lock such a lease,
-  // while a transaction may keep a free one locked.
+  // Lock a group's lease in a separate statement, so that the next statement's snapshot includes the changes of any
+  // writer that it waited for. Waiting is safe because only dlock's own statements lock a group's lease, whereas an
+  // application transaction may keep a free lease locked.
   const lockIf = (condition: string) => `WITH ${set("lock_timeout", "1s")}
 SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
 `;
@@ -107,7 +112,8 @@ FROM ${holders} AS mine WHERE lease.key = :key AND ${mine(":claim")}`,
     },
     leave: `WITH ${set("synchronous_commit", "off")}${withNotify(`
 DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`,
-    // Where the lease was not locked, somebody else may have changed it, and will settle it.
+    // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
+    // and that session syncs the lease instead.
     settle: `${lockIf(isGroupClaim("claim"))}WITH ${set("synchronous_commit", "off")}, seen AS (
   SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
     WHERE other.key = lease.key AND other.${group} = lease.claim HAVING pg_catalog.max(other.expires) > ${now}) AS last

@@ -7,34 +7,37 @@ import { codeOf } from "../../transport/error-code.js";
 const layout = 1;
 const lockNotAvailable = "55P03";
 
-/** The clock at the moment at which a row is looked at: `now()` is that of the transaction's start. Unix µs. */
+/** The current time in Unix µs. It avoids `now()`, which is frozen at the start of the transaction. */
 export const now: string = "CAST(extract(epoch FROM pg_catalog.clock_timestamp()) * 1000000 AS bigint)";
-/** The day, in days since 1970. */
+/** The current day, in days since 1970. */
 export const today: string = "CAST(extract(epoch FROM pg_catalog.clock_timestamp()) AS bigint) / 86400";
-// By the clock of the statement's start: an index cannot be used with a clock that goes on.
+// This uses the statement's start time, because an index cannot be used with a clock that advances.
 const yesterday = "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) AS bigint) / 86400 - 1";
 /** The time one day ago, in Unix µs. */
 export const dayAgo: string =
   "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) * 1000000 AS bigint) - 86400000000";
-/** The binding `:ttl` (ms), in µs. */
+/** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS bigint) * 1000";
-/** True as long as the statement may take effect. */
+/** An SQL condition that is true until the statement's deadline. */
 export const notLate: string = `${now} < CAST(:deadline AS bigint)`;
 /**
- * Sets something for one statement only, so that it works behind a pooler too. Waits for locked rows no longer than statements of dlock
- * take.
+ * Returns a CTE named `setting` that changes a setting for one statement only, so that it also works behind a pooler.
+ * It is mainly used to limit lock waits to the time that dlock's own statements can take.
  */
 export const set = (name: string, value: string): string =>
   `setting AS (SELECT pg_catalog.set_config('${name}', '${value}', true))`;
-/** Makes a statement notify those who wait, with its commit. Commits that notify wait for one another: hence the option `notify`. */
+/**
+ * Makes a statement notify waiters on commit if `notify` is true. This is optional because PostgreSQL serializes all
+ * commits that send notifications.
+ */
 export const notifying = (channel: string, notify: boolean, statement: string): string =>
   notify
     ? `, ended AS (${statement} RETURNING key) SELECT pg_catalog.pg_notify('${channel}', key) FROM ended`
     : statement;
 
-/** Returns SQL that is true for a lease that is free for a claim with this `Turn`. */
+/** Returns an SQL condition that is true if a claim with this `Turn` may acquire the lease. */
 const isFree = (turn: string): string => `expires <= ${now} AND ${countable("version")} AND (day >= 0 OR ${turn} <> 0)`;
-/** Returns the `day` of a lease that was taken with this `Turn`. */
+/** Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue mark. */
 const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;
 
 type Taking = Readonly<Record<"token" | "holder", string | null>> & {
@@ -43,36 +46,43 @@ type Taking = Readonly<Record<"token" | "holder", string | null>> & {
 };
 
 /**
- * Returns a statement that finds a row, with these columns, if the table is there. It asks the catalog by name: a function that takes a name would use the
- * search path, and needs rights to the table.
+ * Builds a statement that returns one row with the given columns if the table exists. It queries the catalog directly,
+ * because functions that resolve a name use the search path and require privileges.
  */
 export const tableExists = (name: string, columns = "1"): string => `SELECT ${columns} FROM pg_catalog.pg_class AS class
 JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE space.nspname = :schema AND class.relname = '${name}'`;
 
-/** Returns a statement that counts the next token of a key. `rows` is VALUES or a SELECT, of `counted`. */
+/**
+ * Builds a statement that issues the next token for each key. `rows` is a VALUES list or a SELECT that yields the key,
+ * claim and owner, followed by `tokenColumns`.
+ */
 export const countToken = (table: string, rows: string): string =>
   `INSERT INTO ${table} AS lease (key, claim, owner, version, expires, day)
 ${rows} ON CONFLICT (key) DO UPDATE SET claim = excluded.claim,
   owner = excluded.owner, version = greatest(lease.version + 1, excluded.version), day = excluded.day
 WHERE ${countable("lease.version")} RETURNING claim, version AS token`;
-/** The last columns of a row that counts a token and is no lease, behind its key, claim and owner. */
+/** The `version`, `expires` and `day` values of a row that only issues tokens and is not a lease. */
 export const counted: string = `${now}, 0, ${today}`;
 
 /**
- * The leases on PostgreSQL. Times are Unix µs, versions likewise or the version before plus one, whichever is larger.
+ * The lease statements for PostgreSQL. Times are Unix µs. A new version is the current time or the previous version
+ * plus one, whichever is larger.
  *
- * A free row is deleted a day after its last acquisition, and found by `day`, which an acquisition changes once a day: an index on anything
- * else would be written by every one of them.
+ * A free row is deleted a day after its last acquisition. The sweep finds it through the index on `day`, which changes
+ * only once a day. An index on any other column would have to be updated by every acquisition.
  */
 export function postgresLeases(
   name: string,
   { notify = false }: { readonly notify?: boolean } = {},
 ): ServerLeaseStatements {
   const table = `${inSchema}"${name}"`;
-  // A row that a transaction has locked is not free, and nobody waits for it. What the claim takes after its lease ended
-  // is another hold, with a larger version. The clock is for whoever was late. The row is looked for no oftener than necessary: beside a long
-  // transaction of anybody, the server passes all its versions each time.
+  // A row that a transaction has locked counts as held, and is skipped instead of waited for. If the claim's own lease
+  // has expired, acquiring it again starts a new hold with a larger version. The returned clock tells the caller
+  // whether the statement missed its deadline.
+  //
+  // The statement looks the row up as few times as possible: while any long transaction is open, each lookup has to
+  // step through all the old versions of the row.
   const take = `WITH ${set("lock_timeout", "200ms")}, free AS (
   SELECT key, CASE WHEN claim = :claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
   FROM ${table} WHERE key = :key AND (claim = :claim AND expires > ${now} OR ${isFree("CAST(:turn AS integer)")}) AND ${notLate}
@@ -92,7 +102,8 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1_000)} AS odd
   FROM ${table} WHERE key = :key AND taken.version IS NULL
 ) AS seen ON true`;
-  // A table of its own for each lease: joined, the whole table might be read. `deadline` is the same for all.
+  // LATERAL looks up each lease separately, whereas a plain join might scan the whole table. All leases share one
+  // deadline.
   const takeAll = `WITH free AS (
   SELECT wanted.*, lease.next FROM pg_catalog.json_to_recordset(CAST(:leases AS json))
     AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, turn integer), LATERAL (
@@ -104,7 +115,8 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
 ) UPDATE ${table} AS lease
 SET claim = free.claim, owner = free.owner, version = free.next, expires = ${now} + free.ttl * 1000, day = ${dayAfter("free.turn")}
 FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version AS token`;
-  // Changes nothing, and is refused like any other write while somebody has locked the whole table.
+  // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
+  // row.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
   const bump = countToken(table, `VALUES (:key, :claim, :owner, ${counted})`);
   const withNotify = (update: string) => notifying(name, notify, update);
@@ -135,7 +147,7 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
         const given = token === null ? undefined : BigInt(token);
         return { token: given, clock: Number(clock), holder: holder ?? undefined, corrupt: column ?? undefined };
       } catch (error) {
-        // Somebody else inserts the row, and has yet to commit.
+        // Either another claim is inserting the row and has not committed yet, or the whole table is locked.
         if (codeOf(error) !== lockNotAvailable) throw error;
         await run(touch, {});
         return {};
@@ -159,14 +171,14 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
 ) UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting, own WHERE lease.key = own.key`,
     raise: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
-    // A crash of the server may undo it: the lease then ends by itself.
+    // A release does not wait for the disk. If a server crash undoes it, the lease simply expires.
     giveUp: `WITH ${set("synchronous_commit", "off")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,
     giveUpAll: `WITH ${set("synchronous_commit", "off")}, own AS (
   SELECT key AS ended FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
 )${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key = own.ended`)}`,
-    // `greatest`: with the smallest time the difference would overflow, and the answer about all other keys be lost.
+    // Without `greatest`, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
     remaining: `SELECT key, (greatest(expires, ${now}) - ${now}) / 1000.0 AS remaining FROM ${table} WHERE key IN (:keys)`,
     holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${table}
 WHERE key = :key AND claim <> '' AND expires > ${now}`,

@@ -3,12 +3,12 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { advisoryHeld, advisoryNumber, freeAll, takeAndCount } from "./advisory-locks.js";
 
 /**
- * PostgreSQL lets readers past a writer who waits for a row, for ever if they never end. Locks by number are served in
- * order: whoever wants the row passes such a gate first, and holds it for as long.
+ * PostgreSQL lets new readers overtake a writer that is waiting for a row, which can starve the writer. Advisory locks
+ * are granted in order, so every claim first acquires this advisory lock as a gate, and holds it as long as the row.
  */
 const gate = "CAST(:gate AS bigint)";
 
-/** The rows that the strategy `for-update` locks on PostgreSQL. */
+/** The statements of the `for-update` strategy on PostgreSQL. */
 export function postgresLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}"${table}_rows"`;
   return {
@@ -18,8 +18,8 @@ export function postgresLockRows(table: string): LockRowStatements {
   key text COLLATE "C" PRIMARY KEY -- the lock (never written again: whoever has the row locked, holds)
 )`,
     ],
-    // At any higher level, a row that was inserted meanwhile is an error. Not READ WRITE, which the session says: a standby would refuse it as
-    // something that it never does.
+    // At a higher isolation level, a concurrently inserted row would cause an error. READ WRITE is left to the
+    // session's default, because a standby would reject it as unsupported, which is not a retryable error.
     begin: "BEGIN ISOLATION LEVEL READ COMMITTED",
     forget: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
@@ -36,10 +36,10 @@ export function postgresLockRows(table: string): LockRowStatements {
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
     inserted: [],
     gateOf: (key) => advisoryNumber(`${table}_rows`, key),
-    // Asks for the gate: to try the row would lock it for a moment.
+    // Check the gate instead of the row, because probing the row would briefly lock it.
     held: advisoryHeld(gate),
     idle: `SELECT key FROM ${rows} AS idle WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key) LIMIT 128`,
-    // A row that a transaction has locked would keep all others locked meanwhile.
+    // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} WHERE key IN (:keys) FOR UPDATE SKIP LOCKED)`,
   };
 }

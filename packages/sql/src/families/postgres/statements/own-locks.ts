@@ -2,13 +2,14 @@ import type { OwnLock } from "../../contract/statements/own-lock.js";
 import { corruptColumn, countable } from "../../tables/corrupt-row.js";
 import { now, today } from "./leases.js";
 
-/** ms by a setting of the server for times. */
+/** Returns an SQL expression for the value of a duration setting, in milliseconds. */
 const setting = (name: string) =>
   `CAST(extract(epoch FROM CAST(pg_catalog.current_setting('${name}') AS interval)) * 1000 AS bigint)`;
 
 /**
- * Sets the lock and the time. The server looks for a deadlock only after a while, and an application may limit its statements to less than a
- * wait would take.
+ * Builds the statement that stores the lock and the wait time in transaction-local settings. Longer waits last twice
+ * the `deadlock_timeout`, because the server checks for deadlocks only after that time. Waits are also capped at half
+ * of the application's `statement_timeout`.
  */
 const prepare = (seen: string, condition: string) =>
   `SELECT ${seen}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.gate', gate, true) AS gate,
@@ -18,8 +19,9 @@ FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS gate, CAST(? AS bigin
 WHERE EXISTS (SELECT 1 FROM pg_catalog.pg_language WHERE lanname = 'plpgsql' AND pg_catalog.has_language_privilege(oid, 'USAGE'))${condition}`;
 
 /**
- * Returns a statement that waits, and does not fail when the time is over: that would end the transaction. Its text is the same for all keys, as
- * servers keep statistics of each.
+ * Builds a DO block that waits for a lock. It catches the lock timeout, which would otherwise abort the transaction. It
+ * reads its parameters from settings so that its SQL is the same for all keys, because servers keep statistics for each
+ * distinct statement.
  */
 const wait = (work: string) =>
   `DO '${`DECLARE
@@ -37,13 +39,14 @@ END`.replaceAll("'", "''")}'`;
 const nobody = "NULL AS holder, NULL AS odd";
 
 /**
- * Takes a lock by number, which it needs twice. It also takes the shared mode, which tells `inspect` that the last token is not this holder's. The form
- * that could wait is granted at once; the other one is refused while a writer waits.
+ * Tries to acquire an advisory lock, whose ID must be bound twice. It also acquires the lock in shared mode, which
+ * tells `inspect` that the last token does not belong to this holder. For that, the blocking function succeeds
+ * immediately, whereas the `try` variant would fail while a writer is waiting.
  */
 const passes = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
   THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
 
-/** A lock by number, which is an advisory lock. */
+/** Returns the in-transaction lock for the `advisory` strategy. */
 export function postgresOwnNumber(number: string): OwnLock {
   return {
     take: `SELECT 1 AS taken WHERE ${passes}`,
@@ -54,8 +57,9 @@ export function postgresOwnNumber(number: string): OwnLock {
 }
 
 /**
- * A row that nobody writes, and its gate. Where there is no row yet, the gate alone will do: whoever inserts one has to pass it too, and would have to
- * wait for a row of this transaction. `table` is a name with its schema, quoted.
+ * Returns the in-transaction lock for the `for-update` strategy: the key's row and its gate. If the row does not exist
+ * yet, the gate alone is enough, because any claim that inserts the row must acquire the gate too. Inserting the row
+ * here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified name.
  */
 export function postgresOwnRow(table: string, key: string, gate: string): OwnLock {
   return {
@@ -69,8 +73,9 @@ UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND $
 }
 
 /**
- * The free lease of a key, as a locked row: everybody else leaves it alone, and finds it as it was when the transaction is over. A row that is not
- * free is not locked, and its holder can renew it. `table` is a name with its schema, quoted.
+ * Returns the in-transaction lock for the `version` strategy: a row lock on the key's free lease. Other claims skip the
+ * locked row, and find it unchanged once the transaction ends. A lease that is held is never locked, so that its holder
+ * can still renew it. `table` is a quoted, schema-qualified name.
  */
 export function postgresOwnLease(table: string, key: string): OwnLock {
   const free = (wanted: string) =>
@@ -84,7 +89,8 @@ export function postgresOwnLease(table: string, key: string): OwnLock {
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE key = wanted) AS odd`,
       ` AND pg_catalog.has_table_privilege(${named}, 'INSERT') AND NOT pg_catalog.row_security_active(${named})`,
     ),
-    // A row that somebody took a moment ago is locked before the server sees that it is not free any more. The inner block unlocks it.
+    // If another claim has just acquired the lease, the server locks the row before it notices that the lease is no
+    // longer free. Raising an exception rolls back the inner block, which releases that row lock.
     wait: wait(`LOOP
     BEGIN
       PERFORM 1 ${free("dlock_wanted")};

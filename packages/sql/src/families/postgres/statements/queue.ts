@@ -9,7 +9,7 @@ import {
 import { inSchema } from "../../tables/schema-prefix.js";
 import { now, set } from "./leases.js";
 
-/** The queues of leases on PostgreSQL. No statement waits for the disk: a crash may forget places. */
+/** The queue statements for PostgreSQL. They commit asynchronously, so a server crash may lose queue entries. */
 export function postgresQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
   const quickly = `WITH ${set("synchronous_commit", "off")}`;

@@ -1,7 +1,7 @@
 import type { ReaderStatements } from "../../contract/statements/readers.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 
-/** The readers, on PostgreSQL. */
+/** The statements for the readers table on PostgreSQL. */
 export function postgresReaders(table: string): ReaderStatements {
   const name = `${table}_readers`;
   const readers = `${inSchema}"${name}"`;

@@ -11,16 +11,19 @@ import {
 import { inSchema } from "../../tables/schema-prefix.js";
 import { day, now, tableExists } from "./leases.js";
 
-/** The holders who share leases, on SQLite. Statements with a semicolon at the end of a line between them are one transaction. */
+/**
+ * The statements for shared leases on SQLite. Statements separated by a semicolon and a newline run in one transaction.
+ */
 export function sqliteHolders(name: string): HolderStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
   const ends = `${now} + CAST(:ttl AS INTEGER)`;
-  // The plus keeps SQLite from reading the whole group by its index, where the claims are known.
+  // The unary plus stops SQLite from scanning the whole group through its index when the claims are already known.
   const alive = `mine.key = lease.key AND +mine.${group} = lease.claim AND mine.expires > ${now}`;
   const asked = "(SELECT value FROM json_each(:claims))";
   const mine = (claims: string) => `lease.key = :key
   AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${claims})`;
-  // A hold that was taken while the clock was ahead is a hold. A claim that only waits writes its row anew.
+  // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
+  // while the clock was ahead is still valid.
   const stale = `${group} = '${writer}' AND expires > ${now} + ${credible}`;
   const ofGroup = (value: string, name: string, time: string) =>
     `(SELECT ${value} FROM ${holders} WHERE key = lease.key AND ${group} = ${name} AND expires ${time})`;
@@ -31,7 +34,8 @@ export function sqliteHolders(name: string): HolderStatements {
   token = excluded.token, expires = excluded.expires`;
   const room = `CAST(:room AS INTEGER) - (SELECT count(*) FROM ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > ${now})`;
-  // Each join changes the version. So a group that had room with all its rows still has it, and needs no second count.
+  // Every join changes the version. So if the version is unchanged, and the group had a free slot even counting its
+  // expired rows, it still has one, and there is no need to count again.
   const stillHasRoom =
     "CAST(:hadRoom AS INTEGER) AND claim = :seen AND claim = :group AND version = CAST(:version AS INTEGER)";
   const count = "CAST(:count AS INTEGER)";

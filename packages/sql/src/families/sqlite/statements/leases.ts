@@ -4,25 +4,26 @@ import { inSchema } from "../../tables/schema-prefix.js";
 
 const layout = 1;
 
-/** The clock, in Unix ms. */
+/** The current time in Unix ms. */
 export const now: string = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)";
-/** ms in a day. */
 export const day: number = 24 * 60 * 60 * 1000;
 
-/** Returns a statement that finds a row, with these columns, if the table is there. */
+/** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM ${inSchema}sqlite_schema WHERE type = 'table' AND name = '${name}' COLLATE NOCASE`;
 
 /**
- * The leases on SQLite. Times are Unix ms, versions Unix µs or the version before plus one, whichever is larger.
+ * The lease statements for SQLite. Times are Unix ms. A new version is the current time in Unix µs or the previous
+ * version plus one, whichever is larger.
  *
- * A free row is deleted a day after its last acquisition: from then on the clock alone keeps tokens growing, and it would have to go back
- * by more than a day, which no mistaken time zone does.
+ * A free row is deleted a day after its last acquisition. From then on, only the clock keeps tokens increasing. It
+ * would have to go back by more than a day to repeat a token, which a wrong time zone cannot cause.
  */
 export function sqliteLeases(name: string): LeaseStatements {
   const table = `${inSchema}"${name}"`;
-  // A repeat while the lease lasts keeps the version. A lease that ended was a hold that ended, even if nobody else
-  // came: what the claim takes then is another hold, and its token has to fence off what the first one left running.
+  // A retry during the lease keeps the version. Once the lease has expired, the hold is over even if no other claim
+  // acquired it. Acquiring it again starts a new hold, whose token must fence off any work that the old hold left
+  // running.
   const take = `INSERT INTO ${table} AS lease (key, claim, owner, version, expires)
 VALUES (:key, :claim, :owner, ${now} * 1000, ${now} + CAST(:ttl AS INTEGER))
 ON CONFLICT (key) DO UPDATE SET
@@ -54,7 +55,7 @@ FROM ${table} WHERE key = :key`;
     mark,
     exists: tableExists(name),
     look: `SELECT version AS layout FROM ${table} WHERE key = ''`,
-    // Statements run within the call: none of them can be late.
+    // No deadline is bound, because SQLite runs statements synchronously and they cannot arrive late.
     async take(run, { key, claim, owner, ttl }) {
       const [lease] = (await run(take, { key, claim, owner, ttl })).rows;
       if (lease) return { token: BigInt(String(lease["token"])) };
@@ -80,7 +81,7 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND 
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
 WHERE version >= 0 AND version < (${now} - ${day}) * 1000 AND expires < ${now} - ${day} ORDER BY version LIMIT 128)`,
-    // If nobody else is writing.
+    // The timeout is so short that the sweep runs only if no other connection is writing.
     sweepFor: 1,
   };
 }
