@@ -73,7 +73,11 @@ export function settingsOf(options: SqlOptions): Settings {
     throw new LockConfigError("connections", connections, "a whole number from 1 to 1000");
   }
   if (notify && strategy !== "version") {
-    throw new LockConfigError("notify", notify, `false with strategy "${strategy}", whose waiters need no telling`);
+    throw new LockConfigError(
+      "notify",
+      notify,
+      `false with strategy "${strategy}", whose waiters the database wakes itself`,
+    );
   }
   if (!queue && strategy !== "version") {
     throw new LockConfigError("queue", queue, `true with strategy "${strategy}", whose waiters queue in the database`);

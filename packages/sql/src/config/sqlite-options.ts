@@ -12,7 +12,7 @@ export function sqliteSettingsOf(options: SqlOptions): Settings {
   if (settings.notify) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
   if (options.queue) throw new LockConfigError("queue", true, "false: waiters on SQLite have no queue");
   if (settings.connections !== undefined) {
-    throw new LockConfigError("connections", settings.connections, "nothing: on SQLite there is one");
+    throw new LockConfigError("connections", settings.connections, "no value: SQLite always uses one connection");
   }
   return settings;
 }

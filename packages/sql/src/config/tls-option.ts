@@ -22,5 +22,7 @@ export function tlsBeside(url: string, tls: unknown): Tls | undefined {
   );
   if (conflict === undefined) return checked;
   const [parameter] = conflict;
-  throw new LockConfigError("tls", `beside ?${parameter}=`, `one of the two, tls or ${parameter} in the URL`);
+  const accepted = `one of the two, tls or ${parameter} in the URL`;
+  const message = `TLS is configured twice: by the tls option and by ${parameter} in the URL. Remove one of the two.`;
+  throw new LockConfigError("tls", `beside ?${parameter}=`, accepted, undefined, undefined, message);
 }

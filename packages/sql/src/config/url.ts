@@ -36,7 +36,7 @@ const ignored = [
 /** Parameters that dlock rejects because it would not honor their meaning, each with advice for the error. */
 const refused: Readonly<Record<string, string>> = {
   uselibpqcompat:
-    "no uselibpqcompat: with it, require verifies nothing, which is sslmode=no-verify here; verify-full verifies the server",
+    "no uselibpqcompat: it makes sslmode=require skip verification. Use sslmode=no-verify for that, or sslmode=verify-full to verify the server",
   target_session_attrs: "no target_session_attrs: name the host of the primary",
 };
 /** Parses a database URL. Throws `LockConfigError` if it names no database or has an unknown parameter. */
@@ -94,7 +94,10 @@ function sqliteFile(url: string): ParsedUrl {
   const path = address.slice("sqlite:".length);
   const filename = decode(path.startsWith("///") ? path.slice(2) : path, url);
   if (filename === "" || filename === ":memory:") {
-    return refuseUrl(url, `${accepted}: nobody else would see locks in memory (memory: is for that)`);
+    return refuseUrl(
+      url,
+      `${accepted}: other processes cannot see an in-memory database (use memory: for in-process locks)`,
+    );
   }
   if (filename.startsWith("//")) return refuseUrl(url, `${accepted}: a file has no host`);
   return { filename, query };

@@ -62,7 +62,7 @@ test("rows of nothing end when their names have filled the memory that an answer
       replies.take(row);
       bytes += row.length;
     }
-  }).toThrow("the answer is longer than any");
+  }).toThrow("the reply is too large");
   // The driver needs up to 40 for each.
   expect(bytes * 40).toBeLessThan(300 * 2 ** 20);
 });
@@ -170,7 +170,7 @@ test("an answer without end costs no memory, and ends", async () => {
   });
   await using locks = await createLocks(listener.url, { backendTimeout: 10_000 });
   const before = process.memoryUsage().rss;
-  expect((await failureOf(() => locks.tryAcquire("k"))).error.message).toContain("longer than any");
+  expect((await failureOf(() => locks.tryAcquire("k"))).error.message).toContain("the reply is too large");
   expect(process.memoryUsage().rss - before).toBeLessThan(700 * 2 ** 20);
   await locks.close();
   await until(() => listener.open() === 0);

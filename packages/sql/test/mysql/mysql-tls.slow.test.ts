@@ -202,7 +202,7 @@ test("a service that takes tokens for passwords gets them as they are, if it has
     return locks.tryAcquire("k").catch((error: unknown) => error);
   };
   const refused = await tryWith({ rejectUnauthorized: false });
-  expect(refused).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining("proves who it is") });
+  expect(refused).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining("a verified TLS connection") });
   expect(server.heard()).toBe("");
   await tryWith({ ca: authority.ca });
   expect(server.heard()).toBe("t0ken\0");
@@ -375,16 +375,16 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
   });
 
   test("a user, or a server, for whom TLS is a must, in clear", async () => {
-    await refuses({ url: good.url }, /over TLS.*tls: {}/);
+    await refuses({ url: good.url }, /requires TLS.*tls: {}/);
     const strict = await start(await authority.issue());
     await strict.database.query("SET GLOBAL require_secure_transport = ON");
-    await refuses({ url: strict.url }, /over TLS.*tls: {}/);
+    await refuses({ url: strict.url }, /(?:over|requires) TLS.*tls: {}/);
   });
 
   test("a server without TLS", async () => {
     const database = await startServer(name === "mariadb" ? { "skip-ssl": "ON" } : { "tls-version": "" });
     onTestFinished(() => database.stop());
-    await refuses({ url: `${database.url}${ssl({})}` }, "does not support secure", /leave ssl out/);
+    await refuses({ url: `${database.url}${ssl({})}` }, "does not support secure", /remove ssl from the URL/);
     await refuses({ url: database.url, tls: {} }, "does not support secure");
     await works({ url: database.url });
   });

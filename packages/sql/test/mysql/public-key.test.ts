@@ -74,7 +74,7 @@ test.runIf(canRefuse).each(strategies)(
       expect(refusal).toBeInstanceOf(LockConfigError);
       expect(refusal).toMatchObject({
         message: expect.stringMatching(
-          /expected one that lets us in over TLS: ssl=\{\} in the URL.*allowPublicKeyRetrieval=true/,
+          /expected a login over TLS\. Set ssl=\{\} in the URL.*allowPublicKeyRetrieval=true/,
         ),
       });
     }

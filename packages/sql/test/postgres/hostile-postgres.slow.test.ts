@@ -211,7 +211,7 @@ test("rows of nothing end when their names have filled the memory that an answer
   let rows = 0;
   expect(() => {
     for (; rows < 20_000; rows++) replies.take(row);
-  }).toThrow("an answer of more than");
+  }).toThrow("the reply is larger than");
   // Each costs the driver about 100 kB.
   expect(rows).toBeLessThan(1_000);
 });

@@ -221,7 +221,7 @@ describe.runIf(postgres)("on postgres", () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA a", "CREATE SCHEMA b", "CREATE SCHEMA c");
     await opened(database.url, { schema: "a" }).connect();
-    expect(await refusal(database, database.url)).toMatch(/\?schema= with a, where .*with public for locks apart/);
+    expect(await refusal(database, database.url)).toMatch(/\?schema= to a to share .*to public for separate locks/);
     expect(await database.tables()).toEqual(["a"]);
     await opened(database.url, { schema: "b" }).connect();
     expect(await refusal(database, application(database.url, { searchPath: ["c", "b", "a"] }))).toMatch(/one of a, b/);
@@ -268,7 +268,7 @@ describe.runIf(postgres)("on postgres", () => {
     await database.query(`REVOKE CREATE ON SCHEMA public FROM PUBLIC`);
     expect(await refusal(database, as(role, database.url))).toMatch(/schema: "public".*GRANT USAGE, CREATE/);
     const nowhere = application(database.url, { searchPath: ["$user", "nowhere"] });
-    expect(await refusal(database, nowhere)).toMatch(/no schema of the search_path \(\$user, nowhere\) exists/);
+    expect(await refusal(database, nowhere)).toMatch(/No schema of the search_path \(\$user, nowhere\) exists/);
     expect(await database.tables()).toEqual([]);
   });
 
@@ -296,7 +296,7 @@ describe.runIf(postgres)("on postgres", () => {
     await lock.release();
     // A table that was dropped is made again where it was, and not beside another one.
     await database.query("DROP TABLE public.dlock_leases");
-    await expect(locks.acquire(key)).rejects.toThrow(/\?schema= with a/);
+    await expect(locks.acquire(key)).rejects.toThrow(/\?schema= to a /);
     await database.query("DROP TABLE a.dlock_leases");
     await (await locks.acquire(key)).release();
     expect(await database.tables()).toEqual(["public"]);
@@ -322,7 +322,7 @@ describe.runIf(postgres)("on postgres", () => {
       for (const lock of all) await lock?.release();
       expect(await path()).toEqual([{ search_path: "strange" }]);
       expect(await database.tables()).toEqual(["a"]);
-      expect(await refusal(database, database.url)).toMatch(/\?schema= with a/);
+      expect(await refusal(database, database.url)).toMatch(/\?schema= to a /);
     });
 
     test("a plain URL means what it means without the pooler", async () => {
@@ -358,7 +358,7 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
       const none = opened(application(app.url, { connection }), { strategy, schema: locks.name });
       await expectNeverBoth(await locksOf(moved), await locksOf(none), newKey());
       await expect(opened(application(app.url, { connection }), { strategy }).connect()).rejects.toThrow(
-        /schema: "not given".*the connection has none/,
+        /The connection has no default database\. Set the schema option/,
       );
     });
 
@@ -383,7 +383,7 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
 
   test("a database that is not there is refused, and odd names are names", async () => {
     const app = await freshDatabase(server);
-    await expect(opened(app.url, { schema: "nowhere" }).connect()).rejects.toThrow(/schema: "nowhere".*is there/);
+    await expect(opened(app.url, { schema: "nowhere" }).connect()).rejects.toThrow(/schema: "nowhere".*that exists/);
     const odd = `${newName("D")}-o\`dd:key {schema}.`;
     const quoted = `\`${odd.replaceAll("`", "``")}\``;
     await server.database.query(`CREATE DATABASE ${quoted}`);

@@ -39,16 +39,16 @@ test.each([
 test("the only table of its name is used where only $user leads to it, and by no other role", () => {
   const [path, schemas] = ['"$user", public', "me* you public"];
   expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, ofRole: true });
-  expect(() => choose(path, schemas, "you")).toThrow(/schema= with me, where a table "t" is/);
+  expect(() => choose(path, schemas, "you")).toThrow(/table "t" exists in me, .*schema= to me /);
 });
 
 test.each([
-  ['"$user", public', "me* public other*", /schema=me, if the table "t" there is meant/],
+  ['"$user", public', "me* public other*", /table "t" in me .*schema= to me if you mean that table/],
   ['"$user", public', "me* public*", /one of (me, public|public, me)/],
   ["a, b", "a* b*", /one of a, b/],
-  ["a", "a b* c*", /with b, c, where a table "t" is .*\(a\).*with a for locks apart/],
-  ['"$user"', "me public", /no schema of the search_path \(\$user\) exists/],
-  ["", "public", /no schema of the search_path \(\)/],
+  ["a", "a b* c*", /table "t" exists in b, c, .*\(a\).*to b, c .*to a for separate locks/],
+  ['"$user"', "me public", /No schema of the search_path \(\$user\) exists/],
+  ["", "public", /No schema of the search_path \(\)/],
 ])("by %s in a database with %s it is refused", (path, schemas, why) => {
   expect(() => choose(path, schemas)).toThrow(LockConfigError);
   expect(() => choose(path, schemas)).toThrow(why);

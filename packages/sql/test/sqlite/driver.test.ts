@@ -43,8 +43,7 @@ const works = `globalThis.loaded = "by better-sqlite3"; module.exports = require
 
 test("without a package Node's own SQLite is taken, or one error has the line to type", async () => {
   const { run } = application();
-  const sentence =
-    'LOCK_CONFIG driver: "better-sqlite3 or libsql" is not accepted; expected a driver for SQLite to be installed: npm install libsql';
+  const sentence = "LOCK_CONFIG No SQLite driver found. Run: npm install libsql";
   expect(await run()).toBe(hasNodeSqlite ? "works" : sentence);
   expect(await run("node:sqlite")).toMatch(hasNodeSqlite ? /^works$/ : /expected Node 22\.13 or later; this is v2/);
   expect(await run("better-sqlite3")).toMatch(old ? /npm install better-sqlite3@12$/ : /npm install better-sqlite3$/);
@@ -77,7 +76,7 @@ test("better-sqlite3 is preferred where both are, unless the other is asked for"
 test.runIf(old)("a better-sqlite3 that would take this Node down is not loaded", async () => {
   const { folder, run } = application();
   install(folder, "better-sqlite3", "13.2.0", "process.exit(99)");
-  expect(await run()).toMatch(/npm install libsql; better-sqlite3 .* 13\.2\.0 needs Node 22, this is v20/);
+  expect(await run()).toMatch(/better-sqlite3 .* 13\.2\.0 needs Node 22, this is v20.*npm install libsql/);
   symlinkSync(libsql, join(folder, "node_modules", "libsql"));
   expect(await run()).toBe("works");
 });
@@ -90,7 +89,7 @@ test("a driver that is installed but does not load is passed over, and named whe
     "12.11.1",
     "module.exports = class { constructor() { throw new Error('no native part') } }",
   );
-  const told = /npm install libsql; better-sqlite3 is installed but does not load: Error: no native part$/;
+  const told = /\(better-sqlite3 is installed but does not load: Error: no native part\)\. Run: npm install libsql$/;
   expect(await run()).toMatch(hasNodeSqlite ? /^works$/ : told);
   symlinkSync(libsql, join(folder, "node_modules", "libsql"));
   expect(await run()).toBe("works");

@@ -39,7 +39,7 @@ withDialect("a transaction in place of a knex is refused: its rollback would und
   const { knex } = application();
   const transaction = await knex.transaction();
   expect(() => lend(transaction)).toThrow(LockConfigError);
-  expect(() => lend(transaction)).toThrow(/knex: "a transaction" is not accepted; expected the knex it belongs to/);
+  expect(() => lend(transaction)).toThrow(/cannot use a knex transaction.*Pass the knex instance instead/);
   await transaction.rollback();
 });
 

@@ -13,7 +13,7 @@ test("a path that cannot be a database is refused at the first use, with what wo
   for (const [name, accepted] of [
     ["missing/locks.db", `a file in a directory that exists, which ${join(root, "missing")} does not`],
     ["text/locks.db", "a file in a directory that exists"],
-    ["", "a file, not a directory"],
+    ["", "is a directory"],
     ["text", "an SQLite database, or no file yet"],
   ] as const) {
     const filename = join(root, name);

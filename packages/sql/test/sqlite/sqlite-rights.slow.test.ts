@@ -262,7 +262,7 @@ describe("what is no database of ours is left as it is", () => {
     belongs(file);
     const one = await User.start(owner);
     for (const call of calls) {
-      expect(await one.do(call, file)).toMatchObject(refusal(file, `a file, not a directory as ${file}`));
+      expect(await one.do(call, file)).toMatchObject(refusal(file, `a file, but ${file} is a directory`));
     }
     await one.do("close");
     expect(contents(folder)).toEqual(["locks.db"]);

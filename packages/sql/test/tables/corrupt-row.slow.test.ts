@@ -109,13 +109,13 @@ function expectDiagnosis(
   error: unknown,
   key: string,
   column: "version" | "expires" | "token",
-  place = "the row",
+  place = "its row",
   own = "\\w+",
 ): void {
   expect(error).toBeInstanceOf(LockBackendError);
   expect(error).toMatchObject({ code: "LOCK_BACKEND", key, retryable: false });
   expect((error as Error).message).toMatch(
-    new RegExp(`"${key}": in the table ${own}, ${place} with this key has a (time in )?${column} `),
+    new RegExp(`"${key}" is corrupt in the table ${own}: ${place} has a (value in )?${column} `),
   );
   expect((error as Error).message).toContain("To repair it, ");
 }
@@ -280,7 +280,7 @@ describe.each(places)("$name", (place) => {
       for (let held = 0; held < 2; held++) await ask(claim(provider(), "k", 60_000, permits));
       await side.run(`UPDATE ${table}_holders SET expires = ${largest} WHERE ${quote(place)} = 'k'`);
       const error = await failureOf(answer(() => ask(claim(provider(), "k", 60_000, permits))));
-      expectDiagnosis(error, "k", "expires", "a row", `${own}_holders`);
+      expectDiagnosis(error, "k", "expires", "one of its rows", `${own}_holders`);
       // The repair that the error asks for.
       await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = 'k'`);
       expect(await ask(claim(provider(), "k", 60_000, permits))).toBeGreaterThan(10n ** 15n);
@@ -296,7 +296,7 @@ describe.each(places)("$name", (place) => {
         await side.run(`UPDATE ${table}_holders SET token = ${token} WHERE ${quote(place)} = '${key}'`);
         // A holder that asks once more is given no such token either.
         for (const call of [() => provider().inspect(key), () => ask(one)]) {
-          expectDiagnosis(await failureOf(call()), key, "token", "a row", `${own}_holders`);
+          expectDiagnosis(await failureOf(call()), key, "token", "one of its rows", `${own}_holders`);
         }
         // The repair that the error asks for.
         await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = '${key}'`);

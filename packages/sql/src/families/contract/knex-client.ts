@@ -48,6 +48,9 @@ export function afterCreateOf({ config }: KnexClient): ((connection: unknown) =>
 /** Throws `LockConfigError` if the user passed a transaction where a provider needs a knex instance. */
 export function checkNoTransaction(knex: KnexLike): void {
   if (knex.isTransaction) {
-    throw new LockConfigError("knex", "a transaction", "the knex it belongs to: its rollback would undo locks");
+    const accepted = "the knex instance that started it: a rollback would undo locks";
+    const message =
+      "A provider cannot use a knex transaction, because a rollback would undo locks. Pass the knex instance instead.";
+    throw new LockConfigError("knex", "a transaction", accepted, undefined, undefined, message);
   }
 }

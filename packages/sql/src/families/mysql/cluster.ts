@@ -2,10 +2,10 @@ import type { ProviderNotice } from "@dlock/core";
 import type { Strategy } from "../contract/strategy.js";
 import type { AskSession } from "../contract/session.js";
 
-const perNode = "locks of this strategy are each node's own: let all processes use one node";
+const perNode = "locks of this strategy exist only on the node that granted them: let all processes use one node";
 const dangers: Readonly<Record<Strategy, string>> = {
   version:
-    "leases end by the clock of whichever node is asked, too early by as much as those clocks differ: let all processes use one node",
+    "each node checks leases against its own clock, so clock skew makes them expire early: let all processes use one node",
   "for-update": perNode,
   advisory: perNode,
 };

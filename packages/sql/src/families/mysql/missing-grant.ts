@@ -1,6 +1,6 @@
 import { rowRights } from "../tables/row-rights.js";
 
-const elsewhere = 'or somebody else creates them by the SQL of schema("mysql", …)';
+const elsewhere = 'or have an administrator create the tables with the SQL from schema("mysql", …)';
 
 /**
  * Suggests the GRANT that would fix a MySQL or MariaDB permission error. Returns `undefined` if it does not recognize

@@ -19,9 +19,11 @@ export async function locateInMysql({ table, named, known, ask }: TableSearch): 
   const row = rows.find(({ name, wanted }) => name === wanted) ?? rows.find(({ folds }) => Number(folds) > 0);
   if (row !== undefined) return { schema: checkMysqlSchema(row["name"]), exists: Number(row["has"]) > 0 };
   if (named === undefined) {
-    throw new LockConfigError("schema", "not given", "the database of the table: the connection has none");
+    const accepted = "the database for the lock table: the connection has none";
+    const message = "The connection has no default database. Set the schema option to the database for the lock table.";
+    throw new LockConfigError("schema", "not given", accepted, undefined, undefined, message);
   }
-  throw new LockConfigError("schema", named, "a database that is there and that this user may use");
+  throw new LockConfigError("schema", named, "a database that exists and that this user can access");
 }
 
 /** Creates the tables and resolves with their database. MySQL commits each DDL statement separately. */

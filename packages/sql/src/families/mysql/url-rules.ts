@@ -1,6 +1,5 @@
-import { LockConfigError } from "@dlock/core";
 import type { UrlRules } from "../contract/driver/url-rules.js";
-import { standardMode, tlsOf } from "./driver/url-settings.js";
+import { conflictError, standardMode, tlsOf } from "./driver/url-settings.js";
 
 /** The URL rules for MySQL and MariaDB. */
 export const mysqlUrls: UrlRules = {
@@ -11,7 +10,7 @@ export const mysqlUrls: UrlRules = {
     delete query["connect_timeout"];
     const { socket } = query;
     if (socket !== undefined) {
-      if ("socketPath" in query) throw new LockConfigError("socket", "beside socketPath", "one of the two");
+      if ("socketPath" in query) throw conflictError("socket", "socketPath");
       // Prisma allows a path in parentheses instead of percent-encoding.
       query["socketPath"] = socket.replace(/^\((.*)\)$/s, "$1");
       delete query["socket"];

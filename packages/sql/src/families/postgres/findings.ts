@@ -18,10 +18,10 @@ export async function diagnosePostgres(ask: Ask, schema: string, table: string):
     { check: "version", level: "ok", message: `PostgreSQL ${String(version)}` },
     off === undefined
       ? { check: "persistence", level: "ok", message: "a commit waits for the disk" }
-      : { check: "persistence", level: "warn", message: `a crash may forget locks: set ${off} = on` },
+      : { check: "persistence", level: "warn", message: `a crash may lose locks: set ${off} = on` },
     readOnly
-      ? { check: "replica", level: "fail", message: `${readOnly}: connect to one that takes writes` }
-      : { check: "replica", level: "ok", message: "the server takes writes" },
+      ? { check: "replica", level: "fail", message: `${readOnly}: connect to a server that accepts writes` }
+      : { check: "replica", level: "ok", message: "the server accepts writes" },
     ...(open === undefined ? [] : [{ check: "schema", level: "warn", message: open } as const]),
   ];
 }

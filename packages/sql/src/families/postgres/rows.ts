@@ -27,11 +27,11 @@ async function checkTable({ table, written, ask }: NamedTable): Promise<void> {
   if (found === undefined) return;
   const [right] = found as readonly Rights[];
   if (right === undefined) {
-    throw new LockConfigError("table", table, "one that the role and the search_path of the transaction lead to");
+    throw new LockConfigError("table", table, "a table that is visible to the transaction's role and search_path");
   }
   const denied = (value: unknown) => value === false || value === "f";
   if (denied(right.selects) || denied(right.updates)) {
-    throw new LockConfigError("table", table, `one that role ${right.role} may SELECT and UPDATE`);
+    throw new LockConfigError("table", table, `a table that role ${right.role} may SELECT and UPDATE`);
   }
 }
 

@@ -43,7 +43,7 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
     : [];
   const led = [...byName, ...byRole];
   if (led.length > 1) {
-    throw refuse(`?schema= with one of ${list(led)}: the search_path leads to a table "${table}" in each of them`);
+    throw refuse(`Several schemas on the search_path have a table "${table}".`, `one of ${list(led)}`);
   }
   const [schema] = byName;
   if (schema !== undefined) return { schema, exists: true };
@@ -52,17 +52,20 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   if (mine !== undefined && having.length === 1) return { schema: mine, exists: true, ofRole: true };
   if (mine !== undefined) {
     throw refuse(
-      `?schema=${mine}, if the table "${table}" there is meant: only "$user" leads to it, which is another schema for every other role`,
+      `The table "${table}" in ${mine} is reachable only through "$user", which is a different schema for each role.`,
+      `${mine} if you mean that table`,
     );
   }
   if (having.length > 0) {
     throw refuse(
-      `?schema= with ${list(having)}, where a table "${table}" is to which this search_path (${path.join(", ")}) does not lead, or with ${target ?? "a schema"} for locks apart from those`,
+      `A table "${table}" exists in ${list(having)}, outside the search_path (${path.join(", ")}).`,
+      `${list(having)} to share its locks, or to ${target ?? "another schema"} for separate locks`,
     );
   }
   if (target === undefined) {
     throw refuse(
-      `?schema=: no schema of the search_path (${path.join(", ")}) exists, apart from what "$user" stands for`,
+      `No schema of the search_path (${path.join(", ")}) exists, not counting "$user".`,
+      "an existing schema",
     );
   }
   return { schema: target, exists: false };
@@ -78,8 +81,9 @@ export function isSystem(name: string): boolean {
   return name.startsWith("pg_") || name === "information_schema";
 }
 
-function refuse(accepted: string): LockConfigError {
-  return new LockConfigError("schema", "not given", accepted);
+function refuse(problem: string, choice: string): LockConfigError {
+  const message = `${problem} Set ?schema= to ${choice}.`;
+  return new LockConfigError("schema", "not given", `?schema= set to ${choice}`, undefined, undefined, message);
 }
 
 function list(names: readonly string[]): string {

@@ -115,5 +115,6 @@ function checkEncoding(encoding: string): void {
   if (encoding === "UTF8" || encoding === "SQL_ASCII") return;
   const accepted =
     "a database in UTF8, which keeps all keys apart: CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0";
-  throw new LockConfigError("database", `encoding ${encoding}`, accepted);
+  const message = `The database encoding ${encoding} could make different keys collide. Use a UTF8 database: CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0`;
+  throw new LockConfigError("database", `encoding ${encoding}`, accepted, undefined, undefined, message);
 }

@@ -45,11 +45,11 @@ export async function openTableWarning(schema: string, table: string, ask: Ask):
   const names = (await ask(writers, { space: schema, table })).map(({ name }) => name);
   if (names.length === 0) return undefined;
   const roles = names.join(", ");
-  return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: whoever has such a role, perhaps through an API of the hosting service, can end locks. Name another schema with ?schema=, or REVOKE ALL ON the tables of these locks FROM ${roles}`;
+  return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: any client with such a role, including your hosting provider's API, can break locks. Choose another schema with ?schema=, or run REVOKE ALL ON the lock tables FROM ${roles}`;
 }
 
 function mayNotCreate(schema: string, cause: unknown): LockConfigError {
   const said = ((cause as Error).cause as Error | undefined)?.message;
-  const accepted = `one in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which somebody has by the SQL of schema("postgres", …): ${said}`;
+  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${said}`;
   return new LockConfigError("schema", schema, accepted, undefined, cause);
 }

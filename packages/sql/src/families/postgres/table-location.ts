@@ -32,7 +32,11 @@ export async function locateInPostgres(search: TableSearch): Promise<TablePlace>
   if (named !== undefined) {
     const there = found.get(named);
     if (there === undefined) {
-      throw new LockConfigError("schema", named, `a schema of this database: CREATE SCHEMA makes one, dlock does not`);
+      throw new LockConfigError(
+        "schema",
+        named,
+        `an existing schema. dlock does not create schemas, so run CREATE SCHEMA first`,
+      );
     }
     // Warn only about tables on the search path. The others, such as one table per tenant, are separate on purpose.
     const rivals = others(named).filter((name) => isOnPath(name, byDefault, roles));
@@ -41,7 +45,7 @@ export async function locateInPostgres(search: TableSearch): Promise<TablePlace>
   }
   const { schema, exists, ofRole } = chooseSchema({ table, path: wanted, roles, found });
   if (ofRole) {
-    const message = `locks are kept in ${schema}.${table}, to which only "$user" leads: other roles are refused until they name that schema, by ?schema=${schema}`;
+    const message = `locks are kept in ${schema}.${table}, which is reachable only through "$user". Other roles are rejected unless they set ?schema=${schema}`;
     emit({ code: "TABLE_OF_ROLE", message });
   }
   if (others(schema).length > 0) emit(tableElsewhere(table, schema, others(schema)));
@@ -49,6 +53,6 @@ export async function locateInPostgres(search: TableSearch): Promise<TablePlace>
 }
 
 function tableElsewhere(table: string, schema: string, others: readonly string[]): ProviderNotice {
-  const message = `locks are kept in ${schema}.${table}; a table "${table}" is in ${others.join(", ")} too, and whoever uses that one is not excluded. Give every createLocks and sqlProvider the same schema: a pool or a knex ignores ?schema= in its URL`;
+  const message = `locks are kept in ${schema}.${table}; a table "${table}" is in ${others.join(", ")} too, and processes that use it are not excluded. Pass the same schema to every createLocks and sqlProvider call; a pool or knex instance ignores ?schema= in its URL`;
   return { code: "TABLE_ELSEWHERE", message };
 }

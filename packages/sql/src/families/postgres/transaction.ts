@@ -33,6 +33,11 @@ interface Rows extends Array<unknown> {
 
 const isTrue = (said: unknown) => said === true || said === "t";
 
+function unusableTransaction(value: string, problem: string, accepted: string): LockConfigError {
+  const message = `The transaction ${problem}. Use ${accepted}.`;
+  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+}
+
 /** Transaction support for PostgreSQL. */
 export const postgresTransactions: TransactionFamily = {
   strategies: strategyNames,
@@ -65,28 +70,34 @@ export const postgresTransactions: TransactionFamily = {
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE space.nspname = ? AND class.relname = ?`;
     const [right] = (await run(sql, [schema, table])).rows as readonly Right[];
-    if (right?.reads === "on") throw new LockConfigError("trx", "read only", "a transaction that may write");
+    if (right?.reads === "on") {
+      throw unusableTransaction("read only", "is read-only", "a transaction that may write");
+    }
     const where = `${schema}.${table}`;
     if (right === undefined) {
-      throw new LockBackendError(`${where} is not there any more`, { retryable: true, noEffect: true });
+      throw new LockBackendError(`The table ${where} no longer exists.`, { retryable: true, noEffect: true });
     }
     if (!["UTF8", "SQL_ASCII"].includes(right.encoding) && Buffer.byteLength(key) > key.length) {
-      throw new LockConfigError(
-        "trx",
+      throw unusableTransaction(
         `client_encoding ${right.encoding}`,
-        "a session in UTF8, as the driver sends it",
+        `has client_encoding ${right.encoding}, but the driver sends keys as UTF-8`,
+        "a session with client_encoding UTF8",
       );
     }
     if (isTrue(right.may) && isTrue(right.hidden)) {
-      throw new LockConfigError(
-        "trx",
+      throw unusableTransaction(
         `role ${right.role}`,
+        `runs as role ${right.role}, from which row-level security hides the locks`,
         `a role that sees the rows of ${where}: ${policyFor(where)}`,
       );
     }
     if (isTrue(right.may)) return;
-    const accepted = `a role that may use it: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${where}, or take the lock before SET ROLE`;
-    throw new LockConfigError("trx", `role ${right.role}`, accepted);
+    const accepted = `a role that has access: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${where}, or take the lock before SET ROLE`;
+    throw unusableTransaction(
+      `role ${right.role}`,
+      `runs as role ${right.role}, which lacks privileges on the lock table`,
+      accepted,
+    );
   },
   own: {
     tables: `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class

@@ -175,11 +175,15 @@ export class SqliteDatabase implements Database {
     const { connection } = opened;
     try {
       const version = ask(connection, "SELECT sqlite_version() AS version", "version");
-      if (!isRecent(version)) throw new LockConfigError("driver", `SQLite ${version}`, "SQLite 3.42 or later");
+      if (!isRecent(version)) {
+        const message = `The driver contains SQLite ${version}, but dlock needs SQLite 3.42 or later. Update the driver.`;
+        throw new LockConfigError("driver", `SQLite ${version}`, "SQLite 3.42 or later", undefined, undefined, message);
+      }
       // The driver's busy handler would block the event loop, so `#use` retries with timers instead.
       connection.exec("PRAGMA busy_timeout = 0");
       const file = ask(connection, "PRAGMA database_list", "file");
-      if (file === "") throw new LockConfigError(field, value, "a file: nobody else would see locks in memory");
+      if (file === "")
+        throw new LockConfigError(field, value, "a file: other processes cannot see an in-memory database");
       this.#file = file;
       checkAccess(this.#source, file);
       // In other encodings, SQLite maps different characters to the same one, so distinct keys could collide.
@@ -223,7 +227,7 @@ function ask(connection: Connection, sql: string, column: string): string {
 }
 
 function checkLimits({ deadline, signal }: CallLimits): void {
-  if (signal?.aborted) throw new LockBackendError("the call was given up", { noEffect: true });
+  if (signal?.aborted) throw new LockBackendError("the call was aborted", { noEffect: true });
   if (monotonicNow() < deadline) return;
   throw new LockBackendError("the statement came after its deadline", { retryable: true, noEffect: true });
 }

@@ -29,7 +29,10 @@ export function loadDriver(wanted?: Driver): unknown {
   }
   const remedy = wanted === "better-sqlite3" ? `better-sqlite3${hasNode(22) ? "" : "@12"}` : "libsql";
   const accepted = ["a driver for SQLite to be installed: npm install " + remedy, ...troubles].join("; ");
-  throw new LockConfigError("driver", wanted ?? packages.join(" or "), accepted);
+  const problem = wanted === undefined ? "No SQLite driver found" : `The SQLite driver ${wanted} is not available`;
+  const details = troubles.size > 0 ? ` (${[...troubles].join("; ")})` : "";
+  const message = `${problem}${details}. Run: npm install ${remedy}`;
+  throw new LockConfigError("driver", wanted ?? packages.join(" or "), accepted, undefined, undefined, message);
 }
 
 function load(require: Require, name: Driver, troubles: Set<string>): unknown {

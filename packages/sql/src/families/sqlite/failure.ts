@@ -32,7 +32,7 @@ export function sqliteFailure(error: unknown, { field }: FileSource, file: strin
   const result = resultOf(error);
   // The failure is probably temporary. For example, the process may have run out of file descriptors.
   if (result === "CANTOPEN" && (isProven || mayBeOpened(file))) {
-    const message = `SQLite could not open ${file}, for now: ${messageOf(error)}`;
+    const message = `SQLite is temporarily unable to open ${file}: ${messageOf(error)}`;
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
   }
   if (["PERM", "READONLY", "CANTOPEN", "NOTADB"].includes(result)) {
@@ -74,11 +74,11 @@ function mayBeOpened(file: string): boolean {
 export function acceptedFile(file: string, result: string): string {
   if (result === "NOTADB") return `an SQLite database, or no file yet: ${file} is neither`;
   const directory = dirname(file);
-  if (statsOf(file)?.isDirectory()) return `a file, not a directory as ${file}`;
+  if (statsOf(file)?.isDirectory()) return `a file, but ${file} is a directory`;
   if (!statsOf(directory)?.isDirectory()) return `a file in a directory that exists, which ${directory} does not`;
   if (!isWritable(directory)) return `a directory that this process may write to: SQLite keeps files beside ${file}`;
   const closed = inaccessibleFile(file) ?? file;
   const accepted = `a file that this process may read and write, which ${closed} is not`;
   if (closed === file) return accepted;
-  return `${accepted}: another user's SQLite made it. Give it the group and the rights of ${file}; chmod g+s ${directory} gives new ones the group`;
+  return `${accepted}: SQLite created it for another user. Give it the same group and permissions as ${file}, and run chmod g+s ${directory} so that new files inherit the group`;
 }

@@ -22,7 +22,7 @@ export function checkAccess({ field }: FileSource, file: string): void {
   };
   if (isMounted(file)) {
     refuse(
-      `a file in a mounted folder: ${file} is mounted alone, and SQLite keeps a part of its data in files beside it`,
+      `a file in a mounted folder: ${file} is mounted on its own, but SQLite keeps part of its data in files beside it. Mount the folder instead`,
     );
   }
   // access(2) checks the real user ID, so its result is meaningless if the effective user ID differs.
@@ -32,7 +32,7 @@ export function checkAccess({ field }: FileSource, file: string): void {
   const folder = dirname(file);
   if (directory.mode & sticky && user !== directory.uid) {
     refuse(
-      `a file of this user, or in another directory: in ${folder} nobody may remove what others made, and SQLite keeps files beside ${file}`,
+      `a file that this user owns, or one in another directory: the sticky bit of ${folder} stops users from removing each other's files, and SQLite keeps files beside ${file}`,
     );
   }
   if (isSharedByGroup(found) && groupOfNew(directory) !== found.gid) {

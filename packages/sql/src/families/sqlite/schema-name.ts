@@ -6,5 +6,9 @@ export const sqliteSchema = "main";
 /** Returns `schema` if it is `main`, the only schema in an SQLite file. Throws `LockConfigError` otherwise. */
 export function checkSqliteSchema(schema: unknown): string {
   if (schema === "main") return schema;
-  throw new LockConfigError("schema", schema, '"main", or nothing: an SQLite file has one schema; name another file');
+  throw new LockConfigError(
+    "schema",
+    schema,
+    '"main", or no value: an SQLite file has one schema. Use another file for separate locks',
+  );
 }

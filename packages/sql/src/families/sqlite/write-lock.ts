@@ -19,8 +19,10 @@ export async function takeWriteLock(connection: Connection, table: string, end: 
       return;
     } catch (error) {
       if (hasAnyCode(error, sqliteRows.conflicts)) {
-        const accepted = "a transaction that takes its lock before it reads: SQLite lets this one write no more";
-        throw new LockConfigError("trx", "a snapshot", accepted, undefined, error);
+        const accepted = "a transaction that takes its lock before it reads";
+        const message =
+          "SQLite does not let this transaction write, because another connection has written since its first read. Acquire the lock before the transaction reads.";
+        throw new LockConfigError("trx", "a snapshot", accepted, undefined, error, message);
       }
       if (!isBusy(error)) throw error;
       if (monotonicNow() >= end) {

@@ -37,21 +37,21 @@ export type RowDamage = "version" | "expires" | "holderToken" | "holderExpires";
 
 const damages: Readonly<Record<RowDamage, { readonly what: string; readonly repair: string }>> = {
   version: {
-    what: `the row with this key has a version outside of 0 to ${lastCountable}, which no token can follow`,
+    what: `its row has a version outside the range 0 to ${lastCountable}, so no larger token can be issued`,
     repair:
-      "set version to the largest token that any resource has seen; where none has seen a larger one than the clock in microseconds, delete the row",
+      "set version to the largest token that any resource has seen, or delete the row if that token is below the current time in microseconds",
   },
   expires: {
-    what: "the row with this key has a time in expires that is more than a year ahead, as of no lease",
-    repair: "see that nobody holds the lock, and set expires to 0 and claim to ''",
+    what: "its row has a value in expires that is more than a year in the future",
+    repair: "make sure that no process holds the lock, then set expires to 0 and claim to ''",
   },
   holderToken: {
-    what: `a row with this key has a token outside of 1 to ${largestToken}, which nobody was given`,
-    repair: "see that its holder is gone, and delete the row",
+    what: `one of its rows has a token outside the range 1 to ${largestToken}`,
+    repair: "make sure that its holder has stopped, then delete the row",
   },
   holderExpires: {
-    what: "a row with this key has a time in expires that is more than a year ahead, as of no hold",
-    repair: "see that its holder is gone, and delete the row",
+    what: "one of its rows has a value in expires that is more than a year in the future",
+    repair: "make sure that its holder has stopped, then delete the row",
   },
 };
 
@@ -68,6 +68,6 @@ export function tokenIn(text: string, table: string, key: string, damage: RowDam
  */
 export function corruptRow(table: string, key: string, damage: RowDamage): LockBackendError {
   const { what, repair } = damages[damage];
-  const message = `no token for "${key}": in the table ${table}, ${what}; nothing was granted, and it stays as it is. To repair it, ${repair}`;
+  const message = `The lock "${key}" is corrupt in the table ${table}: ${what}. No lock was granted, and the row was not changed. To repair it, ${repair}.`;
   return new LockBackendError(message, { key, retryable: false, noEffect: true });
 }

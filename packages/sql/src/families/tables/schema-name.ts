@@ -16,12 +16,12 @@ export function checkSchemaName(schema: unknown, { longest, system }: SchemaName
   const size = typeof schema === "string" ? Buffer.byteLength(schema) : 0;
   // knex would mistake a question mark in the name for a placeholder.
   if (typeof schema !== "string" || size === 0 || size > longest || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
-    const accepted = `a name of at most ${longest} bytes, without control characters, ? and \\, and not between spaces`;
+    const accepted = `a name of at most ${longest} bytes, without control characters, ? or \\, and without leading or trailing spaces`;
     throw new LockConfigError("schema", schema, accepted);
   }
   if (schema === "$user") {
-    throw new LockConfigError("schema", schema, "the name of one schema: $user is another one for each role");
+    throw new LockConfigError("schema", schema, "a fixed schema name: $user is a different schema for each role");
   }
-  if (system.test(schema)) throw new LockConfigError("schema", schema, "one that is not the server's own");
+  if (system.test(schema)) throw new LockConfigError("schema", schema, "a schema that is not a system schema");
   return schema;
 }

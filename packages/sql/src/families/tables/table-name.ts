@@ -9,6 +9,6 @@ export function checkTable(table: unknown): string {
   throw new LockConfigError(
     "table",
     table,
-    "a name of at most 50 letters, digits and underscores that is not SQLite's own",
+    "a name of at most 50 letters, digits and underscores that is not reserved by SQLite",
   );
 }

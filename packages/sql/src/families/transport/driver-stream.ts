@@ -54,7 +54,7 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
    */
   protected detach(): Duplex {
     const socket = this.#socket;
-    if (socket === undefined) throw new Error("it is not connected");
+    if (socket === undefined) throw new Error("the stream has no socket");
     this.#socket = undefined;
     socket.removeAllListeners("data").removeAllListeners("end");
     return socket;
@@ -87,7 +87,7 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     try {
       return super.emit(event, ...values);
     } catch (error) {
-      this.destroy(new ProtocolError("not an answer that the driver can read", { cause: error }));
+      this.destroy(new ProtocolError("the driver could not parse the reply", { cause: error }));
       return true;
     }
   }
@@ -97,7 +97,8 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   override _write(data: Buffer, _: BufferEncoding, done: Done): void {
-    if (this.#socket === undefined) return done(new ProtocolError("not the moment to say anything"));
+    if (this.#socket === undefined)
+      return done(new ProtocolError("the driver tried to send data before the connection was ready"));
     try {
       this.guard.ask(data);
     } catch (error) {

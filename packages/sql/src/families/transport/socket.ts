@@ -28,7 +28,7 @@ export async function dial({ host, port, path, dial: make }: ServerAddress, sign
     // Given an empty path, Node would connect over TCP instead.
     if (path === "") throw new Error("the path is empty");
     // Without a host string, Node would connect to localhost.
-    if (typeof host !== "string") throw new Error("the host is no text");
+    if (typeof host !== "string") throw new Error("the host is not a string");
     // Use the same `connect` signatures as the drivers, because a custom stream may support no others.
     if (path === undefined) socket.connect(port, host);
     else socket.connect(path);
@@ -48,8 +48,8 @@ function addressError({ host, port, path }: ServerAddress, error: unknown): Lock
   const refuse = (field: string, value: unknown, accepted: string) =>
     new LockConfigError(field, value, accepted, undefined, error);
   if (path !== undefined) return refuse("path", path, "the path of a Unix socket");
-  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return refuse("host", host, "the name of a host");
-  return refuse("port", port, "a port from 1 to 65535, in the URL, in PGPORT or where a lent knex has it");
+  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return refuse("host", host, "a host name");
+  return refuse("port", port, "a port from 1 to 65535, in the URL, in PGPORT or in your knex settings");
 }
 
 /**
@@ -74,6 +74,6 @@ export async function secure(
 export function event(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
   return new Promise((resolve, reject) => {
     socket.once(name, resolve).once("error", reject);
-    socket.once("close", () => reject(new Error("the server hung up before it let us in")));
+    socket.once("close", () => reject(new Error("the server closed the connection before the login")));
   });
 }

@@ -18,14 +18,14 @@ export const noTls = "DLOCK_NO_TLS";
 
 const wanted: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => string) | undefined>> = {
   authority: (advice) =>
-    `a certificate of an authority that is known here: ${advice.authority}, names a private one; ${withoutProof(advice)}`,
+    `a certificate from a trusted authority. To trust a private authority, set ${advice.authority}. ${withoutProof(advice)}`,
   host: (advice) =>
-    `a certificate for this host: connect by a name that is in it, or say tls: { servername }; ${withoutProof(advice)}`,
-  identity: () => "a certificate that tls.checkServerIdentity takes",
-  date: () => "a certificate that is valid now: renew the one of the server, or set the clock right",
-  purpose: () => "a certificate for servers, with the extended key usage serverAuth and a strong key",
-  client: ({ certificate }) => `a certificate of ours that the server takes: ${certificate}`,
-  version: () => "a version of TLS that both sides speak: tls: { minVersion }",
+    `a certificate for this host. Connect with a name that the certificate lists, or set tls: { servername }. ${withoutProof(advice)}`,
+  identity: () => "a certificate that tls.checkServerIdentity accepts",
+  date: () => "a certificate that is valid now. Renew the server's certificate, or correct the system clock",
+  purpose: () => "a server certificate with the extended key usage serverAuth and a strong key",
+  client: ({ certificate }) => `a client certificate that the server accepts. Set ${certificate}`,
+  version: () => "a TLS version that both sides support. Set tls: { minVersion }",
   // The server had just announced that it supports TLS, so a retry may succeed.
   plain: undefined,
 };
@@ -38,7 +38,7 @@ export function tlsRefusal(error: Error, what: string, advice: TlsAdvice): LockC
   const refuse = (accepted: string, said: string) =>
     new LockConfigError("tls", what, `${accepted} (${said})`, undefined, error);
   if ("code" in error && error.code === noTls) {
-    return refuse(`a server with TLS: it has none, or none for us; ${advice.none}`, error.message);
+    return refuse(`a server that supports TLS. ${advice.none}`, error.message);
   }
   const failure = tlsFailure(error);
   const accepted = failure && wanted[failure.kind]?.(advice);
@@ -46,5 +46,5 @@ export function tlsRefusal(error: Error, what: string, advice: TlsAdvice): LockC
 }
 
 function withoutProof({ noProof }: TlsAdvice): string {
-  return `${noProof}, asks for no proof who the server is`;
+  return `To skip this check, set ${noProof}`;
 }

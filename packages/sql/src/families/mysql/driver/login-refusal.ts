@@ -5,13 +5,13 @@ import { tlsRefusal } from "../../transport/tls-refusal.js";
 
 const tls = "ssl={} in the URL, or tls: {}";
 const advice = {
-  none: "turn TLS on there, or leave ssl out of the URL",
+  none: "Enable TLS on the server, or remove ssl from the URL",
   authority: 'tls: { ca }, or ssl={"ca": …} in the URL',
   certificate: "tls: { cert, key }",
   noProof: "tls: { rejectUnauthorized: false }",
 };
-const publicKey = `${tls}; or allowPublicKeyRetrieval=true in the URL, or in the settings of a pool or knex of yours, where nobody can stand between and read the password`;
-const hostUnproved = 'ssl={"verifyIdentity": false, …} in the URL takes one for any host';
+const publicKey = `Set ${tls}. On a network where no attacker can intercept the password, you can instead set allowPublicKeyRetrieval=true in the URL or in your pool or knex settings`;
+const hostUnproved = 'ssl={"verifyIdentity": false, …} in the URL';
 const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
 
 /**
@@ -22,26 +22,27 @@ export function mysqlRefusal(error: Error, what: string): LockConfigError | unde
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
   const refuse = (wanted: string, field = "database") =>
     new LockConfigError(field, what, `${wanted} (${textOf(error)})`, undefined, error);
-  if (code === "HANDSHAKE_NO_SSL_SUPPORT") return refuse(`a server with TLS: ${advice.none}`, "tls");
+  if (code === "HANDSHAKE_NO_SSL_SUPPORT") return refuse(`a server that supports TLS. ${advice.none}`, "tls");
   if (code === "HANDSHAKE_SSL_ERROR") {
     const noProof = codeOf(error.cause) === "ERR_TLS_CERT_ALTNAME_INVALID" ? hostUnproved : advice.noProof;
     return isError(error.cause) ? tlsRefusal(error.cause, what, { ...advice, noProof }) : undefined;
   }
   if (error instanceof TypeError && /SSL profile/.test(error.message)) return refuse("a profile of mysql2", "ssl");
-  if (errno === insecureTransport || /insecure transport/i.test(error.message)) return refuse(`one over TLS: ${tls}`);
+  if (errno === insecureTransport || /insecure transport/i.test(error.message))
+    return refuse(`a connection over TLS. Set ${tls}`);
   // Older drivers do not know this authentication plugin, and report it differently.
   if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" || /unknown plugin mysql_clear_password/.test(textOf(error))) {
-    return refuse(`one over TLS that proves who it is: ${tls}`);
+    return refuse(`a verified TLS connection, because the server requests the password in plaintext. Set ${tls}`);
   }
   // Match on the message, because the driver overwrites this error's code.
-  if (/allowPublicKeyRetrieval/.test(textOf(error))) return refuse(`one that lets us in over TLS: ${publicKey}`);
-  if (/using unknown plugin/.test(textOf(error))) return refuse("a user whose way to log in the driver knows");
+  if (/allowPublicKeyRetrieval/.test(textOf(error))) return refuse(`a login over TLS. ${publicKey}`);
+  if (/using unknown plugin/.test(textOf(error))) return refuse("a user whose authentication plugin mysql2 supports");
   if (errno === hostDenied) {
-    return refuse("one that lets us in from this host: CREATE USER …@'%', or …@ the address of this host");
+    return refuse("a user that may connect from this host: CREATE USER …@'%', or use this host's address instead of %");
   }
   if (errno === accessDenied) {
     return refuse(
-      `one that lets us in; some users are let in over TLS only, ${tls}, or with a certificate, ${advice.certificate}`,
+      `a login that the server accepts. Check the user and password. If the user requires TLS, set ${tls}. If it requires a client certificate, set ${advice.certificate}`,
     );
   }
   // A server rejects a client certificate only after the handshake, so that failure is not a HANDSHAKE_SSL_ERROR.

@@ -98,7 +98,8 @@ export function connectionOf(
 ): MysqlClient {
   const client = driver.createConnection(settings);
   if (typeof client.startTLS !== "function") {
-    throw new LockConfigError("driver", "this version of mysql2", "an older one: this one begins TLS in another way");
+    const message = "This version of mysql2 starts TLS in a way that dlock does not support. Install an older version.";
+    throw new LockConfigError("driver", "this version of mysql2", "an older version", undefined, undefined, message);
   }
   client.startTLS = (done) => secure(client, done);
   // Apply this setting afterwards, and only if it exists, because older drivers warn about unknown settings.

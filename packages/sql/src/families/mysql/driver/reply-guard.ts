@@ -46,7 +46,7 @@ export class MysqlReplyGuard {
 
   /** Records complete outgoing packets, to work out which sequence ID the reply must have. */
   ask(packets: Buffer): void {
-    if (this.#isAbandoned) throw new Error("the connection was given up");
+    if (this.#isAbandoned) throw new Error("the connection was abandoned");
     // Reset the memory count only for a new command, which starts with sequence ID 0. The server can provoke other
     // packets from the driver, and could use them to evade the limit.
     if (packets[3] === 0) this.#kept = 0;
@@ -84,24 +84,24 @@ export class MysqlReplyGuard {
   #begin(marker: number | undefined): void {
     if (!this.#begins) return;
     this.#begins = false;
-    if (this.#mustBeError && marker !== errorMarker) throw new ProtocolError("a packet came out of its order");
-    if (this.#first && marker === fileMarker) throw new ProtocolError("the server asks for a file of this machine");
+    if (this.#mustBeError && marker !== errorMarker) throw new ProtocolError("a packet arrived out of sequence");
+    if (this.#first && marker === fileMarker) throw new ProtocolError("the server requested a local file");
     this.#first = false;
   }
 
   #count(length: number, sequence: number): void {
     // Plaintext injected after the greeting would be mistaken for data that arrived over TLS.
     if (this.#greeted && !this.#answered) {
-      throw new ProtocolError("the server did not wait for an answer to its greeting");
+      throw new ProtocolError("the server did not wait for a reply to its greeting");
     }
     this.#greeted = true;
     this.#body = length;
     this.#kept += length * eachByte + each;
-    if (this.#kept > most) throw new ProtocolError("the answer is longer than any");
+    if (this.#kept > most) throw new ProtocolError("the reply is too large");
     // Only an error packet may be out of sequence: the error with which a server ends a session can have any ID.
     this.#mustBeError = sequence !== this.#next;
     if (this.#mustBeError && (length === 0 || length > longestError)) {
-      throw new ProtocolError("a packet came out of its order");
+      throw new ProtocolError("a packet arrived out of sequence");
     }
     this.#begins = length > 0;
     this.#next = (sequence + 1) & 0xff;

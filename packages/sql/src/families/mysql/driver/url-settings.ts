@@ -11,7 +11,7 @@ import type { NamedServer } from "../../contract/driver/named-server.js";
 export type MysqlSsl = ConnectionOptions & { readonly verifyIdentity?: boolean | undefined };
 
 const accepted =
-  "an object in JSON, percent-encoded, {} verifies the server, or the name of a profile of mysql2; leave ssl out to connect in clear";
+  "an object in JSON, percent-encoded ({} verifies the server), or the name of a mysql2 SSL profile. Omit ssl to connect without TLS";
 
 /**
  * Sends the password unhashed if the server requests it. Cloud services need this to validate authentication tokens.
@@ -63,6 +63,12 @@ function retrievalOf(said: string | null): object {
   throw new LockConfigError("allowPublicKeyRetrieval", said, "true, or the URL without it");
 }
 
+/** Returns the error for two URL parameters that cannot be combined. */
+export function conflictError(parameter: string, other: string | undefined): LockConfigError {
+  const message = `The URL sets both ${other} and ${parameter}. Remove one of the two.`;
+  return new LockConfigError(parameter, `beside ${other}`, "one of the two", undefined, undefined, message);
+}
+
 const tlsParameters = ["ssl", "ssl-mode", "sslaccept"] as const;
 /** Maps the TLS modes in other tools' URLs to whether they enable TLS. In dlock, all of them also verify the server. */
 const modes: Readonly<Record<string, boolean>> = {
@@ -84,7 +90,7 @@ const ofPostgres: Readonly<Record<string, string>> = {
  */
 export function standardMode(query: Record<string, string>): Record<string, string> {
   const [name, other] = Object.keys(query).filter((each) => /^ssl[-_]?mode$/i.test(each));
-  if (other !== undefined) throw new LockConfigError(other, `beside ${name}`, "one of the two");
+  if (other !== undefined) throw conflictError(other, name);
   if (name === undefined) return query;
   const mode = query[name]?.toUpperCase().replace("-", "_") ?? "";
   delete query[name];
@@ -99,7 +105,7 @@ export function standardMode(query: Record<string, string>): Record<string, stri
 export function tlsOf(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
   const given = tlsParameters.filter((name) => query[name] !== undefined);
   const [name, other] = given;
-  if (other !== undefined) throw new LockConfigError(other, `beside ${name}`, "one of the two");
+  if (other !== undefined) throw conflictError(other, name);
   const said = name && query[name];
   if (name === undefined || said === undefined) return undefined;
   if (name === "ssl") return sslOf(said === "true" ? "{}" : said);

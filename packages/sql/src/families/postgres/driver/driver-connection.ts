@@ -52,7 +52,11 @@ export class PostgresDriverConnection implements DriverConnection {
     this.raw = new driver.Client({ ...settings, stream: this.#stream });
     const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.raw;
     if (mustBind && !enableChannelBinding) {
-      throw new LockConfigError("channel_binding", "require", "pg 8.14 or later beside it: npm install pg@latest");
+      throw new LockConfigError(
+        "channel_binding",
+        "require",
+        "pg 8.14 or later, which supports it. Run: npm install pg@latest",
+      );
     }
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
     this.#single = typeof stream === "object";

@@ -4,7 +4,7 @@ import { tlsRefusal } from "../../transport/tls-refusal.js";
 
 const certificate = "sslcert=client.pem&sslkey=client.key in the URL, or tls: { cert, key }";
 const advice = {
-  none: "turn ssl on there, or ask for sslmode=disable",
+  none: "Enable ssl on the server, or set sslmode=disable",
   authority: "sslrootcert=ca.pem in the URL, or tls: { ca }",
   certificate,
   noProof: "sslmode=no-verify, or tls: { rejectUnauthorized: false }",
@@ -14,19 +14,16 @@ const advice = {
 const said: readonly (readonly [RegExp, string])[] = [
   [
     /no pg_hba\.conf entry.*(?:no encryption|SSL off)|^SSL (?:connection is )?required/is,
-    "one that lets us in; over TLS it may: sslmode=verify-full",
+    "a login that the server accepts. It may require TLS (sslmode=verify-full)",
   ],
   // PgBouncer uses this message for every rule that rejects a client.
-  [/^login rejected/i, "one that lets us in; it may do so over TLS (sslmode=verify-full), or another user"],
-  [/valid client certificate/i, `one that lets us in: a certificate of ours, ${certificate}`],
-  [/certificate authentication failed/i, `one that lets us in: a certificate for this user, ${certificate}`],
-  [
-    /client password must be a (?:non-empty )?string/i,
-    "one that lets us in without a password, or the password in the URL",
-  ],
+  [/^login rejected/i, "a login that the server accepts. It may require TLS (sslmode=verify-full) or a different user"],
+  [/valid client certificate/i, `a login with a client certificate. Set ${certificate}`],
+  [/certificate authentication failed/i, `a client certificate for this user. Set ${certificate}`],
+  [/client password must be a (?:non-empty )?string/i, "a password in the URL, because the server requires one"],
   [
     /^(?:SASL|password|\w+) authentication failed|^no such (?:user|database)|^(?:user|database|role) .*does not exist|^unsupported startup parameter|^tenant(?: or |\/)user .*not found|^address not in tenant allow.?list|^(?:server login failed|empty password)/i,
-    "one that lets us in",
+    "a login that the server accepts",
   ],
 ];
 

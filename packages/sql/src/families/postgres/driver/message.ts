@@ -27,8 +27,9 @@ function authentication(body: MessageReader, kind: number): void {
   if (kind === 0 || kind === 3) return;
   const unknown = unknownLogins[kind];
   if (unknown !== undefined) {
-    const accepted = "one by password or certificate: a line in pg_hba.conf that lets this user in by scram-sha-256";
-    throw new LockConfigError("database", `a log-in by ${unknown}`, accepted);
+    const accepted = "password or certificate authentication, such as scram-sha-256 in pg_hba.conf";
+    const message = `The server requires ${unknown} authentication, which pg does not support. Allow scram-sha-256 or certificate authentication for this user in pg_hba.conf.`;
+    throw new LockConfigError("database", `a log-in by ${unknown}`, accepted, undefined, undefined, message);
   }
   if (kind === 5) {
     body.skip(4);

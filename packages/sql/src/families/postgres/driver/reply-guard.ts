@@ -62,7 +62,7 @@ export class PostgresReplyGuard {
   checkBinding(): void {
     if (!this.#mustBind || this.#isBound) return;
     const accepted =
-      "a server that binds the log-in to its certificate (SCRAM-SHA-256 over TLS); channel_binding=prefer does without where there is none";
+      "a server that supports channel binding (SCRAM-SHA-256 over TLS). Set channel_binding=prefer to make it optional";
     throw new LockConfigError("channel_binding", "require", accepted);
   }
 
@@ -105,7 +105,7 @@ export class PostgresReplyGuard {
         break;
       }
       if (!this.#reader.isMessage(kind, all, at + headerLength, end)) {
-        throw noAnswer(`a malformed message of the kind ${JSON.stringify(kind)}`);
+        throw noAnswer(`a malformed message of type ${JSON.stringify(kind)}`);
       }
       if (kind === "K") this.#backendKey = Buffer.from(all.subarray(at + headerLength, end));
       if ("DT".includes(kind)) this.#row(kind, all.readUInt16BE(at + headerLength));
@@ -118,9 +118,10 @@ export class PostgresReplyGuard {
   }
 
   #begin(kind: string, length: number): void {
-    if (!known.includes(kind)) throw noAnswer(`a message of the kind ${JSON.stringify(kind)}`);
+    if (!known.includes(kind)) throw noAnswer(`a message of type ${JSON.stringify(kind)}`);
     if (length < 4 || length > longest) throw noAnswer(`a message of ${length} bytes`);
-    if (this.#asked === 0 && !unasked.includes(kind)) throw new ProtocolError("an answer that nobody had asked for");
+    if (this.#asked === 0 && !unasked.includes(kind))
+      throw new ProtocolError("the server sent a reply without a request");
   }
 
   /** Counts a row's memory by column, because the driver creates a property for each column even if it is empty. */
@@ -134,12 +135,12 @@ export class PostgresReplyGuard {
     if (kept.includes(kind)) this.#kept += length + each;
     if (kind === "R") {
       this.#steps += 1;
-      if (this.#steps > longestLogin) throw noAnswer("a log-in without end");
+      if (this.#steps > longestLogin) throw noAnswer("too many authentication steps");
     }
-    if (this.#kept > most) throw new ProtocolError(`an answer of more than ${most} bytes`);
+    if (this.#kept > most) throw new ProtocolError(`the reply is larger than ${most} bytes`);
     if (ends.includes(kind)) this.#ended = true;
     if (kind !== "Z") return;
-    if (!this.#ended) throw new ProtocolError("the answer to a statement ended before the statement");
+    if (!this.#ended) throw new ProtocolError("the reply ended before its statement completed");
     this.#asked -= 1;
     this.#kept = 0;
     this.#steps = longestLogin;
@@ -148,7 +149,7 @@ export class PostgresReplyGuard {
 }
 
 function noAnswer(what: string): ProtocolError {
-  return new ProtocolError(`not an answer of PostgreSQL: ${what}`);
+  return new ProtocolError(`not a valid PostgreSQL reply: ${what}`);
 }
 
 function kindAt(messages: Buffer, at: number): string {

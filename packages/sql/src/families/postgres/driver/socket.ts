@@ -42,7 +42,7 @@ async function askForTls(socket: Socket): Promise<void> {
   socket.destroy();
   if (answer === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
   // The server is temporarily out of processes or memory. Its message is not shown, because it is unauthenticated.
-  if (answer.startsWith("E")) throw new Error("the server could not answer whether it has TLS");
+  if (answer.startsWith("E")) throw new Error("the server replied to the TLS request with an error");
   // The reply must be exactly one byte. Extra plaintext would be mistaken for data that arrived over TLS.
-  throw new ProtocolError("no answer of PostgreSQL to the question whether it has TLS");
+  throw new ProtocolError("not a valid PostgreSQL reply to the TLS request");
 }

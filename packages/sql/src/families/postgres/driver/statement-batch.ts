@@ -107,7 +107,8 @@ export class StatementBatch implements PgQuery {
   handleReadyForQuery(): void {
     const [answered, asked] = [this.#replies.length, this.#statements.length];
     // If the counts differ, replies could be attributed to the wrong statements.
-    if (answered !== asked) return this.callback(new ProtocolError(`${answered} answers to ${asked} statements`), []);
+    if (answered !== asked)
+      return this.callback(new ProtocolError(`received ${answered} replies to ${asked} statements`), []);
     for (const name of this.#preparing) name.isPrepared = true;
     this.callback(undefined, this.#replies);
   }

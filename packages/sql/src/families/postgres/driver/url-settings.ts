@@ -67,7 +67,9 @@ function tlsOfQuery(
   const hasCert = paths.some(([parameter]) => parameter === "sslcert");
   const hasKey = paths.some(([parameter]) => parameter === "sslkey");
   if (hasCert !== hasKey) {
-    throw new LockConfigError(name ?? "sslcert", "alone", "both sslcert and sslkey, or neither");
+    const accepted = "both sslcert and sslkey, or neither";
+    const message = `The URL sets ${hasCert ? "sslcert without sslkey" : "sslkey without sslcert"}. Set ${accepted}.`;
+    throw new LockConfigError(name ?? "sslcert", "alone", accepted, undefined, undefined, message);
   }
   const inherited = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
   if (inherited === undefined || inherited === "disable") return undefined;
@@ -103,7 +105,7 @@ function bindingOf(said: string | undefined, hasTls: boolean): object {
   if (said === undefined) return {};
   checkOneOf<string>("channel_binding", said, bindings);
   if (said === "require" && !hasTls) {
-    throw new LockConfigError("channel_binding", said, "sslmode=verify-full beside it");
+    throw new LockConfigError("channel_binding", said, "a TLS connection for this setting. Add sslmode=verify-full");
   }
   return { enableChannelBinding: said !== "disable" && hasTls, mustBind: said === "require" };
 }
@@ -120,7 +122,7 @@ function checkMode(field: string, mode: string): string {
     throw new LockConfigError(
       field,
       mode,
-      "verify-full, require or no-verify: this one would do without TLS where there is none",
+      "verify-full, require or no-verify: this mode can fall back to an unencrypted connection",
     );
   }
   return checkOneOf<string>(field, mode, modes);
@@ -136,7 +138,8 @@ function negotiationOf(said: string | undefined, hasTls: boolean): string {
     said === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", said];
   if (value === undefined || value === "" || (said === undefined && !hasTls)) return "postgres";
   const negotiation = checkOneOf<string>(field, value, negotiations);
-  if (negotiation === "direct" && !hasTls) throw new LockConfigError(field, value, "sslmode=verify-full beside it");
+  if (negotiation === "direct" && !hasTls)
+    throw new LockConfigError(field, value, "a TLS connection for this setting. Add sslmode=verify-full");
   return negotiation;
 }
 
