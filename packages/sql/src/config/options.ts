@@ -59,12 +59,13 @@ export const defaultTable = "dlock_leases";
 /** The options that can also be set in a URL's query string. */
 export const optionFields: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
 
-const warn: ProviderContext["emit"] = (notice) => warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
+const emitProcessWarning: ProviderContext["emit"] = (notice) =>
+  warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
 
 /** Validates the options and applies defaults. Throws `LockConfigError` if an option is invalid. */
 export function settingsOf(options: SqlOptions): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
-  const { strategy = "version", table = defaultTable, schema, connections, emit = warn } = options;
+  const { strategy = "version", table = defaultTable, schema, connections, emit = emitProcessWarning } = options;
   const { notify = false, queue = true } = options;
   checkOneOf("strategy", strategy, strategyNames);
   checkOneOf("notify", notify, [true, false]);

@@ -2,13 +2,13 @@ import { LockConfigError } from "@dlock/core";
 import { checkTls, type Tls } from "@dlock/core/tls";
 
 /** The URL parameters that configure TLS, across all drivers. */
-const parameters = ["ssl", "ssl-mode", "sslaccept", "sslmode", "sslcert", "sslkey", "sslrootcert"];
+const tlsParameters = ["ssl", "ssl-mode", "sslaccept", "sslmode", "sslcert", "sslkey", "sslrootcert"];
 
 /**
  * Parameter values that only switch TLS on. Hosting providers put them in the URLs that they hand out, so they may be
  * combined with the `tls` option.
  */
-const plain: Readonly<Record<string, string>> = { ssl: "true", sslmode: "require", "ssl-mode": "REQUIRED" };
+const enableOnlyValues: Readonly<Record<string, string>> = { ssl: "true", sslmode: "require", "ssl-mode": "REQUIRED" };
 
 /**
  * Validates the `tls` option and checks that the URL does not configure TLS too. Throws a `LockConfigError`, which
@@ -18,7 +18,7 @@ export function tlsBeside(url: string, tls: unknown): Tls | undefined {
   if (tls === undefined) return undefined;
   const checked = checkTls(tls);
   const conflict = [...new URL(url).searchParams].find(
-    ([name, value]) => parameters.includes(name) && value !== plain[name],
+    ([name, value]) => tlsParameters.includes(name) && value !== enableOnlyValues[name],
   );
   if (conflict === undefined) return checked;
   const [parameter] = conflict;

@@ -10,10 +10,10 @@ export type ParsedUrl = { readonly query: Readonly<Record<string, unknown>> } & 
   | { readonly url: string }
 );
 
-const accepted =
+const urlFormats =
   "sqlite:./locks.db, sqlite:///path/to/locks.db, postgres://[user:password@]host[:port]/database, mysql://… or mariadb://…";
 /** Parameters meant for Prisma or older drivers. dlock ignores them so that it can share the application's URL. */
-const ignored = [
+const ignoredParameters = [
   "pgbouncer",
   "connection_limit",
   "pool_timeout",
@@ -34,7 +34,7 @@ const ignored = [
   "keepalives_count",
 ];
 /** Parameters that dlock rejects because it would not honor their meaning, each with advice for the error. */
-const refused: Readonly<Record<string, string>> = {
+const rejectedParameters: Readonly<Record<string, string>> = {
   uselibpqcompat:
     "no uselibpqcompat: it makes sslmode=require skip verification. Use sslmode=no-verify for that, or sslmode=verify-full to verify the server",
   target_session_attrs: "no target_session_attrs: name the host of the primary",
@@ -42,40 +42,40 @@ const refused: Readonly<Record<string, string>> = {
 /** Parses a database URL. Throws `LockConfigError` if it names no database or has an unknown parameter. */
 export function parseUrl(url: string): ParsedUrl {
   const [scheme] = /^[a-z][a-z\d+.-]*(?=:)/i.exec(url) ?? [];
-  if (scheme?.toLowerCase() === "sqlite") return sqliteFile(url);
+  if (scheme?.toLowerCase() === "sqlite") return parseSqliteUrl(url);
   const family = Object.values(families).find(({ urls }) => urls.schemes.includes(scheme?.toLowerCase() ?? ""));
-  if (family === undefined) return refuseUrl(url, accepted);
-  return server(url, family.urls);
+  if (family === undefined) return refuseUrl(url, urlFormats);
+  return parseServerUrl(url, family.urls);
 }
 
-function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
-  const { address: place, query } = splitUrl(url);
+function parseServerUrl(url: string, { parameters, normalize }: UrlRules): ParsedUrl {
+  const { address: rawAddress, query } = splitUrl(url);
   // Tools omit the host when the query names a Unix socket. `URL` needs one, so add a placeholder.
   const namesHostOrSocket = Boolean(query["host"] || query["socketPath"] || query["socket"]);
-  const address = namesHostOrSocket ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : place;
+  const address = namesHostOrSocket ? rawAddress.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : rawAddress;
   if (address.includes("#")) return refuseUrl(url, "a # written as %23");
   const [, hosts = ""] = /^[^:]*:\/\/(?:[^/]*@)?([^/]*)/.exec(address) ?? [];
   // A comma separates several hosts, unless `?host=` is the path of a socket directory, which may contain commas.
   if (hosts.includes(",") || /^[^/]*,/.test(query["host"] ?? "")) {
     return refuseUrl(url, "one host: dlock does not choose among several");
   }
-  if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, accepted);
+  if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, urlFormats);
   // Called only for validation: it throws on malformed percent-encoding.
   decode(url, url);
   if (!/^\/[^/@]+$/.test(new URL(address).pathname)) {
     return refuseUrl(url, "the name of a database at its end: …//host/database");
   }
-  for (const name of ignored) delete query[name];
-  for (const [name, instead] of Object.entries(refused)) {
-    if (name in query) throw new LockConfigError("url", name, instead);
+  for (const name of ignoredParameters) delete query[name];
+  for (const [name, advice] of Object.entries(rejectedParameters)) {
+    if (name in query) throw new LockConfigError("url", name, advice);
   }
-  standardize(query);
+  normalize(query);
   checkFields("url", query, [...optionFields, ...parameters]);
-  const drivers = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
+  const driverParameters = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
   const options = Object.entries(query).filter(([name]) => !parameters.includes(name));
   return {
-    url: drivers.size > 0 ? `${address}?${drivers.toString()}` : address,
-    query: Object.fromEntries(options.map(([name, value]) => [name, optionOf(name, value)])),
+    url: driverParameters.size > 0 ? `${address}?${driverParameters.toString()}` : address,
+    query: Object.fromEntries(options.map(([name, value]) => [name, parseOptionValue(name, value)])),
   };
 }
 
@@ -83,23 +83,23 @@ function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
  * Converts a query string value to the option's type. An invalid value stays a string, so that option validation
  * rejects it later with an error that names the option.
  */
-function optionOf(name: string, value: string): unknown {
+function parseOptionValue(name: string, value: string): unknown {
   if (name === "connections" && /^\d+$/.test(value)) return Number(value);
   if ((name === "notify" || name === "queue") && (value === "true" || value === "false")) return value === "true";
   return value;
 }
 
-function sqliteFile(url: string): ParsedUrl {
+function parseSqliteUrl(url: string): ParsedUrl {
   const { address, query } = splitUrl(url);
   const path = address.slice("sqlite:".length);
   const filename = decode(path.startsWith("///") ? path.slice(2) : path, url);
   if (filename === "" || filename === ":memory:") {
     return refuseUrl(
       url,
-      `${accepted}: other processes cannot see an in-memory database (use memory: for in-process locks)`,
+      `${urlFormats}: other processes cannot see an in-memory database (use memory: for in-process locks)`,
     );
   }
-  if (filename.startsWith("//")) return refuseUrl(url, `${accepted}: a file has no host`);
+  if (filename.startsWith("//")) return refuseUrl(url, `${urlFormats}: a file has no host`);
   return { filename, query };
 }
 

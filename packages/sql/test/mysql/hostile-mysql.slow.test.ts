@@ -52,14 +52,14 @@ const nonsense: Readonly<Record<string, Buffer>> = {
 
 test("rows of nothing end when their names have filled the memory that an answer may have", () => {
   const replies = new MysqlReplyGuard();
-  replies.take(greeting);
-  replies.ask(packet(0, 3, "SELECT 1"));
-  replies.take(packet(1, 0xfc, 0xa0, 0x0f));
+  replies.onReceive(greeting);
+  replies.onSend(packet(0, 3, "SELECT 1"));
+  replies.onReceive(packet(1, 0xfc, 0xa0, 0x0f));
   let bytes = 0;
   expect(() => {
     for (let sequence = 2; bytes < 2 ** 26; sequence = (sequence + 1) & 0xff) {
       const row = packet(sequence, "\xfb".repeat(4_000));
-      replies.take(row);
+      replies.onReceive(row);
       bytes += row.length;
     }
   }).toThrow("the reply is too large");

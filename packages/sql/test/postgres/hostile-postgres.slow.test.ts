@@ -206,11 +206,11 @@ test("a row without the columns that were named is none", async () => {
 
 test("rows of nothing end when their names have filled the memory that an answer may have", () => {
   const replies = new PostgresReplyGuard();
-  replies.take(names(1_600));
+  replies.onReceive(names(1_600));
   const row = nulls(1_600);
   let rows = 0;
   expect(() => {
-    for (; rows < 20_000; rows++) replies.take(row);
+    for (; rows < 20_000; rows++) replies.onReceive(row);
   }).toThrow("the reply is larger than");
   // Each costs the driver about 100 kB.
   expect(rows).toBeLessThan(1_000);

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { expect, test } from "vitest";
-import { chooseSchema, schemasOf } from "../../src/families/postgres/search-path.js";
+import { chooseSchema, parseSearchPath } from "../../src/families/postgres/search-path.js";
 
 test.each([
   ['"$user", public', ["$user", "public"]],
@@ -9,7 +9,7 @@ test.each([
   ["Tenant_A,b", ["tenant_a", "b"]],
   ['"Tenant A", "o""dd, name" ,c', ["Tenant A", 'o"dd, name', "c"]],
 ])("the search path %s is %j", (path, schemas) => {
-  expect(schemasOf(path)).toEqual(schemas);
+  expect(parseSearchPath(path)).toEqual(schemas);
 });
 
 /** Schemas of a database; those with a star have the table. */
@@ -17,7 +17,7 @@ function choose(path: string, schemas: string, role = "me") {
   const found = new Map(
     schemas.split(" ").map((name) => [name.replace("*", ""), { hasTable: name.endsWith("*") }] as const),
   );
-  return chooseSchema({ table: "t", path: schemasOf(path), roles: [role], found });
+  return chooseSchema({ table: "t", path: parseSearchPath(path), roles: [role], found });
 }
 
 test.each([

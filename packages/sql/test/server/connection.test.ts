@@ -79,7 +79,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     await until(() => one.connection.lost.aborted);
     // It is over: to end it once more is no error.
     await connector.end(one.id);
-    await connector.end({ ...other.id, mark: "1" });
+    await connector.end({ ...other.id, fingerprint: "1" });
     for (const { connection } of [other, third]) await connection.run("SELECT 1", [], soon());
   });
 

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { KnexClient } from "../../src/families/contract/knex-client.js";
 import { mysqlDriver } from "../../src/families/mysql/driver/driver.js";
 import type { MysqlConfig, MysqlDriver, MysqlPool } from "../../src/families/mysql/driver/mysql2.js";
-import { connecting } from "../../src/families/mysql/driver/mysql2.js";
+import { connectionSettingNames } from "../../src/families/mysql/driver/mysql2.js";
 import type { PgClient, PgDriver, PgPoolParts, PgQuery } from "../../src/families/postgres/driver/pg.js";
 import { outermostOf } from "../../src/transactions/executors/knex-outermost.js";
 import { openServers } from "../helpers/server.js";
@@ -85,7 +85,7 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     const isShown = host === "db.example" && user === "app" && password === "secret";
     rests(file, "a pool shows its settings in config.connectionConfig", isShown);
     rests("transactions/executors/mysql2.ts", "these show what an UPDATE counts", typeof clientFlags === "number");
-    const known = [...connecting, ...ofNoAccount.split(" "), "allowPublicKeyRetrieval"];
+    const known = [...connectionSettingNames, ...ofNoAccount.split(" "), "allowPublicKeyRetrieval"];
     const unknown = Object.keys(connectionConfig).filter((name) => !known.includes(name));
     rests(file, `all settings of a pool are known there, and not also ${unknown.join(", ")}`, unknown.length === 0);
   });

@@ -4,14 +4,14 @@ import type { UrlRules } from "./driver/url-rules.js";
 import type { FailureCodes } from "./failure-codes.js";
 import type { Strategy } from "./strategy.js";
 import type { RowFamily } from "./row-family.js";
-import type { AskSession, SessionStatements } from "./session.js";
+import type { QuerySession, SessionStatements } from "./session.js";
 import type { AdvisoryLockStatements } from "./statements/advisory-locks.js";
 import type { HolderStatements } from "./statements/holders.js";
 import type { ServerLeaseStatements } from "./statements/leases.js";
 import type { LockRowStatements } from "./statements/lock-rows.js";
 import type { QueueStatements } from "./statements/queue.js";
 import type { ReaderStatements } from "./statements/readers.js";
-import type { Ask, TablePlace, TableSearch } from "./table-place.js";
+import type { Ask, LocatedTable, TableSearch } from "./table-place.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
 interface NotifyOption {
@@ -35,7 +35,7 @@ export interface ServerFamily {
    * Suggests the GRANT that would fix a server's permission error. Returns `undefined` if it does not recognize the
    * error message.
    */
-  missingGrant(said: string): string | undefined;
+  missingGrant(message: string): string | undefined;
 
   /** Quotes an identifier. */
   quote(name: string): string;
@@ -52,7 +52,7 @@ export interface ServerFamily {
   readonly notifies: boolean;
 
   /** Finds the table's schema. Rejects with `LockConfigError` if another process could resolve a different schema. */
-  locate(search: TableSearch): Promise<TablePlace>;
+  locate(search: TableSearch): Promise<LocatedTable>;
   /**
    * Runs the DDL that `statementsIn` returns for the table's schema, and resolves with that schema. A failure may leave
    * a transaction open.
@@ -68,7 +68,7 @@ export interface ServerFamily {
   readonly advisoryLocks: AdvisoryLockStatements;
 
   /** Checks the server settings that affect locks. `schema` is the schema of the lease table. */
-  diagnose(ask: Ask, schema: string, table: string): Promise<readonly Finding[]>;
+  diagnose(query: Ask, schema: string, table: string): Promise<readonly Finding[]>;
   /** Resolves with a warning if this kind of server, such as a multi-primary cluster, is unsafe for the strategy. */
-  inspect?(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined>;
+  inspect?(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

@@ -11,7 +11,7 @@ export type ServerDialect = "postgres" | "mysql" | "mariadb";
 export const waitSlice = 5_000;
 
 /** Runs a statement without bindings on a newly opened connection, and resolves with its rows. */
-export type AskSession = (sql: string) => Promise<readonly Row[]>;
+export type QuerySession = (sql: string) => Promise<readonly Row[]>;
 
 /** The settings to apply to a new session. */
 export interface SessionSettings {
@@ -37,9 +37,9 @@ export interface SessionId {
   /** The server's ID for the session: the backend PID on PostgreSQL, or `CONNECTION_ID()` on MySQL and MariaDB. */
   readonly backend: string;
   /** Distinguishes the session from a later session that reuses its ID. */
-  readonly mark: string;
+  readonly fingerprint: string;
   /** The process list table in which the session appears. MySQL and MariaDB only. */
-  readonly list?: string | undefined;
+  readonly processList?: string | undefined;
 }
 
 /** What the server reports about itself and the current session. */
@@ -57,12 +57,12 @@ export interface SessionStatements {
    * Identifies the server and the session. Rejects with `LockConfigError` if the database's encoding could make
    * distinct keys collide.
    */
-  identify(ask: AskSession): Promise<SessionIdentity>;
+  identify(query: QuerySession): Promise<SessionIdentity>;
   /**
    * Detects a pooler that forwards the server's real session IDs, and therefore cannot be found by comparing IDs. The
    * probe may leave an error in the log of a server that has no such pooler.
    */
-  hasHiddenPooler?(ask: AskSession): Promise<boolean>;
+  hasHiddenPooler?(query: QuerySession): Promise<boolean>;
   /**
    * Selects the `name` that the session started with. Omitted if session IDs are enough to identify a session's client.
    */
@@ -104,11 +104,11 @@ export interface SessionStatements {
    * The minimum server versions for leases and for session-based locks. Session-based locks need a server that can end
    * the session of a stalled holder.
    */
-  readonly oldest: Readonly<Partial<Record<ServerDialect, Readonly<Record<"leases" | "sessions", OldestVersion>>>>>;
+  readonly oldest: Readonly<Partial<Record<ServerDialect, Readonly<Record<"leases" | "sessions", MinVersion>>>>>;
 }
 
 /** A version number in the format of `ServerVersion`, with its name for error messages. */
-interface OldestVersion {
+interface MinVersion {
   readonly version: number;
   readonly name: string;
 }

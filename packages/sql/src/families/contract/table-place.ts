@@ -2,7 +2,7 @@ import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, Row } from "./database.js";
 
 /** The schema of a table; on MySQL and MariaDB, its database. */
-export interface TablePlace {
+export interface LocatedTable {
   readonly schema: string;
   /** Whether the table exists. If it does not, `schema` is where it should be created. */
   readonly exists: boolean;

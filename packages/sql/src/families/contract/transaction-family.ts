@@ -13,13 +13,13 @@ export interface DoubtfulTransaction {
 }
 
 /** Support for databases that allow only one writing transaction at a time. */
-interface SoleWriter {
+interface SingleWriter {
   /**
    * Acquires the database's write lock for a transaction. `table` must be quoted. Rejects if other connections keep the
    * write lock until the monotonic `deadline`. Rejects with `LockConfigError` if the transaction has read an outdated
    * snapshot and can therefore no longer write.
    */
-  become(connection: unknown, table: string, end: number): Promise<void>;
+  become(connection: unknown, table: string, deadline: number): Promise<void>;
   /** Returns a statement that selects the holder of a lease. Its only placeholder is the key. */
   findHolder(table: string): string;
 }
@@ -28,7 +28,7 @@ interface SoleWriter {
  * Builds locks that a transaction acquires on its own connection, so that no second connection is needed. In each
  * method, `table` is a quoted, schema-qualified name.
  */
-interface OwnLocks {
+interface InTransactionLocks {
   /** Selects the `name` of each schema that contains a given table. Its only placeholder is the table name. */
   readonly tables: string;
   /** Returns the lock for the `version` strategy: a row lock on a free lease. */
@@ -36,11 +36,11 @@ interface OwnLocks {
   /** Returns the lock for the `for-update` strategy. `gate` is the ID of the advisory lock that guards the row. */
   row(table: string, key: string, gate: string): OwnLock;
   /** Returns the lock for the `advisory` strategy. */
-  number(number: string): OwnLock;
+  number(advisory: string): OwnLock;
 }
 
 /** Support for multi-primary clusters, in which each node knows only the row locks of its own transactions. */
-interface Nodes {
+interface ClusterStatements {
   /** Detection queries. The server is a cluster node if any of them returns a `Value` other than 0 or ON. */
   readonly find: readonly string[];
   /** An SQL expression for the node's name. */
@@ -48,7 +48,7 @@ interface Nodes {
 }
 
 /** The statements to run around a statement that may block on a row lock. */
-interface RowWait {
+interface RowWaitStatements {
   /** Returns a row if a lock wait timeout leaves the transaction intact. */
   readonly isHarmless: string;
   /** Limits the session's lock waits to two seconds. */
@@ -82,7 +82,7 @@ export interface TransactionFamily {
    * no error, and the statement simply does not find the row.
    */
   isBehindSnapshot(error: unknown): boolean;
-  readonly soleWriter?: SoleWriter;
+  readonly soleWriter?: SingleWriter;
   /** A statement that notifies waiters when the transaction commits. Its placeholders are the table and the key. */
   readonly notify?: string;
   /**
@@ -103,10 +103,10 @@ export interface TransactionFamily {
    * Omitted if the database cannot support these locks. That is the case if a transaction keeps every row lock until it
    * ends, even on a lease that turns out to be held, and if reading the row first would pin its snapshot.
    */
-  readonly own?: OwnLocks;
-  readonly nodes?: Nodes;
+  readonly own?: InTransactionLocks;
+  readonly nodes?: ClusterStatements;
   /** Omitted if the family waits through `inTransactionLocks` instead. */
-  readonly rowWait?: RowWait;
+  readonly rowWait?: RowWaitStatements;
   /**
    * Selects the isolation level without taking a snapshot. Omitted if a transaction that waited for a lock always sees
    * what the previous holder committed.

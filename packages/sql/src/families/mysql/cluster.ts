@@ -1,9 +1,9 @@
 import type { ProviderNotice } from "@dlock/core";
 import type { Strategy } from "../contract/strategy.js";
-import type { AskSession } from "../contract/session.js";
+import type { QuerySession } from "../contract/session.js";
 
 const perNode = "locks of this strategy exist only on the node that granted them: let all processes use one node";
-const dangers: Readonly<Record<Strategy, string>> = {
+const risks: Readonly<Record<Strategy, string>> = {
   version:
     "each node checks leases against its own clock, so clock skew makes them expire early: let all processes use one node",
   "for-update": perNode,
@@ -20,12 +20,12 @@ export const singlePrimary = "SHOW GLOBAL VARIABLES LIKE 'group_replication_sing
  * Detects multi-primary clusters. Resolves with a `GALERA` notice for a Galera node, and with a `GROUP_REPLICATION`
  * notice for a member of a MySQL replication group that has several primaries.
  */
-export async function inspectCluster(ask: AskSession, strategy: Strategy): Promise<ProviderNotice | undefined> {
-  const where = `where ${dangers[strategy]}`;
-  const nodes = Number((await ask(galeraSize))[0]?.["Value"] ?? 0);
+export async function inspectCluster(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined> {
+  const where = `where ${risks[strategy]}`;
+  const nodes = Number((await query(galeraSize))[0]?.["Value"] ?? 0);
   if (nodes > 0) {
     return { code: "GALERA", message: `the server is a node of a Galera cluster (${nodes} now), ${where}` };
   }
-  if ((await ask(singlePrimary))[0]?.["Value"] !== "OFF") return undefined;
+  if ((await query(singlePrimary))[0]?.["Value"] !== "OFF") return undefined;
   return { code: "GROUP_REPLICATION", message: `the server belongs to a group with several primaries, ${where}` };
 }

@@ -1,16 +1,16 @@
 import { rowRights } from "../tables/row-rights.js";
 
-const elsewhere = 'or have an administrator create the tables with the SQL from schema("mysql", …)';
+const migrationAdvice = 'or have an administrator create the tables with the SQL from schema("mysql", …)';
 
 /**
  * Suggests the GRANT that would fix a MySQL or MariaDB permission error. Returns `undefined` if it does not recognize
  * the error message.
  */
-export function mysqlGrant(said: string): string | undefined {
+export function mysqlGrant(message: string): string | undefined {
   const [, command, table] =
-    /([A-Z]+(?:, [A-Z]+)*) command denied to user .* for (?:table|column .* in table) (\S+)/.exec(said) ?? [];
-  if (command === "CREATE") return `GRANT CREATE, ${rowRights} ON ${table} TO …; ${elsewhere}`;
+    /([A-Z]+(?:, [A-Z]+)*) command denied to user .* for (?:table|column .* in table) (\S+)/.exec(message) ?? [];
+  if (command === "CREATE") return `GRANT CREATE, ${rowRights} ON ${table} TO …; ${migrationAdvice}`;
   if (table !== undefined) return `GRANT ${rowRights} ON ${table.replace(/^'(.*)'$/, "`$1`")} TO …`;
-  const [, database] = /Access denied for user .* to database '(.*)'/.exec(said) ?? [];
+  const [, database] = /Access denied for user .* to database '(.*)'/.exec(message) ?? [];
   return database === undefined ? undefined : `GRANT ${rowRights} ON each table of these locks in \`${database}\` TO …`;
 }

@@ -6,19 +6,19 @@ import { codeOf, driverErrorOf } from "../transport/error-code.js";
  * On MariaDB, this returns a row only inside a transaction. MySQL has no `@@in_transaction`, so it always returns a
  * row, with an extra `is_mysql` column.
  */
-const question = "SELECT 1 AS open /*!80000 , 1 AS is_mysql */ FROM DUAL /*M! WHERE @@in_transaction = 1 */";
+const transactionProbe = "SELECT 1 AS open /*!80000 , 1 AS is_mysql */ FROM DUAL /*M! WHERE @@in_transaction = 1 */";
 /**
  * The error for releasing a savepoint that does not exist. In autocommit mode, a savepoint that is created outside a
  * transaction disappears as soon as its statement ends.
  */
-const noSavepoint = 1305;
+const savepointNotFound = 1305;
 
 /** Serializes the checks of each transaction, because overlapping checks would release each other's savepoints. */
 const checks = new WeakMap<object, Promise<unknown>>();
 
 /** Resolves with false if a MySQL or MariaDB connection has no open transaction. */
 export async function isInTransaction(trx: DoubtfulTransaction): Promise<boolean> {
-  const row = firstRow(await trx.run(question, []));
+  const row = firstRow(await trx.run(transactionProbe, []));
   return row !== undefined && (!("is_mysql" in row) || keepsSavepoints(trx));
 }
 
@@ -37,7 +37,7 @@ export function keepsSavepoints(trx: DoubtfulTransaction): Promise<boolean> {
       }
       return true;
     } catch (error) {
-      return codeOf(driverErrorOf(error)) !== noSavepoint;
+      return codeOf(driverErrorOf(error)) !== savepointNotFound;
     }
   };
   const { transaction: outermost = trx } = trx;

@@ -1,5 +1,5 @@
 import { delay } from "@dlock/core/adapter";
-import type { AskSession, ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
+import type { QuerySession, ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
 import { utc } from "./time-zone.js";
 
@@ -7,7 +7,7 @@ import { utc } from "./time-zone.js";
  * The error with which MySQL fails to list sessions while any of them runs a statement containing a character, such as
  * an emoji, that does not fit the 16-bit character set of its system tables.
  */
-const unlisted = 3854;
+const processListUnavailable = 3854;
 
 /** The server's role. A planned switchover makes the old primary read-only without closing its sessions. */
 const role = "@@GLOBAL.read_only";
@@ -15,9 +15,9 @@ const role = "@@GLOBAL.read_only";
  * Nonzero if the session is read-only because an administrator made that the default. MySQL and MariaDB name the
  * variable differently.
  */
-const onlyReads = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M! + @@SESSION.tx_read_only */)";
+const isSessionReadOnly = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M! + @@SESSION.tx_read_only */)";
 /** The session variable that stores the server's role at the start of the session. */
-const atStart = "@dlock_role";
+const initialRole = "@dlock_role";
 const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
 
 /**
@@ -25,20 +25,20 @@ const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLO
  * of statements, completion_type changes what happens after COMMIT, and time_zone changes the clock.
  */
 export const mysqlSession: SessionStatements = {
-  async identify(ask) {
-    const [answer = {}] = await ask(identity);
-    const banner = String(answer["version"]);
+  async identify(query) {
+    const [row = {}] = await query(identity);
+    const banner = String(row["version"]);
     const server = {
       dialect: /mariadb/i.test(banner) ? ("mariadb" as const) : ("mysql" as const),
-      version: versionOf(banner),
+      version: parseVersion(banner),
     };
-    const backend = String(answer["backend"]);
-    const lists = listsOf(server, Number(answer["instrumented"]) === 1);
-    return { ...server, id: { backend, ...(await shownIn(lists, ask)) } };
+    const backend = String(row["backend"]);
+    const lists = processListsOf(server, Number(row["instrumented"]) === 1);
+    return { ...server, id: { backend, ...(await findInProcessList(lists, query)) } };
   },
   // Match the client address too, because a restarted server reuses connection IDs.
-  end: ({ backend, mark, list }) => [
-    `SELECT COUNT(*) AS left_over FROM ${list} WHERE id = ${backend} AND HEX(host) = '${mark}'`,
+  end: ({ backend, fingerprint, processList }) => [
+    `SELECT COUNT(*) AS left_over FROM ${processList} WHERE id = ${backend} AND HEX(host) = '${fingerprint}'`,
     `KILL ${backend}`,
   ],
   // Terminate immediately, because nothing else cancels the session's running statement.
@@ -54,9 +54,9 @@ export const mysqlSession: SessionStatements = {
       autocommit: 1,
       completion_type: 0,
       time_zone: `'${utc}'`,
-      innodb_lock_wait_timeout: seconds(lockWait),
-      lock_wait_timeout: seconds(lockWait),
-      wait_timeout: idle === 0 ? 28_800 : seconds(idle),
+      innodb_lock_wait_timeout: toSeconds(lockWait),
+      lock_wait_timeout: toSeconds(lockWait),
+      wait_timeout: idle === 0 ? 28_800 : toSeconds(idle),
       ...(dialect === "mariadb"
         ? {
             max_statement_time: 0,
@@ -67,7 +67,7 @@ export const mysqlSession: SessionStatements = {
         : { max_execution_time: 0 }),
     };
     const assignments = Object.entries(settings).map(([name, value]) => `SESSION ${name} = ${value}`);
-    return `SET ${[...assignments, `${atStart} = ${role}`].join(", ")}`;
+    return `SET ${[...assignments, `${initialRole} = ${role}`].join(", ")}`;
   },
   attempt({ dialect }) {
     const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
@@ -82,8 +82,8 @@ export const mysqlSession: SessionStatements = {
     ];
   },
   // Some servers report `read_only` as OFF or ON instead of 0 or 1.
-  heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${onlyReads} AS writes, CONCAT(${atStart}) IN ('0', 'OFF') AS wrote`,
-  unlisted: [unlisted],
+  heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${isSessionReadOnly} AS writes, CONCAT(${initialRole}) IN ('0', 'OFF') AS wrote`,
+  unlisted: [processListUnavailable],
   unknownSession: [1094],
   isLentByPoolers: false,
   // These match what `set` does on a direct connection. Proxies recognize both statements and track them per client.
@@ -99,20 +99,21 @@ export const mysqlSession: SessionStatements = {
 /**
  * Returns the process list tables to try, in order. The preferred table may omit sessions; the last one has them all.
  */
-function listsOf({ dialect, version }: ServerVersion, instrumented: boolean): readonly string[] {
+function processListsOf({ dialect, version }: ServerVersion, instrumented: boolean): readonly string[] {
   const all = "information_schema.processlist";
   return dialect === "mysql" && version >= 80_022 && instrumented ? ["performance_schema.processlist", all] : [all];
 }
 
 /** Finds the first process list that contains this session. Retries while the lists are temporarily unreadable. */
-async function shownIn(lists: readonly string[], ask: AskSession): Promise<Omit<SessionId, "backend">> {
+async function findInProcessList(lists: readonly string[], query: QuerySession): Promise<Omit<SessionId, "backend">> {
   for (;;) {
     for (const list of lists) {
       try {
-        const [row] = await ask(`SELECT HEX(host) AS mark FROM ${list} WHERE id = CONNECTION_ID()`);
-        if (row !== undefined || list === lists.at(-1)) return { list, mark: String(row?.["mark"]) };
+        const [row] = await query(`SELECT HEX(host) AS mark FROM ${list} WHERE id = CONNECTION_ID()`);
+        if (row !== undefined || list === lists.at(-1))
+          return { processList: list, fingerprint: String(row?.["mark"]) };
       } catch (error) {
-        if (codeOf(error) !== unlisted) throw error;
+        if (codeOf(error) !== processListUnavailable) throw error;
       }
     }
     await delay(5, { background: true });
@@ -129,13 +130,13 @@ function inUtc(dialect: ServerDialect, statement: string): string {
   });
 }
 
-function versionOf(banner: string): number {
+function parseVersion(banner: string): number {
   const found = /\d{1,5}\.\d{1,5}\.\d{1,5}/.exec(banner.replace(/^5\.5\.5-/, ""))?.[0] ?? "";
   const [major = 0, minor = 0, patch = 0] = found.split(".").map(Number);
   return major * 10_000 + minor * 100 + patch;
 }
 
 /** Rounds up to whole seconds, with a minimum of one. */
-function seconds(ms: number): number {
+function toSeconds(ms: number): number {
   return Math.max(1, Math.ceil(ms / 1_000));
 }

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import type { TablePlace, TableSearch } from "../contract/table-place.js";
+import type { LocatedTable, TableSearch } from "../contract/table-place.js";
 import { checkMysqlSchema } from "./names.js";
 
 /**
@@ -14,7 +14,7 @@ FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(COALESCE(NULLI
  * Resolves with the database named by the `schema` option, or else the connection's database. Rejects with
  * `LockConfigError` if there is no such database.
  */
-export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<TablePlace> {
+export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<LocatedTable> {
   const rows = await ask(databases, { named: named ?? known ?? "", table });
   const row = rows.find(({ name, wanted }) => name === wanted) ?? rows.find(({ folds }) => Number(folds) > 0);
   if (row !== undefined) return { schema: checkMysqlSchema(row["name"]), exists: Number(row["has"]) > 0 };

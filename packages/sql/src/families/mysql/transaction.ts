@@ -11,7 +11,7 @@ import { now } from "./statements/leases.js";
 export const inTransaction = 1;
 
 /** The server's reply to a statement that returns no rows. */
-interface Outcome {
+interface OkPacket {
   readonly affectedRows: number;
   /** A summary such as "Rows matched: 1", in the server's configured language. */
   readonly info?: string | undefined;
@@ -31,9 +31,9 @@ export const mysqlTransactions: TransactionFamily = {
   empty: "X''",
   quote: quoteWithBackticks,
   answerOf(response) {
-    const [answer] = response as readonly [readonly unknown[] | Outcome];
-    if (!("affectedRows" in answer)) return { rows: answer, affected: answer.length };
-    const { affectedRows, info = "", serverStatus } = answer;
+    const [result] = response as readonly [readonly unknown[] | OkPacket];
+    if (!("affectedRows" in result)) return { rows: result, affected: result.length };
+    const { affectedRows, info = "", serverStatus } = result;
     // Prefer the matched count, because some connections report only changed rows in `affectedRows`.
     const affected = Number(/^Rows matched: (\d+)/.exec(info)?.[1] ?? affectedRows);
     return {

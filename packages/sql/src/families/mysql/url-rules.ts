@@ -1,11 +1,11 @@
 import type { UrlRules } from "../contract/driver/url-rules.js";
-import { conflictError, standardMode, tlsOf } from "./driver/url-settings.js";
+import { conflictError, normalizeSslMode, parseTlsParameters } from "./driver/url-settings.js";
 
 /** The URL rules for MySQL and MariaDB. */
 export const mysqlUrls: UrlRules = {
   schemes: ["mysql", "mariadb"],
   parameters: ["ssl", "ssl-mode", "sslaccept", "allowPublicKeyRetrieval", "socketPath"],
-  standardize(query) {
+  normalize(query) {
     // Prisma's parameter is not needed, because each call has its own deadline, which includes connecting.
     delete query["connect_timeout"];
     const { socket } = query;
@@ -16,6 +16,6 @@ export const mysqlUrls: UrlRules = {
       delete query["socket"];
     }
     // `tlsOf` is called for validation: it throws for conflicting parameters and for values that could disable TLS.
-    tlsOf(standardMode(query));
+    parseTlsParameters(normalizeSslMode(query));
   },
 };

@@ -4,12 +4,12 @@ import { rowRights } from "../tables/row-rights.js";
  * Suggests the GRANT or policy that would fix a PostgreSQL permission error. Returns `undefined` if it does not
  * recognize the error message.
  */
-export function postgresGrant(said: string): string | undefined {
-  const [, secured] = /row-level security policy for table "(.+)"/.exec(said) ?? [];
-  if (secured !== undefined) return policyFor(quoted(secured));
-  const [, kind, name] = /permission denied for (table|relation|schema) (.+)/.exec(said) ?? [];
-  if (kind === "schema") return `GRANT USAGE ON SCHEMA ${quoted(name)} TO …`;
-  return name === undefined ? undefined : `GRANT ${rowRights} ON ${quoted(name)} TO …`;
+export function postgresGrant(message: string): string | undefined {
+  const [, secured] = /row-level security policy for table "(.+)"/.exec(message) ?? [];
+  if (secured !== undefined) return policyFor(quoteIfNeeded(secured));
+  const [, kind, name] = /permission denied for (table|relation|schema) (.+)/.exec(message) ?? [];
+  if (kind === "schema") return `GRANT USAGE ON SCHEMA ${quoteIfNeeded(name)} TO …`;
+  return name === undefined ? undefined : `GRANT ${rowRights} ON ${quoteIfNeeded(name)} TO …`;
 }
 
 /** Suggests a policy that gives a role access to a table with row-level security. `table` is inserted verbatim. */
@@ -17,6 +17,6 @@ export function policyFor(table: string): string {
   return `CREATE POLICY … ON ${table} TO … USING (true)`;
 }
 
-function quoted(name = ""): string {
+function quoteIfNeeded(name = ""): string {
   return /^[a-z_][a-z0-9_]*$/.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
 }

@@ -1,42 +1,42 @@
 import { LockConfigError } from "@dlock/core";
 import type { NamedTable, RowFamily } from "../contract/row-family.js";
 
-interface Rights {
+interface Privileges {
   readonly role: string;
   readonly selects: unknown;
   readonly updates: unknown;
 }
 
-const rights = `SELECT CAST(current_user AS pg_catalog.text) AS role,
+const privilegesQuery = `SELECT CAST(current_user AS pg_catalog.text) AS role,
   pg_catalog.has_table_privilege(class.oid, 'SELECT') OR pg_catalog.has_any_column_privilege(class.oid, 'SELECT') AS selects,
   pg_catalog.has_table_privilege(class.oid, 'UPDATE') OR pg_catalog.has_any_column_privilege(class.oid, 'UPDATE') AS updates
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE class.relname = ? AND `;
 const visible = "pg_catalog.pg_table_is_visible(class.oid)";
-const inSpace = "space.nspname = ? AND pg_catalog.has_schema_privilege(space.oid, 'USAGE')";
+const inNamedSchema = "space.nspname = ? AND pg_catalog.has_schema_privilege(space.oid, 'USAGE')";
 
 /** Rejects with `LockConfigError` if the transaction cannot find the table or lacks privileges on it. */
 async function checkTable({ table, written, ask }: NamedTable): Promise<void> {
-  const [, space, name] = /^(?:"((?:[^"]|"")*)"\.)?"((?:[^"]|"")*)"$/.exec(written) ?? [];
+  const [, schema, name] = /^(?:"((?:[^"]|"")*)"\.)?"((?:[^"]|"")*)"$/.exec(written) ?? [];
   // knex produced something other than a plain or schema-qualified name, which cannot be checked.
   if (name === undefined) return;
-  const found = await (space === undefined
-    ? ask(rights + visible, [plain(name)])
-    : ask(rights + inSpace, [plain(name), plain(space)]));
+  const found = await (schema === undefined
+    ? ask(privilegesQuery + visible, [unescapeQuotes(name)])
+    : ask(privilegesQuery + inNamedSchema, [unescapeQuotes(name), unescapeQuotes(schema)]));
   // The result is unreadable, so leave it to the update to report any problem.
   if (found === undefined) return;
-  const [right] = found as readonly Rights[];
-  if (right === undefined) {
+  const [privileges] = found as readonly Privileges[];
+  if (privileges === undefined) {
     throw new LockConfigError("table", table, "a table that is visible to the transaction's role and search_path");
   }
-  const denied = (value: unknown) => value === false || value === "f";
-  if (denied(right.selects) || denied(right.updates)) {
-    throw new LockConfigError("table", table, `a table that role ${right.role} may SELECT and UPDATE`);
+  const isDenied = (value: unknown) => value === false || value === "f";
+  if (isDenied(privileges.selects) || isDenied(privileges.updates)) {
+    throw new LockConfigError("table", table, `a table that role ${privileges.role} may SELECT and UPDATE`);
   }
 }
 
 /** Unescapes the doubled quotes in the contents of a quoted identifier. */
-function plain(quoted: string): string {
+function unescapeQuotes(quoted: string): string {
   return quoted.replaceAll('""', '"');
 }
 

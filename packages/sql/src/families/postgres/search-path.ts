@@ -15,7 +15,7 @@ export interface SchemaChoice {
 }
 
 /** Splits a `search_path` setting into schema names. */
-export function schemasOf(path: string): readonly string[] {
+export function parseSearchPath(path: string): readonly string[] {
   return [...path.matchAll(/"((?:[^"]|"")*)"|([^\s,"]+)/g)].map(
     ([, quoted, plain = ""]) => quoted?.replaceAll('""', '"') ?? plain.toLowerCase(),
   );
@@ -25,7 +25,7 @@ interface ChosenSchema {
   readonly schema: string;
   readonly exists: boolean;
   /** Set if the schema is reachable only through `$user`, so that other roles will not find it. */
-  readonly ofRole?: true;
+  readonly isRoleSchema?: true;
 }
 
 /**
@@ -34,36 +34,39 @@ interface ChosenSchema {
  * other. Throws `LockConfigError` if two configurations could choose different schemas.
  */
 export function chooseSchema({ table, path, roles, found }: SchemaChoice): ChosenSchema {
-  const own = path.filter((name) => name !== userEntry && !isSystem(name) && found.has(name));
-  const [target] = own;
-  const having = [...found].filter(([name, { hasTable }]) => hasTable && !isSystem(name)).map(([name]) => name);
-  const byName = having.filter((name) => own.includes(name));
+  const explicitSchemas = path.filter((name) => name !== userEntry && !isSystem(name) && found.has(name));
+  const [target] = explicitSchemas;
+  const schemasWithTable = [...found]
+    .filter(([name, { hasTable }]) => hasTable && !isSystem(name))
+    .map(([name]) => name);
+  const byName = schemasWithTable.filter((name) => explicitSchemas.includes(name));
   const byRole = path.includes(userEntry)
-    ? having.filter((name) => roles.includes(name) && !byName.includes(name))
+    ? schemasWithTable.filter((name) => roles.includes(name) && !byName.includes(name))
     : [];
-  const led = [...byName, ...byRole];
-  if (led.length > 1) {
-    throw refuse(`Several schemas on the search_path have a table "${table}".`, `one of ${list(led)}`);
+  const reachable = [...byName, ...byRole];
+  if (reachable.length > 1) {
+    throw schemaRequired(`Several schemas on the search_path have a table "${table}".`, `one of ${list(reachable)}`);
   }
   const [schema] = byName;
   if (schema !== undefined) return { schema, exists: true };
   // A table in a role's own schema is safe if it is the only one: other roles are rejected below and create no other.
-  const [mine] = byRole;
-  if (mine !== undefined && having.length === 1) return { schema: mine, exists: true, ofRole: true };
-  if (mine !== undefined) {
-    throw refuse(
-      `The table "${table}" in ${mine} is reachable only through "$user", which is a different schema for each role.`,
-      `${mine} if you mean that table`,
+  const [roleSchema] = byRole;
+  if (roleSchema !== undefined && schemasWithTable.length === 1)
+    return { schema: roleSchema, exists: true, isRoleSchema: true };
+  if (roleSchema !== undefined) {
+    throw schemaRequired(
+      `The table "${table}" in ${roleSchema} is reachable only through "$user", which is a different schema for each role.`,
+      `${roleSchema} if you mean that table`,
     );
   }
-  if (having.length > 0) {
-    throw refuse(
-      `A table "${table}" exists in ${list(having)}, outside the search_path (${path.join(", ")}).`,
-      `${list(having)} to share its locks, or to ${target ?? "another schema"} for separate locks`,
+  if (schemasWithTable.length > 0) {
+    throw schemaRequired(
+      `A table "${table}" exists in ${list(schemasWithTable)}, outside the search_path (${path.join(", ")}).`,
+      `${list(schemasWithTable)} to share its locks, or to ${target ?? "another schema"} for separate locks`,
     );
   }
   if (target === undefined) {
-    throw refuse(
+    throw schemaRequired(
       `No schema of the search_path (${path.join(", ")}) exists, not counting "$user".`,
       "an existing schema",
     );
@@ -81,7 +84,7 @@ export function isSystem(name: string): boolean {
   return name.startsWith("pg_") || name === "information_schema";
 }
 
-function refuse(problem: string, choice: string): LockConfigError {
+function schemaRequired(problem: string, choice: string): LockConfigError {
   const message = `${problem} Set ?schema= to ${choice}.`;
   return new LockConfigError("schema", "not given", `?schema= set to ${choice}`, undefined, undefined, message);
 }

@@ -3,7 +3,7 @@ import type { SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
 
 /** How long a statement or transaction may linger on the server after its client has gone. */
-const leftover = 10_000;
+const maxLingerMs = 10_000;
 const unknownSetting = "42704";
 
 /**
@@ -23,7 +23,7 @@ const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.curr
  * Enables writes for a role that is read-only by default. It leaves the setting alone if an administrator has made the
  * whole database or server read-only, for example before migrating to another server.
  */
-const writeAllTheSame = `SELECT pg_catalog.set_config('default_transaction_read_only', 'off', false) FROM pg_catalog.pg_settings
+const enableWrites = `SELECT pg_catalog.set_config('default_transaction_read_only', 'off', false) FROM pg_catalog.pg_settings
 WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database user', 'client', 'session') AND NOT COALESCE((
   SELECT CAST(pg_catalog.split_part(said, '=', 2) AS boolean) FROM pg_catalog.pg_db_role_setting, pg_catalog.unnest(setconfig) AS said
   WHERE setrole = 0 AND setdatabase IN (0, (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database()))
@@ -35,19 +35,19 @@ WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database us
  * detect half-open connections, and the idle timeout ends the sessions of stalled processes.
  */
 export const postgresSession: SessionStatements = {
-  async identify(ask) {
-    const [answer = {}] = await ask(identity);
-    if (typeof answer["encoding"] === "string") checkEncoding(answer["encoding"]);
-    const id = { backend: String(answer["backend"]), mark: String(answer["mark"]) };
+  async identify(query) {
+    const [row = {}] = await query(identity);
+    if (typeof row["encoding"] === "string") checkEncoding(row["encoding"]);
+    const id = { backend: String(row["backend"]), fingerprint: String(row["mark"]) };
     // PGlite is PostgreSQL in single-user mode, compiled to WebAssembly. Early versions mention only their compiler.
-    const isShared = /PGlite|Emscripten/i.test(String(answer["banner"]));
-    return { dialect: "postgres", version: Number(answer["version"]), id, client: String(answer["client"]), isShared };
+    const isShared = /PGlite|Emscripten/i.test(String(row["banner"]));
+    return { dialect: "postgres", version: Number(row["version"]), id, client: String(row["client"]), isShared };
   },
   // Pgpool-II replies to this statement itself. Detecting it matters because it mistakes a terminated session for a
   // server shutdown, and detaches that server for all its clients.
-  async hasHiddenPooler(ask) {
+  async hasHiddenPooler(query) {
     try {
-      await ask("SHOW pool_version /* dlock looks for Pgpool-II: an error is expected without it */");
+      await query("SHOW pool_version /* dlock looks for Pgpool-II: an error is expected without it */");
       return true;
     } catch (error) {
       if (codeOf(error) === unknownSetting) return false;
@@ -56,9 +56,9 @@ export const postgresSession: SessionStatements = {
   },
   // Match the start time too, because process IDs are reused. The start time is hidden if the session belongs to
   // another login. Such a session cannot be identified, so it counts as left over but is not terminated.
-  end: ({ backend, mark }) => [
-    `SELECT pg_catalog.count(*) AS left_over FROM ${sessionOf(backend)} WHERE COALESCE(extract(epoch FROM session.backend_start) = ${mark}, true)`,
-    `SELECT pg_catalog.pg_terminate_backend(session.pid, 2000) FROM ${sessionOf(backend)} WHERE extract(epoch FROM session.backend_start) = ${mark}`,
+  end: ({ backend, fingerprint }) => [
+    `SELECT pg_catalog.count(*) AS left_over FROM ${sessionOf(backend)} WHERE COALESCE(extract(epoch FROM session.backend_start) = ${fingerprint}, true)`,
+    `SELECT pg_catalog.pg_terminate_backend(session.pid, 2000) FROM ${sessionOf(backend)} WHERE extract(epoch FROM session.backend_start) = ${fingerprint}`,
   ],
   // The session's statement was canceled and its client has disconnected, so it normally ends on its own.
   endsWithin: 500,
@@ -72,8 +72,8 @@ export const postgresSession: SessionStatements = {
       default_transaction_isolation: "read committed",
       default_transaction_deferrable: "off",
       lock_timeout: lockWait,
-      statement_timeout: lockWait + leftover,
-      idle_in_transaction_session_timeout: idle || leftover,
+      statement_timeout: lockWait + maxLingerMs,
+      idle_in_transaction_session_timeout: idle || maxLingerMs,
       // This must exceed the idle timeout. Otherwise, a dead connection would free locks sooner than their holder
       // expects.
       tcp_keepalives_idle: Math.ceil(idle / 1_000) + 10,
@@ -84,7 +84,7 @@ export const postgresSession: SessionStatements = {
       ...(version >= 170_000 ? { transaction_timeout: 0 } : {}),
     };
     const assignments = Object.entries(settings).map(([name, value]) => `SET ${name} = '${value}'`);
-    return [...assignments, writeAllTheSame].join("; ");
+    return [...assignments, enableWrites].join("; ");
   },
   // Without this, the server does not notice that a client has died while its statement is waiting for a lock.
   attempt: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { Ask, TableSearch } from "../contract/table-place.js";
 import { codeOf } from "../transport/error-code.js";
-import { advisoryNumber } from "./statements/advisory-locks.js";
+import { advisoryLockId } from "./statements/advisory-locks.js";
 import { locateInPostgres } from "./table-location.js";
 
 const insufficientPrivilege = "42501";
@@ -9,7 +9,7 @@ const insufficientPrivilege = "42501";
 // previous process created. READ WRITE is left to the session's default, because a standby would reject it as
 // unsupported, which is not a retryable error.
 const begin = (table: string) => `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '1s';
-SELECT pg_catalog.pg_advisory_xact_lock(${advisoryNumber("create", table)})`;
+SELECT pg_catalog.pg_advisory_xact_lock(${advisoryLockId("create", table)})`;
 
 const writers = `SELECT DISTINCT CASE granted.grantee WHEN 0 THEN 'PUBLIC' ELSE pg_catalog.pg_get_userbyid(granted.grantee) END AS name
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace,
@@ -26,16 +26,16 @@ export async function createInPostgres(
 ): Promise<string> {
   const { table, named, known, emit, ask, run } = search;
   let schema = named ?? known ?? "";
-  let isThere = false;
+  let alreadyExisted = false;
   try {
     await run(begin(table));
-    ({ schema, exists: isThere } = await locateInPostgres(search));
+    ({ schema, exists: alreadyExisted } = await locateInPostgres(search));
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
-    throw codeOf(error) === insufficientPrivilege ? mayNotCreate(schema, error) : error;
+    throw codeOf(error) === insufficientPrivilege ? createDeniedError(schema, error) : error;
   }
   // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
-  const message = isThere ? undefined : await openTableWarning(schema, table, ask);
+  const message = alreadyExisted ? undefined : await openTableWarning(schema, table, ask);
   if (message !== undefined) emit({ code: "TABLE_OPEN", message });
   return schema;
 }
@@ -48,8 +48,8 @@ export async function openTableWarning(schema: string, table: string, ask: Ask):
   return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: any client with such a role, including your hosting provider's API, can break locks. Choose another schema with ?schema=, or run REVOKE ALL ON the lock tables FROM ${roles}`;
 }
 
-function mayNotCreate(schema: string, cause: unknown): LockConfigError {
-  const said = ((cause as Error).cause as Error | undefined)?.message;
-  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${said}`;
+function createDeniedError(schema: string, cause: unknown): LockConfigError {
+  const serverMessage = ((cause as Error).cause as Error | undefined)?.message;
+  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${serverMessage}`;
   return new LockConfigError("schema", schema, accepted, undefined, cause);
 }

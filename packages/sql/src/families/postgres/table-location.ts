@@ -1,14 +1,14 @@
 import { LockConfigError, type ProviderNotice } from "@dlock/core";
-import type { TablePlace, TableSearch } from "../contract/table-place.js";
+import type { LocatedTable, TableSearch } from "../contract/table-place.js";
 import { checkPostgresSchema } from "./names.js";
-import { chooseSchema, isOnPath, isSystem, schemasOf } from "./search-path.js";
+import { chooseSchema, isOnPath, isSystem, parseSearchPath } from "./search-path.js";
 
 /** `reset_val` is the search path that the session started with. It is not affected by any client's SET. */
-const names = `SELECT pg_catalog.current_setting('search_path') AS path,
+const sessionQuery = `SELECT pg_catalog.current_setting('search_path') AS path,
   (SELECT reset_val FROM pg_catalog.pg_settings WHERE name = 'search_path') AS start,
   CAST(current_user AS pg_catalog.text) AS role, CAST(session_user AS pg_catalog.text) AS login`;
 // The catalog also lists tables on which this role has no privileges.
-const schemas = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL THEN 'no' ELSE 'yes' END AS has
+const schemasQuery = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL THEN 'no' ELSE 'yes' END AS has
 FROM pg_catalog.pg_namespace AS space LEFT JOIN pg_catalog.pg_class AS class
   ON class.relnamespace = space.oid AND class.relname = :table AND class.relkind IN ('r', 'p', 'v', 'm', 'f')
 WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
@@ -18,20 +18,20 @@ WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
  * `TABLE_OF_ROLE` if other roles must set the schema explicitly to find it. Rejects with `LockConfigError` if another
  * process could resolve a different schema.
  */
-export async function locateInPostgres(search: TableSearch): Promise<TablePlace> {
+export async function locateInPostgres(search: TableSearch): Promise<LocatedTable> {
   const { table, named, known, searchPath, hasOwnPath, isBorrowed, emit, ask } = search;
-  const [session = {}] = await ask(names, {});
+  const [session = {}] = await ask(sessionQuery, {});
   const path = hasOwnPath ? session["path"] : session["start"];
-  const byDefault = searchPath ?? schemasOf(String(path));
-  const wanted = known === undefined ? byDefault : [known];
+  const defaultPath = searchPath ?? parseSearchPath(String(path));
+  const candidates = known === undefined ? defaultPath : [known];
   const roles = (isBorrowed ? [session["login"]] : [session["role"], session["login"]]).map(String);
-  const rows = await ask(schemas, { names: [...(named === undefined ? wanted : [named]), ...roles], table });
+  const rows = await ask(schemasQuery, { names: [...(named === undefined ? candidates : [named]), ...roles], table });
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "yes" }]));
-  const others = (schema: string) =>
+  const otherSchemasWithTable = (schema: string) =>
     [...found].filter(([name, { hasTable }]) => hasTable && name !== schema && !isSystem(name)).map(([name]) => name);
   if (named !== undefined) {
-    const there = found.get(named);
-    if (there === undefined) {
+    const entry = found.get(named);
+    if (entry === undefined) {
       throw new LockConfigError(
         "schema",
         named,
@@ -39,16 +39,16 @@ export async function locateInPostgres(search: TableSearch): Promise<TablePlace>
       );
     }
     // Warn only about tables on the search path. The others, such as one table per tenant, are separate on purpose.
-    const rivals = others(named).filter((name) => isOnPath(name, byDefault, roles));
-    if (rivals.length > 0) emit(tableElsewhere(table, named, rivals));
-    return { schema: named, exists: there.hasTable };
+    const duplicates = otherSchemasWithTable(named).filter((name) => isOnPath(name, defaultPath, roles));
+    if (duplicates.length > 0) emit(tableElsewhere(table, named, duplicates));
+    return { schema: named, exists: entry.hasTable };
   }
-  const { schema, exists, ofRole } = chooseSchema({ table, path: wanted, roles, found });
-  if (ofRole) {
+  const { schema, exists, isRoleSchema } = chooseSchema({ table, path: candidates, roles, found });
+  if (isRoleSchema) {
     const message = `locks are kept in ${schema}.${table}, which is reachable only through "$user". Other roles are rejected unless they set ?schema=${schema}`;
     emit({ code: "TABLE_OF_ROLE", message });
   }
-  if (others(schema).length > 0) emit(tableElsewhere(table, schema, others(schema)));
+  if (otherSchemasWithTable(schema).length > 0) emit(tableElsewhere(table, schema, otherSchemasWithTable(schema)));
   return { schema: checkPostgresSchema(schema), exists };
 }
 

@@ -5,10 +5,10 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
-import { postgresOwnLease, postgresOwnNumber, postgresOwnRow } from "./statements/own-locks.js";
+import { leaseLockInTransaction, advisoryLockInTransaction, rowLockInTransaction } from "./statements/own-locks.js";
 
 /** The transaction's role and its privileges on the table. The property names are column aliases. */
-interface Right {
+interface Privileges {
   readonly role: string;
   /** `on` if the transaction is read-only. */
   readonly reads: string;
@@ -31,7 +31,7 @@ interface Rows extends Array<unknown> {
   readonly count?: number | null | undefined;
 }
 
-const isTrue = (said: unknown) => said === true || said === "t";
+const isTrue = (value: unknown) => value === true || value === "t";
 
 function unusableTransaction(value: string, problem: string, accepted: string): LockConfigError {
   const message = `The transaction ${problem}. Use ${accepted}.`;
@@ -69,33 +69,33 @@ export const postgresTransactions: TransactionFamily = {
   CAST(pg_catalog.pg_encoding_to_char(pg_catalog.pg_char_to_encoding(pg_catalog.current_setting('client_encoding'))) AS pg_catalog.text) AS encoding
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE space.nspname = ? AND class.relname = ?`;
-    const [right] = (await run(sql, [schema, table])).rows as readonly Right[];
-    if (right?.reads === "on") {
+    const [privileges] = (await run(sql, [schema, table])).rows as readonly Privileges[];
+    if (privileges?.reads === "on") {
       throw unusableTransaction("read only", "is read-only", "a transaction that may write");
     }
-    const where = `${schema}.${table}`;
-    if (right === undefined) {
-      throw new LockBackendError(`The table ${where} no longer exists.`, { retryable: true, noEffect: true });
+    const qualifiedName = `${schema}.${table}`;
+    if (privileges === undefined) {
+      throw new LockBackendError(`The table ${qualifiedName} no longer exists.`, { retryable: true, noEffect: true });
     }
-    if (!["UTF8", "SQL_ASCII"].includes(right.encoding) && Buffer.byteLength(key) > key.length) {
+    if (!["UTF8", "SQL_ASCII"].includes(privileges.encoding) && Buffer.byteLength(key) > key.length) {
       throw unusableTransaction(
-        `client_encoding ${right.encoding}`,
-        `has client_encoding ${right.encoding}, but the driver sends keys as UTF-8`,
+        `client_encoding ${privileges.encoding}`,
+        `has client_encoding ${privileges.encoding}, but the driver sends keys as UTF-8`,
         "a session with client_encoding UTF8",
       );
     }
-    if (isTrue(right.may) && isTrue(right.hidden)) {
+    if (isTrue(privileges.may) && isTrue(privileges.hidden)) {
       throw unusableTransaction(
-        `role ${right.role}`,
-        `runs as role ${right.role}, from which row-level security hides the locks`,
-        `a role that sees the rows of ${where}: ${policyFor(where)}`,
+        `role ${privileges.role}`,
+        `runs as role ${privileges.role}, from which row-level security hides the locks`,
+        `a role that sees the rows of ${qualifiedName}: ${policyFor(qualifiedName)}`,
       );
     }
-    if (isTrue(right.may)) return;
-    const accepted = `a role that has access: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${where}, or take the lock before SET ROLE`;
+    if (isTrue(privileges.may)) return;
+    const accepted = `a role that has access: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${qualifiedName}, or take the lock before SET ROLE`;
     throw unusableTransaction(
-      `role ${right.role}`,
-      `runs as role ${right.role}, which lacks privileges on the lock table`,
+      `role ${privileges.role}`,
+      `runs as role ${privileges.role}, which lacks privileges on the lock table`,
       accepted,
     );
   },
@@ -103,9 +103,9 @@ WHERE space.nspname = ? AND class.relname = ?`;
     tables: `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class
 JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(space.nspname, 3) <> 'pg_'`,
-    lease: postgresOwnLease,
-    row: postgresOwnRow,
-    number: postgresOwnNumber,
+    lease: leaseLockInTransaction,
+    row: rowLockInTransaction,
+    number: advisoryLockInTransaction,
   },
   mark: {
     set: "SET LOCAL dlock.open = 'yes'",

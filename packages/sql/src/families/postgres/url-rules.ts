@@ -1,7 +1,7 @@
 import type { UrlRules } from "../contract/driver/url-rules.js";
 
 /** Parameter values that request what dlock does anyway, and can therefore be dropped. */
-const asUsual: readonly (readonly [name: string, values: readonly string[]])[] = [
+const redundantValues: readonly (readonly [name: string, values: readonly string[]])[] = [
   ["sslaccept", ["strict"]],
   ["gssencmode", ["disable", "prefer"]],
 ];
@@ -22,9 +22,9 @@ export const postgresUrls: UrlRules = {
     "host",
     "options",
   ],
-  standardize(query) {
-    for (const [name, usual] of asUsual) {
-      if (usual.includes(query[name] ?? "")) delete query[name];
+  normalize(query) {
+    for (const [name, values] of redundantValues) {
+      if (values.includes(query[name] ?? "")) delete query[name];
     }
   },
 };

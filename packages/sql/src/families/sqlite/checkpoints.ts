@@ -2,9 +2,9 @@ import { statsOf } from "./file.js";
 import type { Connection, FileSource } from "./file-source.js";
 
 /** The number of write transactions between two checks of the WAL size. */
-const lookEvery = 32;
+const writesPerCheck = 32;
 /** The WAL size that triggers a checkpoint. It matches SQLite's default of 1,000 pages. */
-const largest = 1_000 * 4_096;
+const maxWalBytes = 1_000 * 4_096;
 
 /**
  * Checkpoints the write-ahead log (WAL) for one connection. SQLite's automatic checkpoints run concurrently with other
@@ -14,27 +14,27 @@ const largest = 1_000 * 4_096;
 export class Checkpoints {
   readonly #source: FileSource;
   readonly #connection: Connection;
-  readonly #log: string;
+  readonly #walFile: string;
   #writes = 0;
-  #running = false;
+  #isRunning = false;
 
   constructor(source: FileSource, connection: Connection, file: string) {
     this.#source = source;
     this.#connection = connection;
-    this.#log = `${file}-wal`;
+    this.#walFile = `${file}-wal`;
     connection.exec("PRAGMA wal_autocheckpoint = 0");
     // A long read transaction makes the WAL grow. This limit lets the file shrink again afterwards.
-    connection.exec(`PRAGMA journal_size_limit = ${largest}`);
+    connection.exec(`PRAGMA journal_size_limit = ${maxWalBytes}`);
   }
 
   /** Call this after each write transaction. It starts a checkpoint if the WAL is large enough, and never throws. */
-  wrote(): void {
-    const isCheckDue = this.#writes % lookEvery === 0;
+  recordWrite(): void {
+    const isCheckDue = this.#writes % writesPerCheck === 0;
     this.#writes += 1;
-    if (!isCheckDue || this.#running || (statsOf(this.#log)?.size ?? 0) < largest) return;
-    this.#running = true;
+    if (!isCheckDue || this.#isRunning || (statsOf(this.#walFile)?.size ?? 0) < maxWalBytes) return;
+    this.#isRunning = true;
     void this.#run().finally(() => {
-      this.#running = false;
+      this.#isRunning = false;
     });
   }
 
@@ -43,16 +43,16 @@ export class Checkpoints {
     try {
       // The transaction blocks other writers. A checkpoint cannot run inside a transaction, so it needs a second
       // connection.
-      const other = await this.#source.open();
+      const second = await this.#source.open();
       try {
         this.#connection.exec("BEGIN IMMEDIATE");
         try {
-          other.connection.exec("PRAGMA wal_checkpoint(PASSIVE)");
+          second.connection.exec("PRAGMA wal_checkpoint(PASSIVE)");
         } finally {
           this.#connection.exec("ROLLBACK");
         }
       } finally {
-        await other.close();
+        await second.close();
       }
     } catch {
       // Another connection is writing, or the database was closed.

@@ -12,10 +12,10 @@ import { isSameFile, statsOf } from "./file.js";
 import { isRead, PreparedStatements } from "./prepared-statements.js";
 
 /** How long statements may run back to back before yielding to the event loop. */
-const longestRun = 2;
+const maxRunMs = 2;
 
 /** An open connection and the state that belongs to it. */
-interface Open extends OpenFile {
+interface OpenState extends OpenFile {
   readonly statements: PreparedStatements;
   readonly checkpoints: Checkpoints;
   readonly file: string;
@@ -23,10 +23,10 @@ interface Open extends OpenFile {
    * The configured absolute path and its directory, if the path reaches the file through symlinks. A deployment may
    * repoint those links.
    */
-  readonly given: { readonly path: string; readonly folder: Stats | undefined } | undefined;
+  readonly configured: { readonly path: string; readonly folder: Stats | undefined } | undefined;
   readonly stats: Stats | undefined;
   /** Whether the file is known to be in WAL mode. */
-  wal: boolean;
+  isWal: boolean;
 }
 
 /**
@@ -36,12 +36,12 @@ interface Open extends OpenFile {
 export class SqliteDatabase implements Database {
   readonly #source: FileSource;
   readonly #emit: (notice: ProviderNotice) => void;
-  #open: Promise<Open> | undefined;
+  #open: Promise<OpenState> | undefined;
   /** The configured path, until SQLite reports the file's real path. */
   #file: string;
-  #closed = false;
+  #isClosed = false;
   /** Whether the file has ever been opened successfully. */
-  #isProven = false;
+  #hasOpened = false;
   /** The monotonic time until which statements may run without yielding. */
   #runsUntil = 0;
 
@@ -62,7 +62,7 @@ export class SqliteDatabase implements Database {
       if (isRead(sql)) return open.statements.run(sql, bindings);
       this.#enterWal(open);
       const reply = open.statements.run(sql, bindings);
-      open.checkpoints.wrote();
+      open.checkpoints.recordWrite();
       return reply;
     });
   }
@@ -72,27 +72,27 @@ export class SqliteDatabase implements Database {
   }
 
   /** Runs `work` on the open file. While the database is busy, it retries with exponential backoff and jitter. */
-  async #use<Value>(limits: CallLimits, work: (open: Open) => Value): Promise<Value> {
-    let busy: unknown;
+  async #use<Value>(limits: CallLimits, work: (open: OpenState) => Value): Promise<Value> {
+    let busyError: unknown;
     // Yield only once. The backoff delays yield anyway, and yielding again after one could miss the deadline and hide
     // that the database was busy.
-    await this.#letOthersRun();
-    for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {
+    await this.#yieldToEventLoop();
+    for (let backoffMs = 2; ; backoffMs = Math.min(backoffMs * 2, 50)) {
       try {
         checkLimits(limits);
         const open = await this.#connected();
-        this.#isProven = true;
+        this.#hasOpened = true;
         checkLimits(limits);
         return work(open);
       } catch (error) {
-        if (isBusy(error)) busy = error;
-        const wait = ceiling * (0.5 + Math.random() / 2);
-        const late = monotonicNow() + wait >= limits.deadline;
+        if (isBusy(error)) busyError = error;
+        const delayMs = backoffMs * (0.5 + Math.random() / 2);
+        const isLate = monotonicNow() + delayMs >= limits.deadline;
         // At the deadline, report the earlier busy error, which is more helpful than a plain timeout.
-        if (late || !isBusy(error)) {
-          throw sqliteFailure((late && busy) || error, this.#source, this.#file, this.#isProven);
+        if (isLate || !isBusy(error)) {
+          throw sqliteFailure((isLate && busyError) || error, this.#source, this.#file, this.#hasOpened);
         }
-        await delay(wait, { background: true, signal: limits.signal });
+        await delay(delayMs, { background: true, signal: limits.signal });
       }
     }
   }
@@ -100,10 +100,10 @@ export class SqliteDatabase implements Database {
   /**
    * Keeps a tight loop of lock calls from starving timers. Drivers also need a turn of the event loop to free memory.
    */
-  async #letOthersRun(): Promise<void> {
+  async #yieldToEventLoop(): Promise<void> {
     if (monotonicNow() < this.#runsUntil) return;
     await nextTurn();
-    this.#runsUntil = monotonicNow() + longestRun;
+    this.#runsUntil = monotonicNow() + maxRunMs;
   }
 
   isMissingTable(error: unknown): boolean {
@@ -115,7 +115,7 @@ export class SqliteDatabase implements Database {
   }
 
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#isClosed = true;
     const open = await this.#open?.catch(() => undefined);
     this.#open = undefined;
     if (open !== undefined) await open.close();
@@ -125,24 +125,24 @@ export class SqliteDatabase implements Database {
    * Switches the file to WAL mode, which is persistent. Without it, each write would block waiters, which mostly just
    * read.
    */
-  #enterWal(open: Open): void {
-    if (open.wal) return;
+  #enterWal(open: OpenState): void {
+    if (open.isWal) return;
     open.connection.exec("PRAGMA journal_mode = WAL");
-    const mode = ask(open.connection, "PRAGMA journal_mode", "journal_mode");
+    const mode = queryValue(open.connection, "PRAGMA journal_mode", "journal_mode");
     if (mode !== "wal") {
       throw new LockConfigError(this.#source.field, this.#file, `a database that can use WAL, not ${mode}`);
     }
-    open.wal = true;
+    open.isWal = true;
   }
 
   /** Resolves with the open file, and reopens it if the path now refers to a different file. */
-  async #connected(): Promise<Open> {
-    if (this.#closed) throw new LockClosedError();
+  async #connected(): Promise<OpenState> {
+    if (this.#isClosed) throw new LockClosedError();
     this.#open ??= this.#connect();
     const opening = this.#open;
     const open = await opening;
-    if (this.#closed) throw new LockClosedError();
-    if (isSameFile(open.stats, statsOf(open.file)) && !isLedElsewhere(open)) return open;
+    if (this.#isClosed) throw new LockClosedError();
+    if (isSameFile(open.stats, statsOf(open.file)) && !pathHasMoved(open)) return open;
     if (this.#open === opening) {
       this.#open = undefined;
       // Other processes that open this path now get a different file, so locks in the old file no longer exclude them.
@@ -153,15 +153,15 @@ export class SqliteDatabase implements Database {
     return this.#connected();
   }
 
-  #connect(): Promise<Open> {
-    const connecting = this.#prepared();
+  #connect(): Promise<OpenState> {
+    const connecting = this.#openAndValidate();
     connecting.catch(() => {
       if (this.#open === connecting) this.#open = undefined;
     });
     return connecting;
   }
 
-  async #prepared(): Promise<Open> {
+  async #openAndValidate(): Promise<OpenState> {
     const { field, value } = this.#source;
     const found = statsOf(value);
     // For a device, SQLite would report forever that the database is locked.
@@ -174,20 +174,20 @@ export class SqliteDatabase implements Database {
     const opened = await this.#source.open();
     const { connection } = opened;
     try {
-      const version = ask(connection, "SELECT sqlite_version() AS version", "version");
-      if (!isRecent(version)) {
+      const version = queryValue(connection, "SELECT sqlite_version() AS version", "version");
+      if (!isSupportedVersion(version)) {
         const message = `The driver contains SQLite ${version}, but dlock needs SQLite 3.42 or later. Update the driver.`;
         throw new LockConfigError("driver", `SQLite ${version}`, "SQLite 3.42 or later", undefined, undefined, message);
       }
       // The driver's busy handler would block the event loop, so `#use` retries with timers instead.
       connection.exec("PRAGMA busy_timeout = 0");
-      const file = ask(connection, "PRAGMA database_list", "file");
+      const file = queryValue(connection, "PRAGMA database_list", "file");
       if (file === "")
         throw new LockConfigError(field, value, "a file: other processes cannot see an in-memory database");
       this.#file = file;
       checkAccess(this.#source, file);
       // In other encodings, SQLite maps different characters to the same one, so distinct keys could collide.
-      const encoding = ask(connection, "PRAGMA encoding", "encoding");
+      const encoding = queryValue(connection, "PRAGMA encoding", "encoding");
       if (encoding !== "UTF-8") throw new LockConfigError(field, file, `a database in UTF-8, not ${encoding}`);
       // Skipping the fsync on each commit is safe: a power failure ends all holds anyway, and the clock keeps tokens
       // increasing.
@@ -198,9 +198,10 @@ export class SqliteDatabase implements Database {
         statements: new PreparedStatements(connection),
         checkpoints: new Checkpoints(this.#source, connection, file),
         file,
-        given: path !== file && isSameFile(stats, statsOf(path)) ? { path, folder: statsOf(dirname(path)) } : undefined,
+        configured:
+          path !== file && isSameFile(stats, statsOf(path)) ? { path, folder: statsOf(dirname(path)) } : undefined,
         stats,
-        wal: false,
+        isWal: false,
       };
     } catch (error) {
       await opened.close();
@@ -210,18 +211,18 @@ export class SqliteDatabase implements Database {
 }
 
 /** Returns true if opening the configured path would now yield a different file. */
-function isLedElsewhere({ given, stats }: Open): boolean {
-  if (given === undefined) return false;
-  const now = statsOf(given.path);
-  if (now !== undefined) return !isSameFile(stats, now);
+function pathHasMoved({ configured, stats }: OpenState): boolean {
+  if (configured === undefined) return false;
+  const current = statsOf(configured.path);
+  if (current !== undefined) return !isSameFile(stats, current);
   // The file is missing. If the directory has changed, the next process will create a new file there. If the directory
   // is missing too, a symlink is probably just being replaced.
-  const folder = statsOf(dirname(given.path));
-  return folder !== undefined && !isSameFile(given.folder, folder);
+  const folder = statsOf(dirname(configured.path));
+  return folder !== undefined && !isSameFile(configured.folder, folder);
 }
 
 /** Runs a query and returns one column of its first row. */
-function ask(connection: Connection, sql: string, column: string): string {
+function queryValue(connection: Connection, sql: string, column: string): string {
   const [row] = connection.prepare(sql).all({}) as Row[];
   return String(row?.[column]);
 }
@@ -232,7 +233,7 @@ function checkLimits({ deadline, signal }: CallLimits): void {
   throw new LockBackendError("the statement came after its deadline", { retryable: true, noEffect: true });
 }
 
-function isRecent(version: string): boolean {
+function isSupportedVersion(version: string): boolean {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   return major > 3 || (major === 3 && minor >= 42);
 }

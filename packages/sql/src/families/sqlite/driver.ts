@@ -9,41 +9,42 @@ const packages = ["better-sqlite3", "libsql"] as const;
 export const drivers: readonly [...typeof packages, "node:sqlite"] = [...packages, "node:sqlite"];
 export type Driver = (typeof drivers)[number];
 
-type Open = new (filename: string) => { close(): unknown };
+type DriverClass = new (filename: string) => { close(): unknown };
 
 /**
  * Loads the requested driver. By default, it uses the first installed package that works, and falls back to
  * `node:sqlite`. If no driver is available, it throws a `LockConfigError` that explains what to install.
  */
-export function loadDriver(wanted?: Driver): unknown {
-  const troubles = new Set<string>();
-  const names = packages.filter((name) => wanted === undefined || name === wanted);
+export function loadDriver(requested?: Driver): unknown {
+  const loadErrors = new Set<string>();
+  const names = packages.filter((name) => requested === undefined || name === requested);
   for (const [name, require] of driverModules.installed(names)) {
-    const found = load(require, name, troubles);
+    const found = load(require, name, loadErrors);
     if (found !== undefined) return found;
   }
-  const builtIn = wanted === undefined || wanted === "node:sqlite" ? nodeDriver() : undefined;
+  const builtIn = requested === undefined || requested === "node:sqlite" ? nodeDriver() : undefined;
   if (builtIn !== undefined) return builtIn;
-  if (wanted === "node:sqlite") {
-    throw new LockConfigError("driver", wanted, `Node 22.13 or later; this is ${process.version}`);
+  if (requested === "node:sqlite") {
+    throw new LockConfigError("driver", requested, `Node 22.13 or later; this is ${process.version}`);
   }
-  const remedy = wanted === "better-sqlite3" ? `better-sqlite3${hasNode(22) ? "" : "@12"}` : "libsql";
-  const accepted = ["a driver for SQLite to be installed: npm install " + remedy, ...troubles].join("; ");
-  const problem = wanted === undefined ? "No SQLite driver found" : `The SQLite driver ${wanted} is not available`;
-  const details = troubles.size > 0 ? ` (${[...troubles].join("; ")})` : "";
-  const message = `${problem}${details}. Run: npm install ${remedy}`;
-  throw new LockConfigError("driver", wanted ?? packages.join(" or "), accepted, undefined, undefined, message);
+  const packageToInstall = requested === "better-sqlite3" ? `better-sqlite3${hasNode(22) ? "" : "@12"}` : "libsql";
+  const accepted = ["a driver for SQLite to be installed: npm install " + packageToInstall, ...loadErrors].join("; ");
+  const problem =
+    requested === undefined ? "No SQLite driver found" : `The SQLite driver ${requested} is not available`;
+  const details = loadErrors.size > 0 ? ` (${[...loadErrors].join("; ")})` : "";
+  const message = `${problem}${details}. Run: npm install ${packageToInstall}`;
+  throw new LockConfigError("driver", requested ?? packages.join(" or "), accepted, undefined, undefined, message);
 }
 
-function load(require: Require, name: Driver, troubles: Set<string>): unknown {
+function load(require: Require, name: Driver, loadErrors: Set<string>): unknown {
   try {
     if (name === "better-sqlite3") checkNode(require);
-    const driver = require(name) as Open;
+    const driver = require(name) as DriverClass;
     // Open a connection as a test, because native addons are not loaded until the first connection.
     new driver(":memory:").close();
     return driver;
   } catch (error) {
-    troubles.add(`${name} is installed but does not load: ${String(error).split("\n")[0]}`);
+    loadErrors.add(`${name} is installed but does not load: ${String(error).split("\n")[0]}`);
     return undefined;
   }
 }

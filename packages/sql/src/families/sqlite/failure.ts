@@ -5,7 +5,7 @@ import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isDanglingLink, isWritable, statsOf } from "./file.js";
 
 /** The names of SQLite's primary result codes. */
-const names: Readonly<Record<number, string>> = {
+const resultNames: Readonly<Record<number, string>> = {
   3: "PERM",
   5: "BUSY",
   6: "LOCKED",
@@ -19,7 +19,7 @@ const names: Readonly<Record<number, string>> = {
 
 /** Returns true if another connection is writing, opening or recovering the file, so the statement can be retried. */
 export function isBusy(error: unknown): boolean {
-  return ["BUSY", "LOCKED", "PROTOCOL"].includes(resultOf(error));
+  return ["BUSY", "LOCKED", "PROTOCOL"].includes(resultCodeOf(error));
 }
 
 /**
@@ -27,23 +27,23 @@ export function isBusy(error: unknown): boolean {
  * `hasOpened` means that the path has worked before, so a missing directory may reappear, for example during a
  * deployment.
  */
-export function sqliteFailure(error: unknown, { field }: FileSource, file: string, isProven = false): LockError {
+export function sqliteFailure(error: unknown, { field }: FileSource, file: string, hasOpened = false): LockError {
   if (error instanceof LockError) return error;
-  const result = resultOf(error);
+  const result = resultCodeOf(error);
   // The failure is probably temporary. For example, the process may have run out of file descriptors.
-  if (result === "CANTOPEN" && (isProven || mayBeOpened(file))) {
+  if (result === "CANTOPEN" && (hasOpened || mayBeOpened(file))) {
     const message = `SQLite is temporarily unable to open ${file}: ${messageOf(error)}`;
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
   }
   if (["PERM", "READONLY", "CANTOPEN", "NOTADB"].includes(result)) {
     return new LockConfigError(field, file, acceptedFile(file, result), undefined, error);
   }
-  const said = messageOf(error);
-  const why = isBusy(error) ? "another connection kept it locked" : said;
-  const passing = isBusy(error) || ["FULL", "IOERR"].includes(result) || /no such table/.test(said);
-  return new LockBackendError(`SQLite failed on ${file}: ${why}`, {
+  const driverMessage = messageOf(error);
+  const reason = isBusy(error) ? "another connection kept it locked" : driverMessage;
+  const isTransient = isBusy(error) || ["FULL", "IOERR"].includes(result) || /no such table/.test(driverMessage);
+  return new LockBackendError(`SQLite failed on ${file}: ${reason}`, {
     cause: error,
-    retryable: passing,
+    retryable: isTransient,
     noEffect: isBusy(error),
   });
 }
@@ -52,10 +52,10 @@ export function sqliteFailure(error: unknown, { field }: FileSource, file: strin
  * Returns an error's primary result code without the `SQLITE_` prefix. better-sqlite3 reports extended codes by name
  * and libsql by number. Neither sets a code when it cannot open the file, so that case is detected from the message.
  */
-function resultOf(error: unknown): string {
+function resultCodeOf(error: unknown): string {
   if (typeof error !== "object" || error === null) return "";
   const { code, rawCode, message } = error as { code?: unknown; rawCode?: unknown; message?: unknown };
-  if (typeof rawCode === "number") return names[rawCode & 0xff] ?? "";
+  if (typeof rawCode === "number") return resultNames[rawCode & 0xff] ?? "";
   const named = /^SQLITE_([A-Z]+)/.exec(String(code))?.[1];
   if (named !== undefined) return named;
   return /Cannot open database|Unable to open connection/.test(String(message)) ? "CANTOPEN" : "";
@@ -63,8 +63,8 @@ function resultOf(error: unknown): string {
 
 /** Returns true if the file system shows no reason why the file could not be opened. */
 function mayBeOpened(file: string): boolean {
-  const isPlace = statsOf(dirname(file))?.isDirectory() && !statsOf(file)?.isDirectory() && !isDanglingLink(file);
-  return isPlace === true && isWritable(dirname(file)) && inaccessibleFile(file) === undefined;
+  const isValidPath = statsOf(dirname(file))?.isDirectory() && !statsOf(file)?.isDirectory() && !isDanglingLink(file);
+  return isValidPath === true && isWritable(dirname(file)) && inaccessibleFile(file) === undefined;
 }
 
 /**
@@ -77,8 +77,8 @@ export function acceptedFile(file: string, result: string): string {
   if (statsOf(file)?.isDirectory()) return `a file, but ${file} is a directory`;
   if (!statsOf(directory)?.isDirectory()) return `a file in a directory that exists, which ${directory} does not`;
   if (!isWritable(directory)) return `a directory that this process may write to: SQLite keeps files beside ${file}`;
-  const closed = inaccessibleFile(file) ?? file;
-  const accepted = `a file that this process may read and write, which ${closed} is not`;
-  if (closed === file) return accepted;
+  const inaccessible = inaccessibleFile(file) ?? file;
+  const accepted = `a file that this process may read and write, which ${inaccessible} is not`;
+  if (inaccessible === file) return accepted;
   return `${accepted}: SQLite created it for another user. Give it the same group and permissions as ${file}, and run chmod g+s ${directory} so that new files inherit the group`;
 }

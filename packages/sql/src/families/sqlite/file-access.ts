@@ -6,7 +6,7 @@ import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isMounted, statsOf } from "./file.js";
 
 /** File mode bits: sticky, setgid, and read and write permission for others. */
-const [sticky, groupOfFolder, everybody] = [0o1000, 0o2000, 0o006];
+const [sticky, setgid, othersReadWrite] = [0o1000, 0o2000, 0o006];
 
 /**
  * Throws `LockConfigError` if this user cannot write the file or cannot safely share it with its owner. Call it before
@@ -35,7 +35,7 @@ export function checkAccess({ field }: FileSource, file: string): void {
       `a file that this user owns, or one in another directory: the sticky bit of ${folder} stops users from removing each other's files, and SQLite keeps files beside ${file}`,
     );
   }
-  if (isSharedByGroup(found) && groupOfNew(directory) !== found.gid) {
+  if (isSharedByGroup(found) && groupOfNewFiles(directory) !== found.gid) {
     refuse(
       `a directory whose new files belong to the group of ${file}, since SQLite keeps files beside it: chgrp ${found.gid} ${folder} && chmod g+s ${folder}`,
     );
@@ -43,12 +43,12 @@ export function checkAccess({ field }: FileSource, file: string): void {
 }
 
 function isSharedByGroup({ mode, gid }: Stats): boolean {
-  return (mode & everybody) !== everybody && process.getgroups?.().includes(gid) === true;
+  return (mode & othersReadWrite) !== othersReadWrite && process.getgroups?.().includes(gid) === true;
 }
 
 /** The platforms on which new files always inherit their directory's group. */
-const ofFolder = ["darwin", "freebsd", "openbsd", "netbsd"];
+const groupInheritingPlatforms = ["darwin", "freebsd", "openbsd", "netbsd"];
 
-function groupOfNew({ mode, gid }: Stats): number | undefined {
-  return mode & groupOfFolder || ofFolder.includes(process.platform) ? gid : process.getegid?.();
+function groupOfNewFiles({ mode, gid }: Stats): number | undefined {
+  return mode & setgid || groupInheritingPlatforms.includes(process.platform) ? gid : process.getegid?.();
 }

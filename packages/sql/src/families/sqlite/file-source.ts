@@ -39,8 +39,8 @@ export interface OpenFile {
 
 // The empty loggers and `useNullAsDefault` stop knex from printing to the console. Disabling the pool stops it from
 // sharing connections, keeping them open, or setting timeouts.
-const log = { warn: silent, error: silent, deprecate: silent, debug: silent };
-const apart = { pool: { max: 0 }, useNullAsDefault: true, log };
+const log = { warn: noop, error: noop, deprecate: noop, debug: noop };
+const standaloneConfig = { pool: { max: 0 }, useNullAsDefault: true, log };
 
 /** Returns a source that opens the file with `driver`, a class with the API of better-sqlite3. */
 export function fileSource(field: string, filename: string, driver: unknown): FileSource {
@@ -65,9 +65,9 @@ export function knexFileSource(knex: KnexLike): FileSource {
   checkNoTransaction(knex);
   const open = async () => {
     const settings = application.config.connection;
-    const connecting: unknown = typeof settings === "function" ? await settings() : settings;
+    const connectionSettings: unknown = typeof settings === "function" ? await settings() : settings;
     const Client = application.constructor as ClientClass;
-    const client = new Client({ ...apart, client: Client, connection: connecting });
+    const client = new Client({ ...standaloneConfig, client: Client, connection: connectionSettings });
     const connection = (await client.acquireRawConnection()) as Connection;
     await afterCreateOf(application)?.(connection);
     return { connection, close: () => client.destroyRawConnection(connection) };
@@ -76,8 +76,8 @@ export function knexFileSource(knex: KnexLike): FileSource {
 }
 
 function fileOf(settings: unknown): string {
-  const named = typeof settings === "object" && settings !== null && "filename" in settings;
-  return named ? String(settings.filename) : "its connection";
+  const hasFilename = typeof settings === "object" && settings !== null && "filename" in settings;
+  return hasFilename ? String(settings.filename) : "its connection";
 }
 
-function silent(): void {}
+function noop(): void {}

@@ -20,26 +20,26 @@ export function isDanglingLink(path: string): boolean {
 }
 
 /** Returns true if both stats describe the same file. */
-export function isSameFile(one: Stats | undefined, other: Stats | undefined): boolean {
-  return one !== undefined && one.ino === other?.ino && one.dev === other.dev;
+export function isSameFile(a: Stats | undefined, b: Stats | undefined): boolean {
+  return a !== undefined && a.ino === b?.ino && a.dev === b.dev;
 }
 
 /** Returns true if this process can create files in the directory. */
 export function isWritable(directory: string): boolean {
-  return refusalOf(directory, constants.W_OK | constants.X_OK) === undefined;
+  return accessErrorCode(directory, constants.W_OK | constants.X_OK) === undefined;
 }
 
 /** Returns the first of the database, `-wal` and `-shm` files that this process cannot both read and write. */
 export function inaccessibleFile(database: string): string | undefined {
   const files = ["", "-wal", "-shm"].map((end) => database + end);
   // A missing file is not a problem, because SQLite creates and deletes these files as needed.
-  return files.find((file) => ![undefined, "ENOENT"].includes(refusalOf(file, constants.R_OK | constants.W_OK)));
+  return files.find((file) => ![undefined, "ENOENT"].includes(accessErrorCode(file, constants.R_OK | constants.W_OK)));
 }
 
 /** Returns the error code from access(2), or `undefined` if this process has the permissions. */
-function refusalOf(path: string, rights: number): string | undefined {
+function accessErrorCode(path: string, mode: number): string | undefined {
   try {
-    accessSync(path, rights);
+    accessSync(path, mode);
     return undefined;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code ?? "";
@@ -50,9 +50,9 @@ function refusalOf(path: string, rights: number): string | undefined {
 export function isMounted(file: string): boolean {
   try {
     // The fifth field of mountinfo is the mount point, with whitespace and backslashes escaped in octal.
-    const place = file.replace(/[ \t\n\\]/g, (space) => `\\${space.charCodeAt(0).toString(8).padStart(3, "0")}`);
+    const mountPoint = file.replace(/[ \t\n\\]/g, (space) => `\\${space.charCodeAt(0).toString(8).padStart(3, "0")}`);
     const mounts = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
-    return mounts.some((mount) => mount.split(" ")[4] === place);
+    return mounts.some((mount) => mount.split(" ")[4] === mountPoint);
   } catch {
     return false;
   }

@@ -5,8 +5,8 @@ import { tableExists } from "./statements/leases.js";
 
 /** Reports the SQLite version and whether the lock table exists. An unsuitable file already fails when it is opened. */
 export async function diagnoseSqlite(database: Database, table: string): Promise<readonly Finding[]> {
-  const question = `SELECT sqlite_version() AS version, EXISTS (${tableExists(table)}) AS found`;
-  const { rows } = await database.query(question, {}, { deadline: monotonicNow() + defaultBackendTimeout });
+  const sql = `SELECT sqlite_version() AS version, EXISTS (${tableExists(table)}) AS found`;
+  const { rows } = await database.query(sql, {}, { deadline: monotonicNow() + defaultBackendTimeout });
   const [{ version, found } = {}] = rows;
   const state = Number(found) === 1 ? "is" : "is missing: the first lock creates";
   return [

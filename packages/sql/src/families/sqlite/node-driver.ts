@@ -22,31 +22,31 @@ type Row = Record<string, unknown>;
 
 /** Adapts `node:sqlite` to the API of better-sqlite3. Returns `undefined` if this Node version lacks the module. */
 export function nodeDriver(): (new (filename: string) => Connection) | undefined {
-  const sqlite = quietly(() => process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined);
+  const sqlite = withoutExperimentalWarning(() => process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined);
   return sqlite && driverOf(sqlite);
 }
 
 function driverOf(sqlite: NodeSqlite): new (filename: string) => Connection {
   return class NodeConnection implements Connection {
     readonly #database: Database;
-    #closed = false;
+    #isClosed = false;
 
     constructor(filename: string) {
-      this.#database = numbered(() => new sqlite.DatabaseSync(filename));
+      this.#database = withRawCode(() => new sqlite.DatabaseSync(filename));
     }
 
     exec(sql: string): void {
-      numbered(() => this.#database.exec(sql));
+      withRawCode(() => this.#database.exec(sql));
     }
 
     prepare(sql: string): ReturnType<Connection["prepare"]> {
-      return numbered(() => statementOf(this.#database.prepare(sql), sql));
+      return withRawCode(() => statementOf(this.#database.prepare(sql), sql));
     }
 
     close(): void {
       // `node:sqlite` throws if a database is closed twice.
-      if (!this.#closed) this.#database.close();
-      this.#closed = true;
+      if (!this.#isClosed) this.#database.close();
+      this.#isClosed = true;
     }
   };
 }
@@ -56,13 +56,13 @@ function statementOf(statement: NodeStatement, sql: string): ReturnType<Connecti
   statement.setReadBigInts(true);
   // `node:sqlite` throws on bindings that the statement does not use, so they are filtered out.
   const names = [...new Set(Array.from(sql.matchAll(/:([a-z]\w*)/gi), ([, name = ""]) => name))];
-  const own = (bindings: object): object =>
+  const usedBindings = (bindings: object): object =>
     Object.fromEntries(names.map((name) => [name, (bindings as Row)[name]]).filter(([, value]) => value !== undefined));
   return {
     reader: /^\s*(?:SELECT|PRAGMA)\b|\bRETURNING\b/i.test(sql),
-    all: (bindings) => numbered(() => statement.all(own(bindings))).map(withNumbers),
-    get: (bindings) => withNumbers(numbered(() => statement.get(own(bindings)))),
-    run: (bindings) => ({ changes: Number(numbered(() => statement.run(own(bindings))).changes) }),
+    all: (bindings) => withRawCode(() => statement.all(usedBindings(bindings))).map(withNumbers),
+    get: (bindings) => withNumbers(withRawCode(() => statement.get(usedBindings(bindings)))),
+    run: (bindings) => ({ changes: Number(withRawCode(() => statement.run(usedBindings(bindings))).changes) }),
   };
 }
 
@@ -70,7 +70,7 @@ function statementOf(statement: NodeStatement, sql: string): ReturnType<Connecti
  * Runs `work` and copies SQLite's result code to `rawCode` on any error, as libsql does. `code` is of no use, because
  * it is the same for all `node:sqlite` errors.
  */
-function numbered<Value>(work: () => Value): Value {
+function withRawCode<Value>(work: () => Value): Value {
   try {
     return work();
   } catch (error) {
@@ -93,8 +93,8 @@ function withNumbers<Found extends Row | undefined>(row: Found): Found {
 /**
  * Suppresses the warning of some Node versions that SQLite is experimental, since the user did not choose the module.
  */
-function quietly<Value>(load: () => Value): Value {
-  const own = Object.getOwnPropertyDescriptor(process, "emitWarning");
+function withoutExperimentalWarning<Value>(load: () => Value): Value {
+  const descriptor = Object.getOwnPropertyDescriptor(process, "emitWarning");
   const emit = process.emitWarning.bind(process);
   process.emitWarning = (warning: string | Error, ...rest: never[]) => {
     if (!String(warning).startsWith("SQLite is an experimental")) emit(warning, ...rest);
@@ -102,7 +102,7 @@ function quietly<Value>(load: () => Value): Value {
   try {
     return load();
   } finally {
-    if (own === undefined) Reflect.deleteProperty(process, "emitWarning");
-    else Object.defineProperty(process, "emitWarning", own);
+    if (descriptor === undefined) Reflect.deleteProperty(process, "emitWarning");
+    else Object.defineProperty(process, "emitWarning", descriptor);
   }
 }

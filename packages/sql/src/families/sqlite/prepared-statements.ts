@@ -4,12 +4,12 @@ import type { Connection } from "./file-source.js";
 import { sqliteSchema } from "./schema-name.js";
 
 type RunPrepared = (bindings: Bindings) => Reply;
-const nothing: Reply = { rows: [], affected: 0 };
+const emptyReply: Reply = { rows: [], affected: 0 };
 
 /** Caches the few dozen prepared statements of one connection. Preparing a statement takes as long as running it. */
 export class PreparedStatements {
   readonly #connection: Connection;
-  readonly #known = new Map<string, RunPrepared>();
+  readonly #cache = new Map<string, RunPrepared>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -22,13 +22,13 @@ export class PreparedStatements {
    * database stays open. Later statements on that connection then report success without being committed, and block all
    * other connections. `exec` leaves nothing open, and no statement can be busy after BEGIN IMMEDIATE.
    */
-  run(sql: string, given: Bindings): Reply {
-    const bindings = withLists(given);
+  run(sql: string, rawBindings: Bindings): Reply {
+    const bindings = encodeArrays(rawBindings);
     if (isRead(sql)) return this.#run(sql, bindings);
     this.#connection.exec("BEGIN IMMEDIATE");
     try {
-      let reply = nothing;
-      for (const one of this.#known.has(sql) ? [sql] : sql.split(";\n")) reply = this.#run(one, bindings);
+      let reply = emptyReply;
+      for (const statement of this.#cache.has(sql) ? [sql] : sql.split(";\n")) reply = this.#run(statement, bindings);
       this.#connection.exec("COMMIT");
       return reply;
     } catch (error) {
@@ -38,13 +38,13 @@ export class PreparedStatements {
   }
 
   #run(sql: string, bindings: Bindings): Reply {
-    const known = this.#known.get(sql) ?? prepared(this.#connection, sql);
-    this.#known.set(sql, known);
+    const runPrepared = this.#cache.get(sql) ?? prepare(this.#connection, sql);
+    this.#cache.set(sql, runPrepared);
     try {
-      return known(bindings);
+      return runPrepared(bindings);
     } catch (error) {
       // The failed statement may have been left open, so prepare it again next time.
-      this.#known.delete(sql);
+      this.#cache.delete(sql);
       throw error;
     }
   }
@@ -59,20 +59,20 @@ export class PreparedStatements {
 }
 
 /** Encodes array bindings as JSON, because SQLite cannot bind arrays. The statements expand them with `json_each`. */
-function withLists(bindings: Bindings): Bindings {
-  const lists = Object.keys(bindings).filter((name) => typeof bindings[name] === "object");
-  if (lists.length === 0) return bindings;
-  return { ...bindings, ...Object.fromEntries(lists.map((name) => [name, JSON.stringify(bindings[name])])) };
+function encodeArrays(bindings: Bindings): Bindings {
+  const arrayNames = Object.keys(bindings).filter((name) => typeof bindings[name] === "object");
+  if (arrayNames.length === 0) return bindings;
+  return { ...bindings, ...Object.fromEntries(arrayNames.map((name) => [name, JSON.stringify(bindings[name])])) };
 }
 
-function prepared(connection: Connection, sql: string): RunPrepared {
+function prepare(connection: Connection, sql: string): RunPrepared {
   const statement = connection.prepare(putSchema(sql, sqliteSchema));
   if (isRead(sql)) return (bindings) => replyOf(statement.all(bindings));
   if (!statement.reader) return (bindings) => ({ rows: [], affected: statement.run(bindings).changes });
   // A write returns at most one row, and `all` would take as long again as the write itself.
   return (bindings) => {
     const row = statement.get(bindings);
-    return row ? replyOf([row]) : nothing;
+    return row ? replyOf([row]) : emptyReply;
   };
 }
 

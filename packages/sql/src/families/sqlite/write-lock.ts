@@ -12,8 +12,8 @@ import { sqliteRows } from "./rows.js";
  * Rejects if other connections keep the write lock until the monotonic `deadline`. Rejects with `LockConfigError` if
  * another connection has written since the transaction first read.
  */
-export async function takeWriteLock(connection: Connection, table: string, end: number): Promise<void> {
-  for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {
+export async function takeWriteLock(connection: Connection, table: string, deadline: number): Promise<void> {
+  for (let backoffMs = 2; ; backoffMs = Math.min(backoffMs * 2, 50)) {
     try {
       connection.exec(`DELETE FROM ${table} WHERE 0`);
       return;
@@ -25,11 +25,11 @@ export async function takeWriteLock(connection: Connection, table: string, end: 
         throw new LockConfigError("trx", "a snapshot", accepted, undefined, error, message);
       }
       if (!isBusy(error)) throw error;
-      if (monotonicNow() >= end) {
+      if (monotonicNow() >= deadline) {
         const message = "another connection kept the database locked";
         throw new LockBackendError(message, { retryable: true, noEffect: true, cause: error });
       }
-      await delay(ceiling * (0.5 + Math.random() / 2), { background: false });
+      await delay(backoffMs * (0.5 + Math.random() / 2), { background: false });
     }
   }
 }

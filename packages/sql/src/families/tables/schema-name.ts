@@ -3,7 +3,7 @@ import { LockConfigError } from "@dlock/core";
 /** A database family's rules for schema names. */
 export interface SchemaNameRules {
   /** The server would truncate a longer name, either silently or so that two names collide. */
-  readonly longest: number;
+  readonly maxBytes: number;
   /** Matches the server's system schemas. */
   readonly system: RegExp;
 }
@@ -12,11 +12,11 @@ export interface SchemaNameRules {
  * Validates and returns a schema name (a database name on MySQL and MariaDB). The name is used verbatim, because dlock
  * always quotes it. Throws `LockConfigError` if it is invalid.
  */
-export function checkSchemaName(schema: unknown, { longest, system }: SchemaNameRules): string {
+export function checkSchemaName(schema: unknown, { maxBytes, system }: SchemaNameRules): string {
   const size = typeof schema === "string" ? Buffer.byteLength(schema) : 0;
   // knex would mistake a question mark in the name for a placeholder.
-  if (typeof schema !== "string" || size === 0 || size > longest || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
-    const accepted = `a name of at most ${longest} bytes, without control characters, ? or \\, and without leading or trailing spaces`;
+  if (typeof schema !== "string" || size === 0 || size > maxBytes || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
+    const accepted = `a name of at most ${maxBytes} bytes, without control characters, ? or \\, and without leading or trailing spaces`;
     throw new LockConfigError("schema", schema, accepted);
   }
   if (schema === "$user") {

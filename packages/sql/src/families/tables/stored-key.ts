@@ -1,23 +1,23 @@
 import { createHash } from "node:crypto";
 
 /** Keys up to this length are stored verbatim. */
-const longest = 450;
+const maxVerbatimBytes = 450;
 
 /** Flags a name that is already in truncated form. No real key contains this character. */
-const cutMark = "\0";
+const truncatedMarker = "\0";
 
 /** The size of the key column in bytes. It fits the index limits of MySQL, MariaDB and PostgreSQL. */
-export const storedKeyLength: number = longest + 65;
+export const storedKeyLength: number = maxVerbatimBytes + 65;
 
 /**
  * Converts a key to the form in which a server stores it. A long key is truncated and followed by its hash. The result
  * is longer than any verbatim key, so the two forms cannot collide.
  */
 export function storedKey(key: string): string {
-  if (Buffer.byteLength(key) <= longest) return key;
-  if (key.endsWith(cutMark)) return key.slice(0, -cutMark.length);
+  if (Buffer.byteLength(key) <= maxVerbatimBytes) return key;
+  if (key.endsWith(truncatedMarker)) return key.slice(0, -truncatedMarker.length);
   const hash = createHash("sha256").update(key).digest("hex");
-  return `${head(key)}~${hash}`;
+  return `${truncate(key)}~${hash}`;
 }
 
 /**
@@ -25,7 +25,7 @@ export function storedKey(key: string): string {
  * `stored`. Returns `undefined` if the key was not truncated.
  */
 export function nameOfCut(stored: string): string | undefined {
-  return Buffer.byteLength(stored) === storedKeyLength ? stored + cutMark : undefined;
+  return Buffer.byteLength(stored) === storedKeyLength ? stored + truncatedMarker : undefined;
 }
 
 /**
@@ -33,17 +33,17 @@ export function nameOfCut(stored: string): string | undefined {
  * any verbatim key and shorter than any truncated key.
  */
 export function reservedKey(name: string): string {
-  return name.padEnd(longest + 1, "~");
+  return name.padEnd(maxVerbatimBytes + 1, "~");
 }
 
 /** Truncates the key at a character boundary and pads it to exactly `maxVerbatimBytes`. */
-function head(key: string): string {
+function truncate(key: string): string {
   let text = "";
   let bytes = 0;
   for (const character of key) {
     bytes += Buffer.byteLength(character);
-    if (bytes > longest) break;
+    if (bytes > maxVerbatimBytes) break;
     text += character;
   }
-  return text.padEnd(text.length + longest - Buffer.byteLength(text), "~");
+  return text.padEnd(text.length + maxVerbatimBytes - Buffer.byteLength(text), "~");
 }

@@ -8,9 +8,9 @@ type Done = (error?: Error | null) => void;
 /** Inspects all traffic on one connection. If a guard throws, the connection is destroyed. */
 interface StreamGuard {
   /** Receives complete messages just before they are sent. */
-  ask(sent: Buffer): void;
+  onSend(sent: Buffer): void;
   /** Validates incoming data and returns the part that may be passed to the driver. */
-  take(received: Buffer): Buffer;
+  onReceive(received: Buffer): Buffer;
 }
 
 /**
@@ -20,8 +20,8 @@ interface StreamGuard {
 export class DriverStream<Guard extends StreamGuard> extends Duplex {
   readonly guard: Guard;
   /** Whether the server has sent any data, including during TLS negotiation before a socket was attached. */
-  heard = false;
-  readonly #given = new AbortController();
+  hasReceivedData = false;
+  readonly #destroyController = new AbortController();
   #socket: Duplex | undefined;
 
   constructor(guard: Guard) {
@@ -30,8 +30,8 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   /** Aborts when this stream is destroyed. */
-  protected get given(): AbortSignal {
-    return this.#given.signal;
+  protected get destroySignal(): AbortSignal {
+    return this.#destroyController.signal;
   }
 
   /** Starts sending and receiving through `socket`. */
@@ -43,7 +43,7 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
       // If the host's first address fails, Node retries with a new handle, which must be unreferenced too.
       socket.once("connect", () => socket.unref());
     }
-    onAbort(this.given, () => socket.destroy());
+    onAbort(this.destroySignal, () => socket.destroy());
     socket.on("data", (data: Buffer) => this.#receive(data));
     socket.on("end", () => this.push(null)).on("error", (error) => this.destroy(error));
     socket.on("close", () => this.destroy());
@@ -64,8 +64,8 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     return this;
   }
 
-  setKeepAlive(...terms: Parameters<Socket["setKeepAlive"]>): this {
-    if (this.#socket instanceof Socket) this.#socket.setKeepAlive(...terms);
+  setKeepAlive(...args: Parameters<Socket["setKeepAlive"]>): this {
+    if (this.#socket instanceof Socket) this.#socket.setKeepAlive(...args);
     return this;
   }
 
@@ -100,7 +100,7 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     if (this.#socket === undefined)
       return done(new ProtocolError("the driver tried to send data before the connection was ready"));
     try {
-      this.guard.ask(data);
+      this.guard.onSend(data);
     } catch (error) {
       return done(error as Error);
     }
@@ -117,16 +117,16 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    this.#given.abort();
+    this.#destroyController.abort();
     done(error);
   }
 
   #receive(data: Buffer): void {
-    this.heard = true;
+    this.hasReceivedData = true;
     try {
-      const admitted = this.guard.take(data);
-      if (admitted.length === 0) return;
-      const hasCapacity = this.push(admitted);
+      const validated = this.guard.onReceive(data);
+      if (validated.length === 0) return;
+      const hasCapacity = this.push(validated);
       if (!hasCapacity) this.#socket?.pause();
     } catch (error) {
       this.destroy(error as Error);

@@ -17,7 +17,7 @@ export function codeOf(error: unknown): string | number | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-const longestText = 1_000;
+const maxMessageLength = 1_000;
 
 /**
  * Returns an error's message, truncated if it is long. A server can send a message of any length, and some patterns
@@ -25,7 +25,9 @@ const longestText = 1_000;
  * recognize half of a secret.
  */
 export function textOf({ message }: Error): string {
-  return message.length <= longestText ? message : `${message.slice(0, message.lastIndexOf(" ", longestText) + 1)}…`;
+  return message.length <= maxMessageLength
+    ? message
+    : `${message.slice(0, message.lastIndexOf(" ", maxMessageLength) + 1)}…`;
 }
 
 /** Returns true if the error's server code is one of `codes`. */
@@ -37,7 +39,7 @@ export function hasCode(error: unknown, codes: Codes): boolean {
 /** Like `hasCode`, but also works for SQLite drivers, whose errors have a code name, a code number, or both. */
 export function hasAnyCode(error: unknown, codes: readonly unknown[]): boolean {
   const { code, errno, rawCode } = Object(error) as { readonly [field: string]: unknown };
-  return [code, errno, rawCode].some((one) => codes.includes(one));
+  return [code, errno, rawCode].some((candidate) => codes.includes(candidate));
 }
 
 /** Unwraps the driver's error if a library has wrapped it in an error of its own. */

@@ -18,9 +18,12 @@ export interface ServerAddress {
  * Opens a socket and resolves once it is connected. Rejects with `LockConfigError` if the address is invalid. The
  * socket always has an error listener, and aborting `signal` destroys it even after it has connected.
  */
-export async function dial({ host, port, path, dial: make }: ServerAddress, signal: AbortSignal): Promise<Socket> {
+export async function dial(
+  { host, port, path, dial: createSocket }: ServerAddress,
+  signal: AbortSignal,
+): Promise<Socket> {
   signal.throwIfAborted();
-  const socket = make?.() ?? new Socket();
+  const socket = createSocket?.() ?? new Socket();
   socket.on("error", () => {});
   onAbort(signal, () => socket.destroy());
   socket.setNoDelay(true);
@@ -36,7 +39,7 @@ export async function dial({ host, port, path, dial: make }: ServerAddress, sign
     socket.destroy();
     throw addressError({ host, port, path }, error);
   }
-  await event(socket, "connect");
+  await waitForEvent(socket, "connect");
   return socket;
 }
 
@@ -56,7 +59,7 @@ function addressError({ host, port, path }: ServerAddress, error: unknown): Lock
  * Upgrades a socket to TLS, and resolves once the handshake has finished and the certificate has been verified for
  * `host`. The TLS socket always has an error listener, and aborting `signal` destroys it even after the handshake.
  */
-export async function secure(
+export async function upgradeToTls(
   socket: Duplex,
   host: string,
   tls: ConnectionOptions,
@@ -66,12 +69,12 @@ export async function secure(
   const secured = connect({ socket, host, ...tlsOptionsFor(host, tls) });
   secured.on("error", () => {}).on("close", () => socket.destroy());
   onAbort(signal, () => secured.destroy());
-  await event(secured, "secureConnect");
+  await waitForEvent(secured, "secureConnect");
   return secured;
 }
 
 /** Waits for the named event. Rejects if the socket fails or closes first. */
-export function event(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
+export function waitForEvent(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
   return new Promise((resolve, reject) => {
     socket.once(name, resolve).once("error", reject);
     socket.once("close", () => reject(new Error("the server closed the connection before the login")));

@@ -39,7 +39,7 @@ export interface DriverConnection {
   end(): Promise<void>;
   destroy(): void;
   /** Registers a listener for the end of the connection, whatever the cause. */
-  onEnd(ended: (reason: unknown) => void): void;
+  onEnd(listener: (reason: unknown) => void): void;
   /** Registers a listener for notifications on the channels subscribed with LISTEN. PostgreSQL only. */
   onNotification?(listener: (channel: string, payload: string) => void): void;
 }

@@ -11,5 +11,5 @@ export interface UrlRules {
    * Rewrites other tools' query parameters, in place, to the form that dlock reads. Throws `LockConfigError` if they
    * contradict each other.
    */
-  readonly standardize: (query: Record<string, string>) => void;
+  readonly normalize: (query: Record<string, string>) => void;
 }

@@ -9,7 +9,7 @@ export interface AdvisoryModeStatements {
 }
 
 /** Statements that acquire or release the exclusive locks of several claims in one round trip. */
-interface TogetherStatements {
+interface BatchStatements {
   /** Releases the locks in `:ids`, a JSON array of lock IDs. */
   readonly free: string;
   /**
@@ -29,7 +29,7 @@ export interface AdvisoryLockStatements {
   idOf(table: string, key: string): string;
   readonly exclusive: AdvisoryModeStatements;
   /** If omitted, each claim acquires its lock and its token with separate requests. */
-  readonly together?: TogetherStatements | undefined;
+  readonly together?: BatchStatements | undefined;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

@@ -86,11 +86,11 @@ export const isGroupClaim = (claim: string): string => `(${claim} LIKE 'shared/%
 /** A placeholder for the name of the group column. `putGroupColumn` replaces it once the table has been inspected. */
 export const groupColumn = "{group}";
 /** The name of the group column in tables created by the first release. Those tables are otherwise identical. */
-export const oldGroupColumn = "company";
-const newGroupColumn = "holder_group";
+export const legacyGroupColumn = "company";
+const currentGroupColumn = "holder_group";
 
 /** Replaces the `groupColumn` placeholder in a statement. */
-export function putGroupColumn(sql: string, column: string = newGroupColumn): string {
+export function putGroupColumn(sql: string, column: string = currentGroupColumn): string {
   return sql.replaceAll(groupColumn, column);
 }
 
@@ -98,7 +98,7 @@ export function putGroupColumn(sql: string, column: string = newGroupColumn): st
 export function groupColumnOf(found: Row | undefined): string | undefined {
   const old = found?.["old"] ?? undefined;
   if (old === undefined) return undefined;
-  return Number(old) > 0 ? oldGroupColumn : newGroupColumn;
+  return Number(old) > 0 ? legacyGroupColumn : currentGroupColumn;
 }
 
 /**
@@ -117,11 +117,11 @@ export function withHolders(leases: LeaseStatements, holders: HolderStatements):
  */
 export const groupGone = 1n;
 /** The group name in the row of a waiting writer. */
-export const writer = "writer";
+export const writerGroup = "writer";
 /** How long new readers yield to a waiting writer. The writer refreshes its row after half of this time. */
 export const precedence = 2_000;
 /** The furthest ahead that a waiting writer's row can expire, allowing for clock corrections. Later rows are stale. */
-export const credible: number = 2 * precedence;
+export const maxWriterTtlMs: number = 2 * precedence;
 
 /** Returns the name of the holders table that belongs to a lease table. */
 export function holderTable(table: string): string {

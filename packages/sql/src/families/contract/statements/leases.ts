@@ -18,7 +18,7 @@ export interface LeaseStatements {
   /** Selects the table's `layout` version and, except on SQLite, the server's `clock`. */
   readonly look: string;
   /** Acquires the lease if it is free or already belongs to the claim. */
-  take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<Taken>;
+  take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
    * Acquires each lease whose row exists and is free, skipping rows that another session has locked. Resolves with the
    * tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
@@ -117,7 +117,7 @@ export interface TakeBindings {
   readonly deadline: number;
 }
 
-interface Taken {
+interface TakeResult {
   /** The fencing token, or `undefined` if the lease was not acquired. */
   readonly token?: bigint | undefined;
   /** The claim that holds the lease instead, if known. */

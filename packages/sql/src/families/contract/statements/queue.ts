@@ -41,7 +41,7 @@ export interface EnteringPlace {
 }
 
 /** The group name in the row of a queue entry. */
-export const place = "place";
+export const queueGroup = "place";
 /** How long a queue entry lasts unless it is renewed. */
 export const placeTtl = 10_000;
 /** Ends the `owner` of a lease that a transaction is about to pin. It must stay the same in all dlock versions. */
@@ -64,7 +64,7 @@ export function commonQueueStatements({ leases, holders, key, now }: Dialect): O
   // The LIMIT stops the planner from merging the subquery, so the clock is read once per key. The join ignores entries
   // that expire implausibly late, which were written while the clock was ahead. It also ignores the holder's own entry,
   // which may not have been deleted yet.
-  const look = `SELECT * FROM (
+  const read = `SELECT * FROM (
   SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unmarked,
     (greatest(lease.expires, lease.clock) - lease.clock) / 1000.0 AS remaining,
     waiter.claim, waiter.token AS ticket, (lease.clock - waiter.token) / 1000.0 AS waited, waiter.owner = :process AS mine,
@@ -73,12 +73,12 @@ export function commonQueueStatements({ leases, holders, key, now }: Dialect): O
   FROM (
     SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnmarked(now)} THEN 1 ELSE 0 END AS unmarked
     FROM ${leases} WHERE ${key} IN (:keys) LIMIT 1000
-  ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${place}'
+  ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${queueGroup}'
     AND waiter.expires BETWEEN lease.clock AND lease.clock + ${2_000 * placeTtl} AND waiter.claim <> lease.claim
 ) AS queue WHERE mine OR nth = 1`;
   return {
-    look,
-    leave: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${place}'`,
-    pass: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${place}' AND token < :ticket`,
+    look: read,
+    leave: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
+    pass: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :ticket`,
   };
 }

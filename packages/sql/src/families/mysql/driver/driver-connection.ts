@@ -1,6 +1,6 @@
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
-import { connectionOf, type Done, type MysqlClient, type MysqlDriver, type StreamSetting } from "./mysql2.js";
+import { createConnection, type Done, type MysqlClient, type MysqlDriver, type StreamSetting } from "./mysql2.js";
 import { MysqlStream } from "./stream.js";
 import { connectionOptions } from "./url-settings.js";
 
@@ -8,15 +8,15 @@ import { connectionOptions } from "./url-settings.js";
 export class MysqlDriverConnection implements DriverConnection {
   readonly raw: MysqlClient;
   #stream: MysqlStream | undefined;
-  #ended: unknown;
+  #error: unknown;
   #terminate: (() => Promise<void>) | undefined;
 
   constructor(driver: MysqlDriver, settings: object, checksHost: boolean) {
-    const { stream: given } = settings as { readonly stream?: StreamSetting };
+    const { stream: streamSetting } = settings as { readonly stream?: StreamSetting };
     const stream: StreamSetting = (options) => {
       const { host = "localhost", port = 3306, socketPath: path, keepAliveInitialDelay = 0 } = options.config;
-      const there = typeof given === "function" ? given(options) : given;
-      this.#stream = new MysqlStream({ host, port: Number(port), path }, keepAliveInitialDelay, there);
+      const customStream = typeof streamSetting === "function" ? streamSetting(options) : streamSetting;
+      this.#stream = new MysqlStream({ host, port: Number(port), path }, keepAliveInitialDelay, customStream);
       return this.#stream;
     };
     const secure = ({ config }: MysqlClient, done: (error?: unknown) => void) => {
@@ -30,10 +30,10 @@ export class MysqlDriverConnection implements DriverConnection {
         // `done` continues the login synchronously, and can throw.
         .catch((error: Error) => this.#stream?.destroy(error));
     };
-    this.raw = connectionOf(driver, { ...settings, stream }, secure);
+    this.raw = createConnection(driver, { ...settings, stream }, secure);
     // An `error` event without a listener would crash the process.
     this.raw.on("error", (error) => {
-      this.#ended ??= error;
+      this.#error ??= error;
     });
   }
 
@@ -46,7 +46,7 @@ export class MysqlDriverConnection implements DriverConnection {
   }
 
   get heard(): boolean {
-    return this.#stream?.heard === true;
+    return this.#stream?.hasReceivedData === true;
   }
 
   connect(): Promise<void> {
@@ -62,7 +62,7 @@ export class MysqlDriverConnection implements DriverConnection {
   }
 
   #run({ text: sql, values }: BoundStatement): Promise<Reply> {
-    const answered = new Promise<unknown>((resolve, reject) => {
+    const response = new Promise<unknown>((resolve, reject) => {
       const done: Done = (error, result) => (error ? reject(error) : resolve(result));
       // Let the server bind the values, because client-side escaping would depend on its sql_mode. Statements without
       // values are sent as plain queries, since some of them cannot be prepared.
@@ -70,7 +70,7 @@ export class MysqlDriverConnection implements DriverConnection {
       else this.raw.execute({ sql }, values, done);
     });
     // Convert the result outside `done`. `replyOf` throws on a malformed number, and nothing would catch that there.
-    return answered.then(replyOf);
+    return response.then(replyOf);
   }
 
   cancelBy(terminate: () => Promise<void>): void {
@@ -94,10 +94,10 @@ export class MysqlDriverConnection implements DriverConnection {
     this.#stream?.destroy();
   }
 
-  onEnd(ended: (reason: unknown) => void): void {
-    const end = () => ended(this.#ended ?? new Error("the connection ended"));
+  onEnd(listener: (reason: unknown) => void): void {
+    const end = () => listener(this.#error ?? new Error("the connection ended"));
     this.raw.on("end", end);
-    this.raw.on("error", ended);
+    this.raw.on("error", listener);
     // If the connection is reset during a statement, the driver fails that statement but emits no event.
     this.#stream?.on("close", end);
   }

@@ -1,7 +1,7 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import type { ServerDriver } from "../../contract/driver/server-driver.js";
 import { MysqlDriverConnection } from "./driver-connection.js";
-import { mysqlRefusal } from "./login-refusal.js";
+import { mysqlLoginError } from "./login-refusal.js";
 import type { MysqlDriver } from "./mysql2.js";
 import { mysqlSettings } from "./url-settings.js";
 
@@ -29,8 +29,8 @@ const fixedSettings = {
  * Removes `infileStreamFactory`, with which a server could request any local file in reply to any statement. The
  * property is dropped instead of set to `undefined`, because older drivers print a warning for every unknown setting.
  */
-function withoutFiles(given: { readonly infileStreamFactory?: unknown }): object {
-  const { infileStreamFactory: _, ...settings } = given;
+function withoutLocalInfile(allSettings: { readonly infileStreamFactory?: unknown }): object {
+  const { infileStreamFactory: _, ...settings } = allSettings;
   return settings;
 }
 
@@ -40,6 +40,6 @@ export const mysqlDriver: ServerDriver = {
   settingsOf: mysqlSettings,
   settingsOfText: (url) => ({ uri: url }),
   open: (module, settings, checksHost) =>
-    new MysqlDriverConnection(module as MysqlDriver, { ...withoutFiles(settings), ...fixedSettings }, checksHost),
-  refusalOf: mysqlRefusal,
+    new MysqlDriverConnection(module as MysqlDriver, { ...withoutLocalInfile(settings), ...fixedSettings }, checksHost),
+  refusalOf: mysqlLoginError,
 };

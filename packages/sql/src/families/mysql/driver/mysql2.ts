@@ -51,7 +51,7 @@ export interface MysqlPool {
 /**
  * The driver settings that control how to connect. The others control value conversion, which dlock configures itself.
  */
-export const connecting: readonly string[] = [
+export const connectionSettingNames: readonly string[] = [
   "host",
   "port",
   "localAddress",
@@ -77,13 +77,13 @@ export const connecting: readonly string[] = [
 /** Picks the connection-related settings from a pool's settings. */
 export function connectingSettings(pool: Readonly<Record<string, unknown>>): object {
   // Skip `false`: it is the default for all of these, and an older driver would warn about settings it does not know.
-  const said = connecting.flatMap((name) =>
+  const entries = connectionSettingNames.flatMap((name) =>
     pool[name] === undefined || pool[name] === false ? [] : [[name, pool[name]]],
   );
   // A pool without this setting comes from an older driver, which always requests the key. Preserve that behavior
   // explicitly, because dlock's connections may use a newer version of the driver.
   const { allowPublicKeyRetrieval = true } = pool;
-  return { ...Object.fromEntries(said), ...(allowPublicKeyRetrieval ? { allowPublicKeyRetrieval } : {}) };
+  return { ...Object.fromEntries(entries), ...(allowPublicKeyRetrieval ? { allowPublicKeyRetrieval } : {}) };
 }
 
 /**
@@ -91,7 +91,7 @@ export function connectingSettings(pool: Readonly<Record<string, unknown>>): obj
  * addresses and cannot verify a name other than the host it connected to. Throws `LockConfigError` if this version of
  * the driver does not allow replacing the handshake.
  */
-export function connectionOf(
+export function createConnection(
   driver: MysqlDriver,
   { allowPublicKeyRetrieval: retrieval, ...settings }: Readonly<Record<string, unknown>>,
   secure: (client: MysqlClient, done: (error?: unknown) => void) => void,

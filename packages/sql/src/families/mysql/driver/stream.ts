@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import { DriverStream } from "../../transport/driver-stream.js";
-import { dial, secure, type ServerAddress } from "../../transport/socket.js";
+import { dial, upgradeToTls, type ServerAddress } from "../../transport/socket.js";
 import { MysqlReplyGuard } from "./reply-guard.js";
 
 /**
@@ -14,22 +14,22 @@ export class MysqlStream extends DriverStream<MysqlReplyGuard> {
   readonly address: { readonly host: string; readonly port: number } | undefined;
 
   /** If the application supplies a `customStream`, it is used instead of connecting to `address`. */
-  constructor(address: ServerAddress, keepAlive: number, there: Duplex | undefined) {
+  constructor(address: ServerAddress, keepAliveDelayMs: number, customStream: Duplex | undefined) {
     super(new MysqlReplyGuard());
     this.#host = address.host;
-    this.address = there === undefined && address.path === undefined ? address : undefined;
-    if (there !== undefined) this.attach(there);
-    else this.#open(address, keepAlive).catch((error: unknown) => this.destroy(error as Error));
+    this.address = customStream === undefined && address.path === undefined ? address : undefined;
+    if (customStream !== undefined) this.attach(customStream);
+    else this.#open(address, keepAliveDelayMs).catch((error: unknown) => this.destroy(error as Error));
   }
 
   /** Upgrades to TLS once the driver has sent its SSL request. Rejects with the error from `node:tls`. */
   async secure(tls: ConnectionOptions): Promise<void> {
-    this.attach(await secure(this.detach(), this.#host, tls, this.given));
+    this.attach(await upgradeToTls(this.detach(), this.#host, tls, this.destroySignal));
   }
 
-  async #open(address: ServerAddress, keepAlive: number): Promise<void> {
-    const socket = await dial(address, this.given);
-    socket.setKeepAlive(true, keepAlive);
+  async #open(address: ServerAddress, keepAliveDelayMs: number): Promise<void> {
+    const socket = await dial(address, this.destroySignal);
+    socket.setKeepAlive(true, keepAliveDelayMs);
     this.attach(socket);
   }
 }

@@ -33,23 +33,25 @@ const clearPassword = {
 export function mysqlSettings({ url, tls, password }: NamedServer): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
   const parameters = new URLSearchParams(query);
-  const said = tlsOf(Object.fromEntries(parameters));
-  const retrieval = retrievalOf(parameters.get("allowPublicKeyRetrieval"));
+  const urlTls = parseTlsParameters(Object.fromEntries(parameters));
+  const retrieval = parseKeyRetrieval(parameters.get("allowPublicKeyRetrieval"));
   for (const name of [...tlsParameters, "allowPublicKeyRetrieval"]) parameters.delete(name);
   const uri = `${address}${parameters.size > 0 ? `?${parameters.toString()}` : ""}`.replace(/^mariadb:/i, "mysql:");
-  const wanted = tls ?? said;
-  const isProven =
-    typeof wanted === "string" ||
-    (wanted !== undefined &&
-      (wanted as MysqlSsl).rejectUnauthorized !== false &&
-      (wanted as MysqlSsl).verifyIdentity !== false);
+  const effectiveTls = tls ?? urlTls;
+  const isVerified =
+    typeof effectiveTls === "string" ||
+    (effectiveTls !== undefined &&
+      (effectiveTls as MysqlSsl).rejectUnauthorized !== false &&
+      (effectiveTls as MysqlSsl).verifyIdentity !== false);
   // Build a new object each time, because the driver mutates it.
   return async () => ({
     uri,
     ...(password === undefined ? {} : { password: await password() }),
-    ...(isProven ? clearPassword : {}),
+    ...(isVerified ? clearPassword : {}),
     ...retrieval,
-    ...(wanted === undefined ? {} : { ssl: typeof wanted === "string" ? wanted : { ...(await currentTls(wanted)) } }),
+    ...(effectiveTls === undefined
+      ? {}
+      : { ssl: typeof effectiveTls === "string" ? effectiveTls : { ...(await currentTls(effectiveTls)) } }),
   });
 }
 
@@ -57,10 +59,10 @@ export function mysqlSettings({ url, tls, password }: NamedServer): () => Promis
  * Parses `allowPublicKeyRetrieval`. Any value but `true` throws `LockConfigError`, because older drivers would request
  * the key anyway.
  */
-function retrievalOf(said: string | null): object {
-  if (said === null) return {};
-  if (said === "true") return { allowPublicKeyRetrieval: true };
-  throw new LockConfigError("allowPublicKeyRetrieval", said, "true, or the URL without it");
+function parseKeyRetrieval(value: string | null): object {
+  if (value === null) return {};
+  if (value === "true") return { allowPublicKeyRetrieval: true };
+  throw new LockConfigError("allowPublicKeyRetrieval", value, "true, or the URL without it");
 }
 
 /** Returns the error for two URL parameters that cannot be combined. */
@@ -78,7 +80,7 @@ const modes: Readonly<Record<string, boolean>> = {
   VERIFY_IDENTITY: true,
   strict: true,
 };
-const ofPostgres: Readonly<Record<string, string>> = {
+const postgresModes: Readonly<Record<string, string>> = {
   DISABLE: "DISABLED",
   REQUIRE: "REQUIRED",
   VERIFY_FULL: "VERIFY_IDENTITY",
@@ -88,13 +90,13 @@ const ofPostgres: Readonly<Record<string, string>> = {
  * Normalizes the TLS mode in `query`, in place, to MySQL's own `ssl-mode`. Other tools spell it differently or use
  * PostgreSQL's values. Throws `LockConfigError` if the mode is set twice.
  */
-export function standardMode(query: Record<string, string>): Record<string, string> {
-  const [name, other] = Object.keys(query).filter((each) => /^ssl[-_]?mode$/i.test(each));
+export function normalizeSslMode(query: Record<string, string>): Record<string, string> {
+  const [name, other] = Object.keys(query).filter((key) => /^ssl[-_]?mode$/i.test(key));
   if (other !== undefined) throw conflictError(other, name);
   if (name === undefined) return query;
   const mode = query[name]?.toUpperCase().replace("-", "_") ?? "";
   delete query[name];
-  query["ssl-mode"] = ofPostgres[mode] ?? mode;
+  query["ssl-mode"] = postgresModes[mode] ?? mode;
   return query;
 }
 
@@ -102,27 +104,27 @@ export function standardMode(query: Record<string, string>): Record<string, stri
  * Returns the query's TLS settings, or `undefined` if it does not enable TLS. Throws `LockConfigError` if two
  * parameters configure TLS, or if a value could silently result in an unencrypted connection.
  */
-export function tlsOf(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
-  const given = tlsParameters.filter((name) => query[name] !== undefined);
-  const [name, other] = given;
+export function parseTlsParameters(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
+  const present = tlsParameters.filter((name) => query[name] !== undefined);
+  const [name, other] = present;
   if (other !== undefined) throw conflictError(other, name);
-  const said = name && query[name];
-  if (name === undefined || said === undefined) return undefined;
-  if (name === "ssl") return sslOf(said === "true" ? "{}" : said);
-  const fitting = Object.keys(modes).filter((mode) => (mode === "strict") === (name === "sslaccept"));
-  if (!fitting.includes(said)) {
+  const value = name && query[name];
+  if (name === undefined || value === undefined) return undefined;
+  if (name === "ssl") return parseSsl(value === "true" ? "{}" : value);
+  const validModes = Object.keys(modes).filter((mode) => (mode === "strict") === (name === "sslaccept"));
+  if (!validModes.includes(value)) {
     throw new LockConfigError(
       name,
-      said,
-      `${fitting.join(", ")}; or ssl={"rejectUnauthorized":false}, percent-encoded`,
+      value,
+      `${validModes.join(", ")}; or ssl={"rejectUnauthorized":false}, percent-encoded`,
     );
   }
-  return modes[said] ? sslOf("{}") : undefined;
+  return modes[value] ? parseSsl("{}") : undefined;
 }
 
 /** Parses the value of `ssl=`. Throws `LockConfigError` if it could silently result in an unencrypted connection. */
-function sslOf(text: string): MysqlSsl | string {
-  const parsed = parse(text);
+function parseSsl(text: string): MysqlSsl | string {
+  const parsed = parseJson(text);
   if (parsed === undefined) {
     // Treat it as the name of a mysql2 SSL profile, unless it looks like a TLS mode.
     if (/^(?!require|verify|prefer|disable)[a-z][\w .-]*$/i.test(text)) return text;
@@ -141,7 +143,7 @@ function sslOf(text: string): MysqlSsl | string {
 }
 
 /** Parses JSON, and returns `undefined` if it is invalid. */
-function parse(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -2,7 +2,7 @@
  * Hex-encodes a string for use in a JSON binding. In older MariaDB versions, such as 10.11.5, `JSON_TABLE` does not
  * unescape strings, which would alter keys and labels.
  */
-export function textInJson(text: string): string {
+export function encodeForJson(text: string): string {
   return Buffer.from(text).toString("hex");
 }
 

@@ -1,12 +1,12 @@
 import { type ServerLeaseStatements, turns } from "../../contract/statements/leases.js";
-import { corruptColumn, countable } from "../../tables/corrupt-row.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
 import { codeOf } from "../../transport/error-code.js";
 import { utc } from "../time-zone.js";
 
 const layout = 1;
-const duplicate = 1062;
+const duplicateKey = 1062;
 const lockWaitTimeout = 1205;
 
 /**
@@ -25,7 +25,7 @@ export const dayAgo: string = `${now} - 86400000000`;
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
-export const notLate: string = `${now} < CAST(:deadline AS SIGNED)`;
+export const beforeDeadline: string = `${now} < CAST(:deadline AS SIGNED)`;
 
 /** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
@@ -40,38 +40,38 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   // An UPDATE must not wait for a row that a transaction has locked, but it has no SKIP LOCKED, so it joins a SELECT
   // that does. The index is forced because the server would scan a small table, and wait for the rows of other keys.
   const joined = `STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY)`;
-  const isFree = `expires <= ${now} AND ${countable("version")} AND (day >= 0 OR CAST(:turn AS SIGNED) <> 0)`;
+  const isFree = `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR CAST(:turn AS SIGNED) <> 0)`;
   const day = `${today} * IF(CAST(:turn AS SIGNED) < 0, -1, 1)`;
   const update = `UPDATE (
   SELECT \`key\`, IF(claim = :claim AND expires > ${now}, version, GREATEST(version + 1, ${now})) AS next
-  FROM ${table} WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${notLate}
+  FROM ${table} WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${beforeDeadline}
   LIMIT 1 FOR UPDATE SKIP LOCKED
 ) AS free ${joined} ON lease.\`key\` = free.\`key\`
 SET lease.version = LAST_INSERT_ID(free.next), lease.claim = :claim, lease.owner = :owner,
   lease.expires = ${now} + ${ttl}, lease.day = ${day}`;
   // MariaDB can disable lock waits for one statement instead, which takes a third of the time. Assignments are applied
   // from left to right, so `version` must come first, while `claim` and `expires` still have their old values.
-  const updateAtOnce = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR UPDATE ${table}
+  const updateNoWait = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR UPDATE ${table}
 SET version = LAST_INSERT_ID(IF(claim = :claim AND expires > ${now}, version, GREATEST(version + 1, ${now}))),
   claim = :claim, owner = :owner, expires = ${now} + ${ttl}, day = ${day}
-WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${notLate}`;
+WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${beforeDeadline}`;
   let isMariadb: boolean | undefined;
-  const look = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
+  const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
-SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${notLate}`;
+SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
   // Assignments are applied from left to right, so `version` must come last. An insert ID of 0 signals that the version
   // cannot be incremented.
-  const bump = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
+  const incrementVersion = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES (:key, :claim, :owner, LAST_INSERT_ID(${now}), 0, ${today}) ON DUPLICATE KEY UPDATE
-  claim = IF(${countable("version")}, :claim, claim), owner = IF(${countable("version")}, :owner, owner),
-  day = IF(${countable("version")}, ${today}, day),
-  version = IF(${countable("version")}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
-  const mark = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
+  claim = IF(${canIncrement("version")}, :claim, claim), owner = IF(${canIncrement("version")}, :owner, owner),
+  day = IF(${canIncrement("version")}, ${today}, day),
+  version = IF(${canIncrement("version")}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
+  const insertLayout = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
   return {
     layout,
@@ -86,18 +86,18 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
   day INT NOT NULL,                          -- of the last acquisition, in days since 1970
   KEY (day)
 ) ENGINE=InnoDB`,
-      mark,
+      insertLayout,
     ],
-    mark,
+    mark: insertLayout,
     exists: tableExists(name),
     look: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
       // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
-      const updated = await (isMariadb ? run(updateAtOnce, bindings).catch(unlessLocked) : run(update, bindings));
+      const updated = await (isMariadb ? run(updateNoWait, bindings).catch(ignoreLockTimeout) : run(update, bindings));
       if (updated !== undefined && updated.affected > 0) return { token: updated.insertId };
       if (bindings.turn === turns.early) return {};
-      const [found] = (await run(look, { key: bindings.key })).rows;
+      const [found] = (await run(readLease, { key: bindings.key })).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
@@ -112,13 +112,13 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       } catch (error) {
         // Another claim inserted the row first, and may not have committed yet.
         const code = codeOf(error);
-        if (code !== duplicate && code !== lockWaitTimeout) throw error;
+        if (code !== duplicateKey && code !== lockWaitTimeout) throw error;
         if (code === lockWaitTimeout) await run(touch, {});
         return { clock };
       }
     },
     async nextToken(run, bindings) {
-      const { insertId } = await run(bump, bindings);
+      const { insertId } = await run(incrementVersion, bindings);
       return insertId === 0n ? undefined : insertId;
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today} WHERE \`key\` = :key`,
@@ -151,6 +151,6 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
 }
 
 /** Swallows the error for a row that another session has locked, and rethrows any other error. */
-function unlessLocked(error: unknown): undefined {
+function ignoreLockTimeout(error: unknown): undefined {
   if (codeOf(error) !== lockWaitTimeout) throw error;
 }

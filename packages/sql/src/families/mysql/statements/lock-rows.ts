@@ -9,7 +9,7 @@ const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
 /** The statements of the `for-update` strategy on MySQL and MariaDB. */
 export function mysqlLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}\`${table}_rows\``;
-  const look = `SELECT \`key\` FROM ${rows} WHERE \`key\` = :key`;
+  const find = `SELECT \`key\` FROM ${rows} WHERE \`key\` = :key`;
   return {
     name: `${table}_rows`,
     schema: [
@@ -20,10 +20,10 @@ export function mysqlLockRows(table: string): LockRowStatements {
     begin: "START TRANSACTION",
     forget: [],
     free: ["ROLLBACK"],
-    take: { exclusive: `${look} FOR UPDATE SKIP LOCKED`, shared: `${look} ${forShare} SKIP LOCKED` },
-    takeInTransaction: { sql: `${look} FOR UPDATE NOWAIT`, locked: [3572, 1205] },
-    wait: { exclusive: `${look} FOR UPDATE`, shared: `${look} ${forShare}` },
-    look,
+    take: { exclusive: `${find} FOR UPDATE SKIP LOCKED`, shared: `${find} ${forShare} SKIP LOCKED` },
+    takeInTransaction: { sql: `${find} FOR UPDATE NOWAIT`, locked: [3572, 1205] },
+    wait: { exclusive: `${find} FOR UPDATE`, shared: `${find} ${forShare}` },
+    look: find,
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     inserted: [1062, 1205],
@@ -33,7 +33,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
       idOf: (key) => lockId(`${table}_rows`, key),
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key
-AND NOT EXISTS (${look} ${forShare} SKIP LOCKED)`,
+AND NOT EXISTS (${find} ${forShare} SKIP LOCKED)`,
     idle: `SELECT \`key\` FROM ${rows} AS idle
 WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}\`${table}\` AS lease WHERE lease.\`key\` = idle.\`key\`) LIMIT 128`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.

@@ -2,12 +2,12 @@ import { groupColumn as group, holderTable } from "../../contract/statements/hol
 import {
   commonQueueStatements,
   isUnmarked,
-  place,
+  queueGroup,
   placeTtl,
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { hexColumn, textInJson } from "./json-text.js";
+import { hexColumn, encodeForJson } from "./json-text.js";
 import { now } from "./leases.js";
 
 /** The queue statements for MySQL and MariaDB. */
@@ -15,13 +15,13 @@ export function mysqlQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
   return {
     ...commonQueueStatements({ leases, holders, key: "`key`", now }),
-    textInJson,
+    textInJson: encodeForJson,
     enter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-SELECT UNHEX(name), id, '${place}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
+SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
 FROM JSON_TABLE(:places, '$[*]' COLUMNS (
   ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ticket BIGINT PATH '$.ticket'
-)) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${place}', VALUES(expires), expires),
-  token = IF(${group} = '${place}', LEAST(token, ${now}), token)`,
+)) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queueGroup}', VALUES(expires), expires),
+  token = IF(${group} = '${queueGroup}', LEAST(token, ${now}), token)`,
     mark: `UPDATE (
   SELECT \`key\` FROM ${leases} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isUnmarked(now)} LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS held STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = held.\`key\` SET lease.day = -lease.day`,

@@ -10,7 +10,7 @@ import { openSocket, type PostgresAddress } from "./socket.js";
 import { StatementBatch, StatementNames } from "./statement-batch.js";
 import { PostgresStream } from "./stream.js";
 
-interface OwnSettings {
+interface ExtraSettings {
   /** A custom stream from the application's driver settings. */
   readonly stream?: StreamSetting;
   /** Whether the URL has `channel_binding=require`. */
@@ -27,7 +27,7 @@ const types = { getTypeParser: () => (text: unknown) => text };
 const cancelRequest = 80877102;
 /** The SQLSTATEs for a prepared statement that became invalid, because a column type changed or it was deallocated. */
 const staleStatement: readonly unknown[] = ["0A000", "26000"];
-const cancelTimeout = 1_000;
+const cancelTimeoutMs = 1_000;
 
 const quotedOrPlaceholder = /"[^"]*"|'[^']*'|\$(\d+)/g;
 
@@ -39,15 +39,15 @@ export class PostgresDriverConnection implements DriverConnection {
   readonly #stream: PostgresStream;
   readonly #address: PostgresAddress;
   /** Whether the application supplied a socket instead of a socket factory, so that no second socket can be opened. */
-  readonly #single: boolean;
+  readonly #hasSingleSocket: boolean;
   #names: StatementNames | undefined;
-  #sendsText = false;
-  #ended: unknown;
+  #inlinesValues = false;
+  #error: unknown;
   /** The result of the most recent `query` call. */
-  #answer: Promise<unknown> = Promise.resolve();
+  #lastReply: Promise<unknown> = Promise.resolve();
 
   constructor(driver: PgDriver, settings: object, name?: string) {
-    const { stream, mustBind = false, directTls } = settings as OwnSettings;
+    const { stream, mustBind = false, directTls } = settings as ExtraSettings;
     this.#stream = new PostgresStream(new PostgresReplyGuard(mustBind));
     this.raw = new driver.Client({ ...settings, stream: this.#stream });
     const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.raw;
@@ -59,7 +59,7 @@ export class PostgresDriverConnection implements DriverConnection {
       );
     }
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
-    this.#single = typeof stream === "object";
+    this.#hasSingleSocket = typeof stream === "object";
     this.#address = { host, port, tls: tlsOf(ssl), direct: directTls ?? sslNegotiation === "direct", dial };
     this.#stream.address = this.#address;
     // The stream negotiates TLS itself. If the driver did, that traffic would bypass the reply guard.
@@ -70,7 +70,7 @@ export class PostgresDriverConnection implements DriverConnection {
     if (name !== undefined) this.raw.connectionParameters.application_name = name;
     // An `error` event without a listener would crash the process.
     this.raw.on("error", (error) => {
-      this.#ended ??= error;
+      this.#error ??= error;
     });
   }
 
@@ -88,7 +88,7 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   get heard(): boolean {
-    return this.#stream.heard;
+    return this.#stream.hasReceivedData;
   }
 
   async connect(): Promise<void> {
@@ -101,12 +101,12 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   sendAsText(): void {
-    this.#sendsText = true;
+    this.#inlinesValues = true;
   }
 
   query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     const replies = this.#query(statements);
-    this.#answer = replies;
+    this.#lastReply = replies;
     return replies;
   }
 
@@ -114,7 +114,7 @@ export class PostgresDriverConnection implements DriverConnection {
     const [first] = statements;
     // Without values, use the simple query protocol, which can run several statements in one transaction.
     if (first?.values.length === 0 && statements.length === 1) return [await this.#runText(first.text)];
-    if (this.#sendsText) return this.#runInline(statements);
+    if (this.#inlinesValues) return this.#runInline(statements);
     try {
       return await this.#runBatch(statements);
     } catch (error) {
@@ -145,9 +145,9 @@ export class PostgresDriverConnection implements DriverConnection {
 
   #runBatch(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     return new Promise((resolve, reject) => {
-      const answered: StatementBatch["callback"] = (error, replies) =>
+      const onReplies: StatementBatch["callback"] = (error, replies) =>
         error ? reject(error as Error) : resolve(replies);
-      this.raw.query(new StatementBatch(statements, this.#names, answered));
+      this.raw.query(new StatementBatch(statements, this.#names, onReplies));
     });
   }
 
@@ -157,18 +157,18 @@ export class PostgresDriverConnection implements DriverConnection {
    */
   async cancel(): Promise<void> {
     const { backendKey } = this.#stream.guard;
-    if (backendKey === undefined || this.#single) return;
+    if (backendKey === undefined || this.#hasSingleSocket) return;
     const packet = Buffer.concat([Buffer.alloc(8), backendKey]);
     packet.writeInt32BE(packet.length, 0);
     packet.writeInt32BE(cancelRequest, 4);
     try {
-      const socket = await openSocket(this.#address, AbortSignal.timeout(cancelTimeout));
+      const socket = await openSocket(this.#address, AbortSignal.timeout(cancelTimeoutMs));
       // The server acknowledges by closing the socket. If the client closed it first, a pooler would ignore the
       // request.
       await new Promise((resolve) => socket.once("close", resolve).resume().write(packet));
       // The session is only signaled now, so wait for its reply. Disconnecting earlier would log a FATAL on the server.
-      const heard = this.#answer.then(ignore, ignore);
-      await Promise.race([heard, delay(cancelTimeout, { background: true })]);
+      const settled = this.#lastReply.then(ignore, ignore);
+      await Promise.race([settled, delay(cancelTimeoutMs, { background: true })]);
     } catch {
       // Canceling is best effort. The server also stops the statement when it notices that the client is gone.
     }
@@ -182,9 +182,9 @@ export class PostgresDriverConnection implements DriverConnection {
     this.#stream.destroy();
   }
 
-  onEnd(ended: (reason: unknown) => void): void {
-    this.raw.on("end", () => ended(this.#ended ?? new Error("the connection ended")));
-    this.raw.on("error", ended);
+  onEnd(listener: (reason: unknown) => void): void {
+    this.raw.on("end", () => listener(this.#error ?? new Error("the connection ended")));
+    this.raw.on("error", listener);
   }
 
   onNotification(listener: (channel: string, payload: string) => void): void {

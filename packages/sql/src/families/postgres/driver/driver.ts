@@ -1,7 +1,7 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import type { ServerDriver } from "../../contract/driver/server-driver.js";
 import { PostgresDriverConnection } from "./driver-connection.js";
-import { postgresRefusal } from "./login-refusal.js";
+import { postgresLoginError } from "./login-refusal.js";
 import type { PgDriver } from "./pg.js";
 import { postgresSettings } from "./url-settings.js";
 
@@ -14,5 +14,5 @@ export const postgresDriver: ServerDriver = {
   settingsOfText: (url) => ({ connectionString: url }),
   open: (module, settings, _, name) =>
     new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name),
-  refusalOf: postgresRefusal,
+  refusalOf: postgresLoginError,
 };

@@ -1,17 +1,17 @@
 import { LockConfigError } from "@dlock/core";
 import { textOf } from "../../transport/error-code.js";
-import { tlsRefusal } from "../../transport/tls-refusal.js";
+import { tlsConfigError } from "../../transport/tls-refusal.js";
 
 const certificate = "sslcert=client.pem&sslkey=client.key in the URL, or tls: { cert, key }";
 const advice = {
-  none: "Enable ssl on the server, or set sslmode=disable",
+  noTls: "Enable ssl on the server, or set sslmode=disable",
   authority: "sslrootcert=ca.pem in the URL, or tls: { ca }",
   certificate,
-  noProof: "sslmode=no-verify, or tls: { rejectUnauthorized: false }",
+  skipVerification: "sslmode=no-verify, or tls: { rejectUnauthorized: false }",
 };
 
 /** Maps login errors to advice. It matches on messages, because servers and poolers use different codes. */
-const said: readonly (readonly [RegExp, string])[] = [
+const adviceByMessage: readonly (readonly [RegExp, string])[] = [
   [
     /no pg_hba\.conf entry.*(?:no encryption|SSL off)|^SSL (?:connection is )?required/is,
     "a login that the server accepts. It may require TLS (sslmode=verify-full)",
@@ -31,16 +31,16 @@ const said: readonly (readonly [RegExp, string])[] = [
  * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
  * failure. `server` identifies the server in the message.
  */
-export function postgresRefusal(error: Error, what: string): LockConfigError | undefined {
-  const refusal = tlsRefusal(error, what, advice);
-  if (refusal !== undefined) return refusal;
+export function postgresLoginError(error: Error, server: string): LockConfigError | undefined {
+  const tlsError = tlsConfigError(error, server, advice);
+  if (tlsError !== undefined) return tlsError;
   const { severity } = error as { readonly severity?: unknown };
   if (severity === undefined && !error.message.startsWith("SASL: ")) return undefined;
   const text = textOf(error);
   // Some poolers prefix the message with an error name in parentheses.
   const reason = text.replace(/^\(E[A-Z]+\) /, "");
-  const wanted = said.find(([pattern]) => pattern.test(reason))?.[1];
-  return wanted === undefined
+  const accepted = adviceByMessage.find(([pattern]) => pattern.test(reason))?.[1];
+  return accepted === undefined
     ? undefined
-    : new LockConfigError("database", what, `${wanted}: ${text}`, undefined, error);
+    : new LockConfigError("database", server, `${accepted}: ${text}`, undefined, error);
 }

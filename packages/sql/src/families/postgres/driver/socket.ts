@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { ProtocolError } from "../../transport/protocol-error.js";
-import { dial, event, secure, type ServerAddress } from "../../transport/socket.js";
+import { dial, waitForEvent, upgradeToTls, type ServerAddress } from "../../transport/socket.js";
 import { noTls } from "../../transport/tls-refusal.js";
 
 /** The address and TLS settings of a PostgreSQL server. */
@@ -19,30 +19,35 @@ const sslRequest = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
  * Aborting `signal` destroys the socket even after it has connected.
  */
 export async function openSocket(
-  to: PostgresAddress,
+  address: PostgresAddress,
   signal: AbortSignal,
-  heard: () => void = () => {},
+  onTlsReply: () => void = () => {},
 ): Promise<Socket> {
   // A host that starts with a slash is the directory of a Unix socket.
-  const path = to.host.startsWith("/") ? `${to.host}/.s.PGSQL.${to.port}` : undefined;
-  const socket = await dial({ ...to, path }, signal);
-  if (to.tls === undefined) return socket;
-  if (!to.direct) {
-    await askForTls(socket);
-    heard();
+  const path = address.host.startsWith("/") ? `${address.host}/.s.PGSQL.${address.port}` : undefined;
+  const socket = await dial({ ...address, path }, signal);
+  if (address.tls === undefined) return socket;
+  if (!address.direct) {
+    await requestTls(socket);
+    onTlsReply();
   }
-  return secure(socket, to.host, { ...to.tls, ...(to.direct ? { ALPNProtocols: ["postgresql"] } : {}) }, signal);
+  return upgradeToTls(
+    socket,
+    address.host,
+    { ...address.tls, ...(address.direct ? { ALPNProtocols: ["postgresql"] } : {}) },
+    signal,
+  );
 }
 
-async function askForTls(socket: Socket): Promise<void> {
-  const answered = event(socket, "data");
+async function requestTls(socket: Socket): Promise<void> {
+  const received = waitForEvent(socket, "data");
   socket.write(sslRequest);
-  const answer = String(await answered);
-  if (answer === "S") return;
+  const reply = String(await received);
+  if (reply === "S") return;
   socket.destroy();
-  if (answer === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
+  if (reply === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
   // The server is temporarily out of processes or memory. Its message is not shown, because it is unauthenticated.
-  if (answer.startsWith("E")) throw new Error("the server replied to the TLS request with an error");
+  if (reply.startsWith("E")) throw new Error("the server replied to the TLS request with an error");
   // The reply must be exactly one byte. Extra plaintext would be mistaken for data that arrived over TLS.
   throw new ProtocolError("not a valid PostgreSQL reply to the TLS request");
 }

@@ -9,7 +9,7 @@ import type { PgConnection, PgQuery } from "./pg.js";
  */
 const sync = Buffer.from("S\0\0\0\x04", "latin1");
 /** Each named statement keeps a plan of some tens of kB in server memory. A provider uses about twenty statements. */
-const most = 64;
+const maxNamedStatements = 64;
 
 /** The name under which a connection prepares a statement. */
 interface StatementName {
@@ -27,9 +27,9 @@ export class StatementNames {
   #count = 0;
 
   /** Returns the name for a statement, or `undefined` if it should be sent unnamed. */
-  of(text: string): StatementName | undefined {
+  nameFor(text: string): StatementName | undefined {
     const known = this.#names.get(text);
-    if (known !== undefined || this.#count === most) return known;
+    if (known !== undefined || this.#count === maxNamedStatements) return known;
     if (!this.#names.has(text)) {
       this.#names.set(text, undefined);
       return undefined;
@@ -68,7 +68,7 @@ export class StatementBatch implements PgQuery {
   submit(connection: PgConnection): void {
     connection.stream.cork();
     for (const { text, values } of this.#statements) {
-      const known = this.#names?.of(text);
+      const known = this.#names?.nameFor(text);
       if (known === undefined) {
         connection.parse({ text });
       } else if (!known.isPrepared) {
@@ -92,8 +92,8 @@ export class StatementBatch implements PgQuery {
 
   handleDataRow({ fields }: { readonly fields: readonly unknown[] }): void {
     const row: Record<string, unknown> = {};
-    this.#columns.forEach((name, place) => {
-      row[name] = fields[place];
+    this.#columns.forEach((name, index) => {
+      row[name] = fields[index];
     });
     this.#rows.push(row);
   }
@@ -105,10 +105,10 @@ export class StatementBatch implements PgQuery {
   }
 
   handleReadyForQuery(): void {
-    const [answered, asked] = [this.#replies.length, this.#statements.length];
+    const [replyCount, statementCount] = [this.#replies.length, this.#statements.length];
     // If the counts differ, replies could be attributed to the wrong statements.
-    if (answered !== asked)
-      return this.callback(new ProtocolError(`received ${answered} replies to ${asked} statements`), []);
+    if (replyCount !== statementCount)
+      return this.callback(new ProtocolError(`received ${replyCount} replies to ${statementCount} statements`), []);
     for (const name of this.#preparing) name.isPrepared = true;
     this.callback(undefined, this.#replies);
   }

@@ -20,8 +20,8 @@ export class PostgresStream extends DriverStream<PostgresReplyGuard> {
   }
 
   async #open(address: PostgresAddress): Promise<void> {
-    const socket = await openSocket(address, this.given, () => {
-      this.heard = true;
+    const socket = await openSocket(address, this.destroySignal, () => {
+      this.hasReceivedData = true;
     });
     // The driver needs `getPeerCertificate` on its stream for channel binding.
     if (socket instanceof TLSSocket) {

@@ -24,14 +24,14 @@ export function postgresSettings({ url, tls, password }: NamedServer): () => Pro
     parameters.delete(name);
     return value === undefined ? undefined : checkText(name, value);
   };
-  const wanted = tlsOfQuery(read, tls);
-  const negotiation = negotiationOf(read("sslnegotiation"), wanted !== undefined);
-  const binding = bindingOf(read("channel_binding"), wanted !== undefined);
+  const loadTls = tlsOfQuery(read, tls);
+  const negotiation = negotiationOf(read("sslnegotiation"), loadTls !== undefined);
+  const binding = bindingOf(read("channel_binding"), loadTls !== undefined);
   const connectionTimeoutMillis = timeoutOf(read("connect_timeout"));
   return async () => {
     const login = password === undefined ? address : withPassword(address, await password());
     const connectionString = parameters.size > 0 ? `${login}?${parameters.toString()}` : login;
-    const ssl = (await wanted?.()) ?? false;
+    const ssl = (await loadTls?.()) ?? false;
     const directTls = negotiation === "direct";
     return { connectionString, ssl, sslnegotiation: negotiation, directTls, connectionTimeoutMillis, ...binding };
   };
@@ -52,14 +52,14 @@ function tlsOfQuery(
   tls: object | undefined,
 ): (() => Promise<ConnectionOptions>) | undefined {
   const mode = modeOf(read("sslmode"), read("ssl"));
-  const said = Object.keys(files).flatMap((name) => {
+  const fileParameters = Object.keys(files).flatMap((name) => {
     const path = read(name as keyof typeof files);
     return path === undefined ? [] : ([[name as keyof typeof files, path]] as const);
   });
   if (tls !== undefined) return () => currentTls(tls);
-  const [name] = said[0] ?? [];
+  const [name] = fileParameters[0] ?? [];
   // As in libpq, `sslrootcert=system` selects the default certificate authorities instead of a file.
-  const paths = said.filter((each) => each.join() !== "sslrootcert,system");
+  const paths = fileParameters.filter((entry) => entry.join() !== "sslrootcert,system");
   if (mode !== undefined) checkMode("sslmode", mode);
   if (name !== undefined && (mode === "disable" || (mode === "no-verify" && name === "sslrootcert"))) {
     throw new LockConfigError("sslmode", mode, `verify-full with ${name}, or the URL without ${name}`);
@@ -71,16 +71,16 @@ function tlsOfQuery(
     const message = `The URL sets ${hasCert ? "sslcert without sslkey" : "sslkey without sslcert"}. Set ${accepted}.`;
     throw new LockConfigError(name ?? "sslcert", "alone", accepted, undefined, undefined, message);
   }
-  const inherited = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
-  if (inherited === undefined || inherited === "disable") return undefined;
-  const verify = inherited === "no-verify" ? { rejectUnauthorized: false } : {};
+  const effectiveMode = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
+  if (effectiveMode === undefined || effectiveMode === "disable") return undefined;
+  const verify = effectiveMode === "no-verify" ? { rejectUnauthorized: false } : {};
   // Reread the files for each connection, because certificates can be renewed while the process runs.
   return () =>
     readRenewable(paths, async () => {
       const found: Record<string, string> = {};
       // Read them sequentially, so that the error always names the first of several missing files.
       for (const path of paths) {
-        const [kind, content] = await load(path);
+        const [kind, content] = await loadPem(path);
         found[kind] = content;
       }
       return withSecureContext(name ?? "sslmode", { ...verify, ...found }, paths.map(([, path]) => path).join(", "));
@@ -101,13 +101,13 @@ function modeOf(mode: string | undefined, ssl: string | undefined): string | und
  * Returns the settings for `channel_binding`, which ties the login to the server's certificate so that a man in the
  * middle cannot relay it.
  */
-function bindingOf(said: string | undefined, hasTls: boolean): object {
-  if (said === undefined) return {};
-  checkOneOf<string>("channel_binding", said, bindings);
-  if (said === "require" && !hasTls) {
-    throw new LockConfigError("channel_binding", said, "a TLS connection for this setting. Add sslmode=verify-full");
+function bindingOf(value: string | undefined, hasTls: boolean): object {
+  if (value === undefined) return {};
+  checkOneOf<string>("channel_binding", value, bindings);
+  if (value === "require" && !hasTls) {
+    throw new LockConfigError("channel_binding", value, "a TLS connection for this setting. Add sslmode=verify-full");
   }
-  return { enableChannelBinding: said !== "disable" && hasTls, mustBind: said === "require" };
+  return { enableChannelBinding: value !== "disable" && hasTls, mustBind: value === "require" };
 }
 
 /** Converts `connect_timeout` to milliseconds. 0 leaves only dlock's own timeouts, which are usually shorter anyway. */
@@ -133,17 +133,17 @@ function modeOfEnvironment(): string | undefined {
   return mode === undefined || mode === "" ? undefined : checkMode("PGSSLMODE", mode);
 }
 
-function negotiationOf(said: string | undefined, hasTls: boolean): string {
+function negotiationOf(parameter: string | undefined, hasTls: boolean): string {
   const [field, value] =
-    said === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", said];
-  if (value === undefined || value === "" || (said === undefined && !hasTls)) return "postgres";
+    parameter === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", parameter];
+  if (value === undefined || value === "" || (parameter === undefined && !hasTls)) return "postgres";
   const negotiation = checkOneOf<string>(field, value, negotiations);
   if (negotiation === "direct" && !hasTls)
     throw new LockConfigError(field, value, "a TLS connection for this setting. Add sslmode=verify-full");
   return negotiation;
 }
 
-async function load([name, path]: readonly [keyof typeof files, string]): Promise<readonly [string, string]> {
+async function loadPem([name, path]: readonly [keyof typeof files, string]): Promise<readonly [string, string]> {
   let content: string;
   try {
     content = await readFile(path, "utf8");

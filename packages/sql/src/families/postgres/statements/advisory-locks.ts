@@ -1,20 +1,20 @@
 import { createHash } from "node:crypto";
 import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { counted, countToken } from "./leases.js";
+import { tokenColumns, issueToken } from "./leases.js";
 
 /**
  * Returns the advisory lock ID for a key. Advisory locks are scoped to the database. For compatibility with all earlier
  * versions, the ID does not include the schema, so providers in different schemas wait for each other.
  */
-export function advisoryNumber(table: string, key: string): string {
+export function advisoryLockId(table: string, key: string): string {
   return String(createHash("sha256").update(`${table}:${key}`).digest().readBigInt64BE());
 }
 
 /** Releases all of the session's advisory locks. */
 export const freeAll = "SELECT pg_catalog.pg_advisory_unlock_all()";
 
-const number = "CAST(:id AS bigint)";
+const boundId = "CAST(:id AS bigint)";
 
 /** Returns the FROM and WHERE parts of a query for the sessions that hold an advisory lock in the given mode. */
 const granted = (id: string, mode: "ExclusiveLock" | "ShareLock") => `pg_catalog.pg_locks
@@ -42,46 +42,46 @@ AND pid NOT IN (SELECT pid FROM ${granted(id, "ShareLock")} AND pid IS NOT NULL)
  * The statement locks the table before it tries the advisory locks, so it needs a short `lock_timeout`. That is set by
  * a separate statement, because a setting in the same statement would take effect after the table is locked.
  */
-export const takeAndCount = (table: string, wanted: string): readonly string[] => [
+export const takeAndIssueTokens = (table: string, requests: string): readonly string[] => [
   "SELECT pg_catalog.set_config('lock_timeout', '200ms', true)",
   `WITH lock AS (
-  SELECT key, claim, owner, pg_catalog.pg_try_advisory_lock(id) AS taken FROM ${wanted}
+  SELECT key, claim, owner, pg_catalog.pg_try_advisory_lock(id) AS taken FROM ${requests}
 ), counted AS (
-${countToken(`${inSchema}"${table}"`, `SELECT key, claim, owner, ${counted} FROM lock WHERE taken`)}
+${issueToken(`${inSchema}"${table}"`, `SELECT key, claim, owner, ${tokenColumns} FROM lock WHERE taken`)}
 ) SELECT claim, taken, token FROM lock LEFT JOIN counted USING (claim)`,
 ];
 
-const waitToShare = `CAST(pg_catalog.pg_advisory_lock_shared(${number}) AS text) = ''`;
+const waitToShare = `CAST(pg_catalog.pg_advisory_lock_shared(${boundId}) AS text) = ''`;
 
 /** Advisory locks on PostgreSQL. */
 export const postgresAdvisoryLocks: AdvisoryLockStatements = {
-  idOf: advisoryNumber,
+  idOf: advisoryLockId,
   exclusive: {
-    take: `SELECT pg_catalog.pg_try_advisory_lock(${number}) AS taken`,
-    wait: `SELECT CAST(pg_catalog.pg_advisory_lock(${number}) AS text) = '' AS taken`,
-    free: `SELECT pg_catalog.pg_advisory_unlock(${number})`,
+    take: `SELECT pg_catalog.pg_try_advisory_lock(${boundId}) AS taken`,
+    wait: `SELECT CAST(pg_catalog.pg_advisory_lock(${boundId}) AS text) = '' AS taken`,
+    free: `SELECT pg_catalog.pg_advisory_unlock(${boundId})`,
   },
   together: {
     free: `SELECT pg_catalog.pg_advisory_unlock(CAST(id AS bigint))
 FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
     take: (table) =>
-      takeAndCount(
+      takeAndIssueTokens(
         table,
         "pg_catalog.json_to_recordset(CAST(:wanted AS json)) AS wanted (id bigint, key text, claim text, owner text)",
       ),
   },
   shared: {
-    take: `SELECT pg_catalog.pg_try_advisory_lock_shared(${number}) AS taken`,
+    take: `SELECT pg_catalog.pg_try_advisory_lock_shared(${boundId}) AS taken`,
     wait: `SELECT ${waitToShare} AS taken`,
-    free: `SELECT pg_catalog.pg_advisory_unlock_shared(${number})`,
+    free: `SELECT pg_catalog.pg_advisory_unlock_shared(${boundId})`,
   },
   // A session's own locks never conflict, so the blocking function grants the shared lock immediately. The `try`
   // variant would fail while a writer is waiting.
-  downgrade: `SELECT CASE WHEN ${waitToShare} THEN pg_catalog.pg_advisory_unlock(${number}) END AS taken`,
+  downgrade: `SELECT CASE WHEN ${waitToShare} THEN pg_catalog.pg_advisory_unlock(${boundId}) END AS taken`,
   freeAll,
-  held: advisoryHeld(number),
+  held: advisoryHeld(boundId),
   // A process ID can be reused, so the table may contain leftover rows for it. A session holds a lock only once, so the
   // row with the largest token is the current one.
   readers: (table) => `SELECT DISTINCT ON (backend) owner, token FROM ${inSchema}"${table}_readers" WHERE key = :key
-AND backend IN (SELECT pid FROM ${granted(number, "ShareLock")}) ORDER BY backend, token DESC`,
+AND backend IN (SELECT pid FROM ${granted(boundId, "ShareLock")}) ORDER BY backend, token DESC`,
 };

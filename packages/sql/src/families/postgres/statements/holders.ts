@@ -1,15 +1,15 @@
 import {
-  credible,
+  maxWriterTtlMs,
   groupColumn as group,
   groupGone,
   type HolderStatements,
   holderTable,
   isGroupClaim,
-  oldGroupColumn,
-  writer,
+  legacyGroupColumn,
+  writerGroup,
 } from "../../contract/statements/holders.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { dayAgo, notifying, notLate, now, set, tableExists, today, ttl } from "./leases.js";
+import { dayAgo, notifying, beforeDeadline, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
 /**
  * The statements for shared leases on PostgreSQL. Statements separated by a semicolon and a newline run in one
@@ -20,28 +20,28 @@ export function postgresHolders(
   { notify = false }: { readonly notify?: boolean } = {},
 ): HolderStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
-  const mine = (claims: string) =>
+  const isLiveHolder = (claims: string) =>
     `mine.key = lease.key AND mine.claim IN (${claims}) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
   // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
   // while the clock was ahead is still valid.
-  const believed = credible * 1_000;
-  const stale = `${group} = '${writer}' AND expires > ${now} + ${believed}`;
+  const maxWriterTtlUs = maxWriterTtlMs * 1_000;
+  const stale = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlUs}`;
   // Reuse `lease.clock`, because reading the clock costs more than everything else that is done for a row.
   const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
-  const isWriter = `holder.${group} = '${writer}'`;
-  const seen = "claim = :seen AND version = CAST(:version AS bigint) AND expires = CAST(:until AS bigint)";
-  const enter = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
+  const isWriter = `holder.${group} = '${writerGroup}'`;
+  const isUnchanged = "claim = :seen AND version = CAST(:version AS bigint) AND expires = CAST(:until AS bigint)";
+  const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
   const withNotify = (statement: string) => notifying(name, notify, statement);
   // Lock a group's lease in a separate statement, so that the next statement's snapshot includes the changes of any
   // writer that it waited for. Waiting is safe because only dlock's own statements lock a group's lease, whereas an
   // application transaction may keep a free lease locked.
-  const lockIf = (condition: string) => `WITH ${set("lock_timeout", "1s")}
+  const lockIf = (condition: string) => `WITH ${setLocal("lock_timeout", "1s")}
 SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
 `;
   const join = `${lockIf("claim = :group")}WITH free AS (
   SELECT greatest(version + 1, ${now}) AS next, ${now} + ${ttl} AS ends FROM ${leases}
-  WHERE key = :key AND (${seen} OR claim = :group AND expires > ${now}) AND ${notLate} FOR UPDATE SKIP LOCKED
+  WHERE key = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} FOR UPDATE SKIP LOCKED
 ), entering AS (
   SELECT wanted.claim, wanted.owner, free.next + wanted.place AS token, free.ends
   FROM free, pg_catalog.json_to_recordset(CAST(:entering AS json)) AS wanted (claim text, owner text, place bigint)
@@ -55,19 +55,19 @@ SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR 
   WHERE lease.key = :key AND entered.version IS NOT NULL
 )
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-SELECT :key, claim, :group, owner, token, ends FROM entering ${enter} RETURNING claim, CAST(token AS text) AS token`;
-  const downgrade = `WITH ${set("lock_timeout", "1s")}, lease AS (
+SELECT :key, claim, :group, owner, token, ends FROM entering ${upsert} RETURNING claim, CAST(token AS text) AS token`;
+  const downgrade = `WITH ${setLocal("lock_timeout", "1s")}, lease AS (
   UPDATE ${leases} AS held SET claim = :group FROM setting WHERE key = :key AND claim = :claim AND expires > ${now}
   RETURNING key, owner, version, expires
 )${withNotify(`
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-SELECT key, :claim, :group, owner, version, expires FROM lease ${enter}`)}`;
+SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
   key text COLLATE "C",    -- the lock, of a lease that several share
   claim text COLLATE "C",  -- one of those who share it
-  holder_group text NOT NULL,   -- what the lease has in place of a claim while they do ("${writer}": it waits to write)
+  holder_group text NOT NULL,   -- what the lease has in place of a claim while they do ("${writerGroup}": it waits to write)
   owner text NOT NULL,     -- the label of that claim, for people
   token bigint NOT NULL,   -- its fencing token
   expires bigint NOT NULL, -- when its time ends, in microseconds since 1970 (the lease lasts as long as the last one)
@@ -76,7 +76,7 @@ SELECT key, :claim, :group, owner, version, expires FROM lease ${enter}`)}`;
     ],
     exists: tableExists(
       holderTable(name),
-      `(SELECT pg_catalog.count(*) FROM pg_catalog.pg_attribute WHERE attrelid = class.oid AND attname = '${oldGroupColumn}') AS old`,
+      `(SELECT pg_catalog.count(*) FROM pg_catalog.pg_attribute WHERE attrelid = class.oid AND attname = '${legacyGroupColumn}') AS old`,
     ),
     perMs: 1_000n,
     insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires, day) VALUES (:key, '', '', 0, 0, ${today})
@@ -85,11 +85,11 @@ ON CONFLICT DO NOTHING`,
   CAST(lease.clock AS text) AS clock, pg_catalog.count(CASE WHEN ${isAlive} THEN 1 END) AS others,
   CAST(pg_catalog.min(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS first,
   CAST(pg_catalog.max(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS last,
-  CAST(pg_catalog.max(CASE WHEN ${isWriter} AND holder.expires <= lease.clock + ${believed} THEN holder.expires END) AS text) AS writers,
-  pg_catalog.count(CASE WHEN ${isWriter} AND holder.expires > lease.clock + ${believed} THEN 1 END) AS stale, lease.present
+  CAST(pg_catalog.max(CASE WHEN ${isWriter} AND holder.expires <= lease.clock + ${maxWriterTtlUs} THEN holder.expires END) AS text) AS writers,
+  pg_catalog.count(CASE WHEN ${isWriter} AND holder.expires > lease.clock + ${maxWriterTtlUs} THEN 1 END) AS stale, lease.present
 FROM (
   SELECT key, claim, version, expires, ${now} AS clock,
-    (SELECT pg_catalog.count(*) FROM ${holders} AS mine WHERE ${mine(":claims")}) AS present
+    (SELECT pg_catalog.count(*) FROM ${holders} AS mine WHERE ${isLiveHolder(":claims")}) AS present
   FROM ${leases} AS lease WHERE key IN (:keys) LIMIT 1000
 ) AS lease
 LEFT JOIN ${holders} AS holder ON holder.key = lease.key
@@ -98,23 +98,23 @@ GROUP BY lease.key, lease.claim, lease.version, lease.expires, lease.clock, leas
       return (await run(join, bindings)).rows;
     },
     tokens: `SELECT mine.claim, CAST(mine.token AS text) AS token FROM ${leases} AS lease, ${holders} AS mine
-WHERE lease.key = :key AND ${mine(":claims")}`,
-    renew: `WITH ${set("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
+WHERE lease.key = :key AND ${isLiveHolder(":claims")}`,
+    renew: `WITH ${setLocal("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
   UPDATE ${leases} AS lease SET expires = greatest(lease.expires + 1, moment.ends)
-  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${mine(":claims")} RETURNING lease.key, lease.claim, moment.ends
+  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} RETURNING lease.key, lease.claim, moment.ends
 )
-UPDATE ${holders} AS mine SET expires = lease.ends FROM lease WHERE ${mine(":claims")}`,
+UPDATE ${holders} AS mine SET expires = lease.ends FROM lease WHERE ${isLiveHolder(":claims")}`,
     renewedBesides: 0,
     raise: `UPDATE ${leases} AS lease SET version = greatest(lease.version, CAST(:floor AS bigint))
-FROM ${holders} AS mine WHERE lease.key = :key AND ${mine(":claim")}`,
+FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },
-    leave: `WITH ${set("synchronous_commit", "off")}${withNotify(`
+    leave: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
 DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`,
     // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
     // and that session syncs the lease instead.
-    settle: `${lockIf(isGroupClaim("claim"))}WITH ${set("synchronous_commit", "off")}, seen AS (
+    settle: `${lockIf(isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
   SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
     WHERE other.key = lease.key AND other.${group} = lease.claim HAVING pg_catalog.max(other.expires) > ${now}) AS last
   FROM ${leases} AS lease WHERE key = :key AND ${isGroupClaim("claim")}
@@ -123,7 +123,7 @@ UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE s
 FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
   AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${groupGone})`)}`,
     wait: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writer}', '', 0, ${now} + ${ttl}) ${enter}`,
+VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`,
     holders: `SELECT claim, owner, CAST(token AS text) AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,

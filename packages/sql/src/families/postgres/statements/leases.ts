@@ -1,5 +1,5 @@
 import type { ServerLeaseStatements } from "../../contract/statements/leases.js";
-import { corruptColumn, countable } from "../../tables/corrupt-row.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey } from "../../tables/stored-key.js";
 import { codeOf } from "../../transport/error-code.js";
@@ -19,12 +19,12 @@ export const dayAgo: string =
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS bigint) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
-export const notLate: string = `${now} < CAST(:deadline AS bigint)`;
+export const beforeDeadline: string = `${now} < CAST(:deadline AS bigint)`;
 /**
  * Returns a CTE named `setting` that changes a setting for one statement only, so that it also works behind a pooler.
  * It is mainly used to limit lock waits to the time that dlock's own statements can take.
  */
-export const set = (name: string, value: string): string =>
+export const setLocal = (name: string, value: string): string =>
   `setting AS (SELECT pg_catalog.set_config('${name}', '${value}', true))`;
 /**
  * Makes a statement notify waiters on commit if `notify` is true. This is optional because PostgreSQL serializes all
@@ -36,11 +36,12 @@ export const notifying = (channel: string, notify: boolean, statement: string): 
     : statement;
 
 /** Returns an SQL condition that is true if a claim with this `Turn` may acquire the lease. */
-const isFree = (turn: string): string => `expires <= ${now} AND ${countable("version")} AND (day >= 0 OR ${turn} <> 0)`;
+const isFree = (turn: string): string =>
+  `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${turn} <> 0)`;
 /** Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue mark. */
 const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;
 
-type Taking = Readonly<Record<"token" | "holder", string | null>> & {
+type TakeRow = Readonly<Record<"token" | "holder", string | null>> & {
   readonly clock: string;
   readonly odd: "version" | "expires" | null;
 };
@@ -57,13 +58,13 @@ WHERE space.nspname = :schema AND class.relname = '${name}'`;
  * Builds a statement that issues the next token for each key. `rows` is a VALUES list or a SELECT that yields the key,
  * claim and owner, followed by `tokenColumns`.
  */
-export const countToken = (table: string, rows: string): string =>
+export const issueToken = (table: string, rows: string): string =>
   `INSERT INTO ${table} AS lease (key, claim, owner, version, expires, day)
 ${rows} ON CONFLICT (key) DO UPDATE SET claim = excluded.claim,
   owner = excluded.owner, version = greatest(lease.version + 1, excluded.version), day = excluded.day
-WHERE ${countable("lease.version")} RETURNING claim, version AS token`;
+WHERE ${canIncrement("lease.version")} RETURNING claim, version AS token`;
 /** The `version`, `expires` and `day` values of a row that only issues tokens and is not a lease. */
-export const counted: string = `${now}, 0, ${today}`;
+export const tokenColumns: string = `${now}, 0, ${today}`;
 
 /**
  * The lease statements for PostgreSQL. Times are Unix µs. A new version is the current time or the previous version
@@ -83,9 +84,9 @@ export function postgresLeases(
   //
   // The statement looks the row up as few times as possible: while any long transaction is open, each lookup has to
   // step through all the old versions of the row.
-  const take = `WITH ${set("lock_timeout", "200ms")}, free AS (
+  const take = `WITH ${setLocal("lock_timeout", "200ms")}, free AS (
   SELECT key, CASE WHEN claim = :claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
-  FROM ${table} WHERE key = :key AND (claim = :claim AND expires > ${now} OR ${isFree("CAST(:turn AS integer)")}) AND ${notLate}
+  FROM ${table} WHERE key = :key AND (claim = :claim AND expires > ${now} OR ${isFree("CAST(:turn AS integer)")}) AND ${beforeDeadline}
   FOR UPDATE SKIP LOCKED
 ), updated AS (
   UPDATE ${table} AS lease
@@ -94,7 +95,7 @@ export function postgresLeases(
 ), inserted AS (
   INSERT INTO ${table} (key, claim, owner, version, expires, day)
   SELECT :key, :claim, :owner, ${now}, ${now} + ${ttl}, ${today} FROM setting
-  WHERE NOT EXISTS (SELECT 1 FROM updated) AND NOT EXISTS (SELECT 1 FROM ${table} WHERE key = :key) AND ${notLate}
+  WHERE NOT EXISTS (SELECT 1 FROM updated) AND NOT EXISTS (SELECT 1 FROM ${table} WHERE key = :key) AND ${beforeDeadline}
   ON CONFLICT DO NOTHING RETURNING version
 ), taken AS (SELECT version FROM updated UNION ALL SELECT version FROM inserted)
 SELECT CAST(taken.version AS text) AS token, ${now} AS clock, seen.holder, seen.odd
@@ -108,7 +109,7 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   SELECT wanted.*, lease.next FROM pg_catalog.json_to_recordset(CAST(:leases AS json))
     AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, turn integer), LATERAL (
     SELECT CASE WHEN claim = wanted.claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
-    FROM ${table} WHERE key = wanted.key AND ${notLate}
+    FROM ${table} WHERE key = wanted.key AND ${beforeDeadline}
       AND (claim = wanted.claim AND expires > ${now} OR ${isFree("wanted.turn")})
     FOR UPDATE SKIP LOCKED
   ) AS lease
@@ -118,9 +119,9 @@ FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version AS tok
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
-  const bump = countToken(table, `VALUES (:key, :claim, :owner, ${counted})`);
+  const incrementVersion = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`);
   const withNotify = (update: string) => notifying(name, notify, update);
-  const mark = `INSERT INTO ${table} (key, claim, owner, version, expires, day)
+  const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON CONFLICT DO NOTHING`;
   return {
     layout,
@@ -135,17 +136,17 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
   day integer NOT NULL              -- of the last acquisition, in days since 1970
 ) WITH (fillfactor = 50)`,
       `CREATE INDEX IF NOT EXISTS "${name}_day" ON ${table} (day)`,
-      mark,
+      insertLayout,
     ],
-    mark,
+    mark: insertLayout,
     exists: tableExists(name),
     look: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE key = ''`,
     async take(run, bindings) {
       try {
         const [row] = (await run(take, bindings)).rows;
-        const { token, clock, holder, odd: column } = row as Taking;
-        const given = token === null ? undefined : BigInt(token);
-        return { token: given, clock: Number(clock), holder: holder ?? undefined, corrupt: column ?? undefined };
+        const { token, clock, holder, odd: column } = row as TakeRow;
+        const fencingToken = token === null ? undefined : BigInt(token);
+        return { token: fencingToken, clock: Number(clock), holder: holder ?? undefined, corrupt: column ?? undefined };
       } catch (error) {
         // Either another claim is inserting the row and has not committed yet, or the whole table is locked.
         if (codeOf(error) !== lockNotAvailable) throw error;
@@ -158,23 +159,23 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       return new Map(rows.map(({ claim, token }) => [String(claim), BigInt(String(token))]));
     },
     async nextToken(run, bindings) {
-      const [row] = (await run(bump, bindings)).rows;
+      const [row] = (await run(incrementVersion, bindings)).rows;
       return row && BigInt(String(row["token"]));
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today} WHERE key = :key`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE key = :key`,
-    renew: `WITH ${set("lock_timeout", "1s")}
+    renew: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
-    renewAll: `WITH ${set("lock_timeout", "1s")}, own AS (
+    renewAll: `WITH ${setLocal("lock_timeout", "1s")}, own AS (
   SELECT key FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) AND expires > ${now} FOR UPDATE SKIP LOCKED
 ) UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting, own WHERE lease.key = own.key`,
     raise: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
     // A release does not wait for the disk. If a server crash undoes it, the lease simply expires.
-    giveUp: `WITH ${set("synchronous_commit", "off")}${withNotify(`
+    giveUp: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,
-    giveUpAll: `WITH ${set("synchronous_commit", "off")}, own AS (
+    giveUpAll: `WITH ${setLocal("synchronous_commit", "off")}, own AS (
   SELECT key AS ended FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
 )${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key = own.ended`)}`,
@@ -183,10 +184,10 @@ UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key
     holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${table}
 WHERE key = :key AND claim <> '' AND expires > ${now}`,
     keys: `SELECT key FROM ${table} WHERE key > :after AND (CAST(:all AS integer) = 1 OR expires > ${now}) ORDER BY key LIMIT 1000`,
-    evict: `WITH ${set("lock_timeout", "1s")}${withNotify(`
+    evict: `WITH ${setLocal("lock_timeout", "1s")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`)}`,
-    revoke: `WITH ${set("lock_timeout", "1s")}
+    revoke: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}

@@ -1,6 +1,6 @@
 import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { advisoryHeld, advisoryNumber, freeAll, takeAndCount } from "./advisory-locks.js";
+import { advisoryHeld, advisoryLockId, freeAll, takeAndIssueTokens } from "./advisory-locks.js";
 
 /**
  * PostgreSQL lets new readers overtake a writer that is waiting for a row, which can starve the writer. Advisory locks
@@ -23,7 +23,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     begin: "BEGIN ISOLATION LEVEL READ COMMITTED",
     forget: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
-    takeGate: takeAndCount(table, `(VALUES (${gate}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
+    takeGate: takeAndIssueTokens(table, `(VALUES (${gate}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
     take: {
       exclusive: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${gate}) FOR UPDATE SKIP LOCKED`,
       shared: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${gate}) FOR SHARE SKIP LOCKED`,
@@ -35,7 +35,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     look: `SELECT key FROM ${rows} WHERE key = :key`,
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
     inserted: [],
-    gateOf: (key) => advisoryNumber(`${table}_rows`, key),
+    gateOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the gate instead of the row, because probing the row would briefly lock it.
     held: advisoryHeld(gate),
     idle: `SELECT key FROM ${rows} AS idle WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key) LIMIT 128`,

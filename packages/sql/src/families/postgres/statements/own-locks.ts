@@ -1,9 +1,9 @@
 import type { OwnLock } from "../../contract/statements/own-lock.js";
-import { corruptColumn, countable } from "../../tables/corrupt-row.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { now, today } from "./leases.js";
 
 /** Returns an SQL expression for the value of a duration setting, in milliseconds. */
-const setting = (name: string) =>
+const settingMs = (name: string) =>
   `CAST(extract(epoch FROM CAST(pg_catalog.current_setting('${name}') AS interval)) * 1000 AS bigint)`;
 
 /**
@@ -11,10 +11,10 @@ const setting = (name: string) =>
  * the `deadlock_timeout`, because the server checks for deadlocks only after that time. Waits are also capped at half
  * of the application's `statement_timeout`.
  */
-const prepare = (seen: string, condition: string) =>
-  `SELECT ${seen}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.gate', gate, true) AS gate,
-  pg_catalog.set_config('dlock.wait', CAST(greatest(1, least(rest, CASE WHEN enough < 1000 THEN enough ELSE 2 * ${setting("deadlock_timeout")} END,
-    ${setting("statement_timeout")} / 2 + CASE ${setting("statement_timeout")} WHEN 0 THEN rest ELSE 0 END)) AS text), true) AS ms
+const prepare = (columns: string, condition: string) =>
+  `SELECT ${columns}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.gate', gate, true) AS gate,
+  pg_catalog.set_config('dlock.wait', CAST(greatest(1, least(rest, CASE WHEN enough < 1000 THEN enough ELSE 2 * ${settingMs("deadlock_timeout")} END,
+    ${settingMs("statement_timeout")} / 2 + CASE ${settingMs("statement_timeout")} WHEN 0 THEN rest ELSE 0 END)) AS text), true) AS ms
 FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS gate, CAST(? AS bigint) AS rest, CAST(? AS bigint) AS enough) AS asked
 WHERE EXISTS (SELECT 1 FROM pg_catalog.pg_language WHERE lanname = 'plpgsql' AND pg_catalog.has_language_privilege(oid, 'USAGE'))${condition}`;
 
@@ -36,22 +36,22 @@ BEGIN
 EXCEPTION WHEN lock_not_available THEN
 END`.replaceAll("'", "''")}'`;
 
-const nobody = "NULL AS holder, NULL AS odd";
+const noHolderColumns = "NULL AS holder, NULL AS odd";
 
 /**
  * Tries to acquire an advisory lock, whose ID must be bound twice. It also acquires the lock in shared mode, which
  * tells `inspect` that the last token does not belong to this holder. For that, the blocking function succeeds
  * immediately, whereas the `try` variant would fail while a writer is waiting.
  */
-const passes = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
+const tryAdvisoryLock = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
   THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
 
 /** Returns the in-transaction lock for the `advisory` strategy. */
-export function postgresOwnNumber(number: string): OwnLock {
+export function advisoryLockInTransaction(id: string): OwnLock {
   return {
-    take: `SELECT 1 AS taken WHERE ${passes}`,
-    names: [number, number],
-    prepare: prepare(nobody, ""),
+    take: `SELECT 1 AS taken WHERE ${tryAdvisoryLock}`,
+    names: [id, id],
+    prepare: prepare(noHolderColumns, ""),
     wait: wait("PERFORM pg_catalog.pg_advisory_xact_lock(CAST(dlock_wanted AS bigint));"),
   };
 }
@@ -61,12 +61,12 @@ export function postgresOwnNumber(number: string): OwnLock {
  * yet, the gate alone is enough, because any claim that inserts the row must acquire the gate too. Inserting the row
  * here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified name.
  */
-export function postgresOwnRow(table: string, key: string, gate: string): OwnLock {
+export function rowLockInTransaction(table: string, key: string, gate: string): OwnLock {
   return {
-    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${passes} FOR UPDATE SKIP LOCKED) AS locked
-UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${passes}`,
+    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryAdvisoryLock} FOR UPDATE SKIP LOCKED) AS locked
+UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryAdvisoryLock}`,
     names: [key, gate, gate, key, gate, gate],
-    prepare: prepare(nobody, ""),
+    prepare: prepare(noHolderColumns, ""),
     wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
   PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
   };
@@ -77,17 +77,17 @@ UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND $
  * locked row, and find it unchanged once the transaction ends. A lease that is held is never locked, so that its holder
  * can still renew it. `table` is a quoted, schema-qualified name.
  */
-export function postgresOwnLease(table: string, key: string): OwnLock {
-  const free = (wanted: string) =>
-    `FROM ${table} WHERE key = ${wanted} AND expires <= ${now} AND ${countable("version")} FOR UPDATE`;
-  const named = `'${table.replaceAll("'", "''")}'`;
+export function leaseLockInTransaction(table: string, key: string): OwnLock {
+  const free = (keyExpression: string) =>
+    `FROM ${table} WHERE key = ${keyExpression} AND expires <= ${now} AND ${canIncrement("version")} FOR UPDATE`;
+  const tableLiteral = `'${table.replaceAll("'", "''")}'`;
   return {
     take: `SELECT 1 AS taken ${free("?")} SKIP LOCKED`,
     names: [key],
     prepare: prepare(
       `(SELECT claim FROM ${table} WHERE key = wanted AND expires > ${now}) AS holder,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE key = wanted) AS odd`,
-      ` AND pg_catalog.has_table_privilege(${named}, 'INSERT') AND NOT pg_catalog.row_security_active(${named})`,
+      ` AND pg_catalog.has_table_privilege(${tableLiteral}, 'INSERT') AND NOT pg_catalog.row_security_active(${tableLiteral})`,
     ),
     // If another claim has just acquired the lease, the server locks the row before it notices that the lease is no
     // longer free. Raising an exception rolls back the inner block, which releases that row lock.

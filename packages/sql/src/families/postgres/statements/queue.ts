@@ -2,27 +2,27 @@ import { groupColumn as group, holderTable } from "../../contract/statements/hol
 import {
   commonQueueStatements,
   isUnmarked,
-  place,
+  queueGroup,
   placeTtl,
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { now, set } from "./leases.js";
+import { now, setLocal } from "./leases.js";
 
 /** The queue statements for PostgreSQL. They commit asynchronously, so a server crash may lose queue entries. */
 export function postgresQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
-  const quickly = `WITH ${set("synchronous_commit", "off")}`;
+  const asyncCommit = `WITH ${setLocal("synchronous_commit", "off")}`;
   const common = commonQueueStatements({ leases, holders, key: "key", now });
   return {
     ...common,
-    enter: `${quickly} INSERT INTO ${holders} AS waiter (key, claim, ${group}, owner, token, expires)
-SELECT key, claim, '${place}', :process, coalesce(nullif(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
+    enter: `${asyncCommit} INSERT INTO ${holders} AS waiter (key, claim, ${group}, owner, token, expires)
+SELECT key, claim, '${queueGroup}', :process, coalesce(nullif(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
 FROM setting, pg_catalog.json_to_recordset(CAST(:places AS json)) AS wanted (key text, claim text, ticket bigint)
 ON CONFLICT (key, claim) DO UPDATE SET expires = excluded.expires, token = least(waiter.token, ${now})
-WHERE waiter.${group} = '${place}'`,
-    mark: `${quickly}, held AS (SELECT key FROM ${leases} WHERE key IN (:keys) AND ${isUnmarked(now)} FOR UPDATE SKIP LOCKED)
+WHERE waiter.${group} = '${queueGroup}'`,
+    mark: `${asyncCommit}, held AS (SELECT key FROM ${leases} WHERE key IN (:keys) AND ${isUnmarked(now)} FOR UPDATE SKIP LOCKED)
 UPDATE ${leases} AS lease SET day = -day FROM setting, held WHERE lease.key = held.key`,
-    leave: `${quickly} ${common.leave} AND EXISTS (SELECT 1 FROM setting)`,
+    leave: `${asyncCommit} ${common.leave} AND EXISTS (SELECT 1 FROM setting)`,
   };
 }

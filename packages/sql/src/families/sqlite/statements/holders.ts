@@ -1,66 +1,67 @@
 import {
-  credible,
+  maxWriterTtlMs,
   groupColumn as group,
   groupGone,
   type HolderStatements,
   holderTable,
   isGroupClaim,
-  oldGroupColumn,
-  writer,
+  legacyGroupColumn,
+  writerGroup,
 } from "../../contract/statements/holders.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { day, now, tableExists } from "./leases.js";
+import { dayMs, now, tableExists } from "./leases.js";
 
 /**
  * The statements for shared leases on SQLite. Statements separated by a semicolon and a newline run in one transaction.
  */
 export function sqliteHolders(name: string): HolderStatements {
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
-  const ends = `${now} + CAST(:ttl AS INTEGER)`;
+  const newExpiry = `${now} + CAST(:ttl AS INTEGER)`;
   // The unary plus stops SQLite from scanning the whole group through its index when the claims are already known.
   const alive = `mine.key = lease.key AND +mine.${group} = lease.claim AND mine.expires > ${now}`;
-  const asked = "(SELECT value FROM json_each(:claims))";
-  const mine = (claims: string) => `lease.key = :key
+  const boundClaims = "(SELECT value FROM json_each(:claims))";
+  const hasLiveHolder = (claims: string) => `lease.key = :key
   AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${claims})`;
   // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
   // while the clock was ahead is still valid.
-  const stale = `${group} = '${writer}' AND expires > ${now} + ${credible}`;
+  const stale = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlMs}`;
   const ofGroup = (value: string, name: string, time: string) =>
     `(SELECT ${value} FROM ${holders} WHERE key = lease.key AND ${group} = ${name} AND expires ${time})`;
   const ofAlive = (value: string) => ofGroup(value, "lease.claim", "> lease.clock");
-  const ofWriters = (value: string, than: string) => ofGroup(value, `'${writer}'`, `${than} lease.clock + ${credible}`);
-  const seen = "claim = :seen AND version = CAST(:version AS INTEGER) AND expires = CAST(:until AS INTEGER)";
-  const enter = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
+  const ofWriters = (value: string, than: string) =>
+    ofGroup(value, `'${writerGroup}'`, `${than} lease.clock + ${maxWriterTtlMs}`);
+  const isUnchanged = "claim = :seen AND version = CAST(:version AS INTEGER) AND expires = CAST(:until AS INTEGER)";
+  const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
-  const room = `CAST(:room AS INTEGER) - (SELECT count(*) FROM ${holders} AS other
+  const freeSlots = `CAST(:room AS INTEGER) - (SELECT count(*) FROM ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > ${now})`;
   // Every join changes the version. So if the version is unchanged, and the group had a free slot even counting its
   // expired rows, it still has one, and there is no need to count again.
-  const stillHasRoom =
+  const stillHasSlots =
     "CAST(:hadRoom AS INTEGER) AND claim = :seen AND claim = :group AND version = CAST(:version AS INTEGER)";
   const count = "CAST(:count AS INTEGER)";
   const tokens = `SELECT mine.claim, CAST(mine.token AS TEXT) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON ${alive}
-WHERE lease.key = :key AND mine.claim IN ${asked}`;
+WHERE lease.key = :key AND mine.claim IN ${boundClaims}`;
   const join = `UPDATE ${leases} SET claim = :group, owner = :owner, version = max(version + 1, ${now} * 1000) + ${count} - 1,
-  expires = max(expires + 1, ${ends})
-WHERE key = :key AND (${seen} OR claim = :group AND expires > ${now}) AND (${stillHasRoom} OR ${room} > 0);
+  expires = max(expires + 1, ${newExpiry})
+WHERE key = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND (${stillHasSlots} OR ${freeSlots} > 0);
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT lease.key, entering.value ->> 'claim', lease.claim, entering.value ->> 'owner',
-  lease.version + 1 - ${count} + (entering.value ->> 'place'), min(lease.expires, ${ends})
+  lease.version + 1 - ${count} + (entering.value ->> 'place'), min(lease.expires, ${newExpiry})
 FROM ${leases} AS lease, json_each(:entering) AS entering
-WHERE lease.key = :key AND changes() > 0 AND (entering.value ->> 'place' = 0 OR entering.value ->> 'place' < ${room})
-${enter};
+WHERE lease.key = :key AND changes() > 0 AND (entering.value ->> 'place' = 0 OR entering.value ->> 'place' < ${freeSlots})
+${upsert};
 ${tokens}`;
   const downgrade = `UPDATE ${leases} SET claim = :group WHERE key = :key AND claim = :claim AND expires > ${now};
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT key, :claim, claim, owner, version, expires FROM ${leases} WHERE key = :key AND changes() > 0
-${enter}`;
+${upsert}`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
   key TEXT NOT NULL COLLATE BINARY,   -- the lock, of a lease that several share
   claim TEXT NOT NULL COLLATE BINARY, -- one of those who share it
-  holder_group TEXT NOT NULL,              -- what the lease has in place of a claim while they do ("${writer}": it waits to write)
+  holder_group TEXT NOT NULL,              -- what the lease has in place of a claim while they do ("${writerGroup}": it waits to write)
   owner TEXT NOT NULL,                -- the label of that claim, for people
   token INTEGER NOT NULL,             -- its fencing token
   expires INTEGER NOT NULL,           -- when its time ends, in Unix ms (the lease lasts as long as the last one)
@@ -69,7 +70,7 @@ ${enter}`;
     ],
     exists: tableExists(
       holderTable(name),
-      `(SELECT count(*) FROM pragma_table_info('${holderTable(name)}', 'main') WHERE name = '${oldGroupColumn}') AS old`,
+      `(SELECT count(*) FROM pragma_table_info('${holderTable(name)}', 'main') WHERE name = '${legacyGroupColumn}') AS old`,
     ),
     index: `CREATE INDEX IF NOT EXISTS ${inSchema}"${holderTable(name)}_expires" ON "${holderTable(name)}" (key, ${group}, expires)`,
     perMs: 1n,
@@ -78,30 +79,30 @@ ${enter}`;
   ${ofAlive("count(*)")} AS others, CAST(${ofAlive("min(expires)")} AS TEXT) AS first, CAST(${ofAlive("max(expires)")} AS TEXT) AS last,
   CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
   ${ofGroup("count(*)", "lease.claim", "<= lease.clock")} AS ended,
-  (SELECT count(*) FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${asked}) AS present
+  (SELECT count(*) FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${boundClaims}) AS present
 FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM json_each(:keys))) AS lease`,
     async join(run, bindings) {
       return (await run(join, bindings)).rows;
     },
     tokens,
-    renew: `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${ends}) WHERE ${mine(asked)};
-UPDATE ${holders} AS mine SET expires = min(${ends}, lease.expires) FROM ${leases} AS lease
-WHERE lease.key = :key AND ${alive} AND mine.claim IN ${asked} AND changes() > 0`,
+    renew: `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${newExpiry}) WHERE ${hasLiveHolder(boundClaims)};
+UPDATE ${holders} AS mine SET expires = min(${newExpiry}, lease.expires) FROM ${leases} AS lease
+WHERE lease.key = :key AND ${alive} AND mine.claim IN ${boundClaims} AND changes() > 0`,
     renewedBesides: 0,
-    raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${mine("(:claim)")}`,
+    raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${hasLiveHolder("(:claim)")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },
-    leave: `DELETE FROM ${holders} WHERE key = :key AND claim IN ${asked}`,
+    leave: `DELETE FROM ${holders} WHERE key = :key AND claim IN ${boundClaims}`,
     settle: `UPDATE ${leases} AS lease SET claim = CASE WHEN last IS NULL THEN '' ELSE lease.claim END, expires = coalesce(last, ${groupGone})
 FROM (SELECT ${ofGroup("max(expires)", "lease.claim", `> ${now}`)} AS last FROM ${leases} AS lease WHERE key = :key)
 WHERE key = :key AND ${isGroupClaim("claim")}`,
     wait: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writer}', '', 0, ${ends}) ${enter}`,
+VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     holders: `SELECT claim, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (SELECT value FROM json_each(:keys)) AND ${stale}`,
-    sweep: `DELETE FROM ${holders} WHERE expires < ${now} - ${day} OR (${stale})`,
+    sweep: `DELETE FROM ${holders} WHERE expires < ${now} - ${dayMs} OR (${stale})`,
   };
 }

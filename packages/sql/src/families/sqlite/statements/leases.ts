@@ -1,12 +1,12 @@
 import type { LeaseStatements } from "../../contract/statements/leases.js";
-import { corruptColumn, countable } from "../../tables/corrupt-row.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 
 const layout = 1;
 
 /** The current time in Unix ms. */
 export const now: string = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)";
-export const day: number = 24 * 60 * 60 * 1000;
+export const dayMs: number = 24 * 60 * 60 * 1000;
 
 /** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
@@ -32,11 +32,11 @@ ON CONFLICT (key) DO UPDATE SET
   version = CASE WHEN lease.claim = excluded.claim AND lease.expires > ${now} THEN lease.version
     ELSE max(lease.version + 1, excluded.version) END,
   expires = excluded.expires
-WHERE lease.claim = excluded.claim AND lease.expires > ${now} OR lease.expires <= ${now} AND ${countable("lease.version")}
+WHERE lease.claim = excluded.claim AND lease.expires > ${now} OR lease.expires <= ${now} AND ${canIncrement("lease.version")}
 RETURNING CAST(version AS TEXT) AS token`;
-  const mark = `INSERT INTO ${table} (key, claim, owner, version, expires)
+  const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}) ON CONFLICT DO NOTHING`;
-  const look = `SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1)} AS odd
+  const readLease = `SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1)} AS odd
 FROM ${table} WHERE key = :key`;
   return {
     layout,
@@ -50,16 +50,16 @@ FROM ${table} WHERE key = :key`;
   expires INTEGER NOT NULL                      -- when the lease ends, in Unix ms
 ) STRICT, WITHOUT ROWID`,
       `CREATE INDEX IF NOT EXISTS ${inSchema}"${name}_version" ON "${name}" (version)`,
-      mark,
+      insertLayout,
     ],
-    mark,
+    mark: insertLayout,
     exists: tableExists(name),
     look: `SELECT version AS layout FROM ${table} WHERE key = ''`,
     // No deadline is bound, because SQLite runs statements synchronously and they cannot arrive late.
     async take(run, { key, claim, owner, ttl }) {
       const [lease] = (await run(take, { key, claim, owner, ttl })).rows;
       if (lease) return { token: BigInt(String(lease["token"])) };
-      const [row] = (await run(look, { key })).rows;
+      const [row] = (await run(readLease, { key })).rows;
       const [holder, column] = [row?.["holder"], row?.["odd"] as "version" | "expires" | null | undefined];
       return { holder: typeof holder === "string" ? holder : undefined, corrupt: column ?? undefined };
     },
@@ -80,7 +80,7 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND 
     revoke: `UPDATE ${table} SET claim = :revoked
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
-WHERE version >= 0 AND version < (${now} - ${day}) * 1000 AND expires < ${now} - ${day} ORDER BY version LIMIT 128)`,
+WHERE version >= 0 AND version < (${now} - ${dayMs}) * 1000 AND expires < ${now} - ${dayMs} ORDER BY version LIMIT 128)`,
     // The timeout is so short that the sweep runs only if no other connection is writing.
     sweepFor: 1,
   };
