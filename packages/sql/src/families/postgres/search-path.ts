@@ -51,8 +51,9 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   if (schema !== undefined) return { schema, exists: true };
   // A table in a role's own schema is safe if it is the only one: other roles are rejected below and create no other.
   const [roleSchema] = byRole;
-  if (roleSchema !== undefined && schemasWithTable.length === 1)
+  if (roleSchema !== undefined && schemasWithTable.length === 1) {
     return { schema: roleSchema, exists: true, isRoleSchema: true };
+  }
   if (roleSchema !== undefined) {
     throw schemaRequired(
       `The table "${table}" in ${roleSchema} is reachable only through "$user", which is a different schema for each role.`,

@@ -7,9 +7,9 @@ const maxLingerMs = 10_000;
 const unknownSetting = "42704";
 
 /**
- * Returns a FROM clause that exposes a backend's activity as `session`. A role assumed through `ALTER ROLE … SET role`
- * may be unable to see the sessions of its own login, so the clause resets the role for this statement. The CASE forces
- * the server to reset the role first.
+ * Returns a FROM clause that exposes a backend's activity as `session`. A role assumed through `ALTER ROLE … SET
+ * role` may be unable to see the sessions of its own login, so the clause resets the role for this statement. The
+ * CASE forces the server to reset the role first.
  */
 const sessionOf = (pid: string) => `(SELECT pg_catalog.set_config('role', 'none', true) AS role OFFSET 0) AS login,
   LATERAL pg_catalog.pg_stat_get_activity(CASE login.role WHEN 'none' THEN ${pid} END) AS session`;

@@ -182,8 +182,9 @@ export class SqliteDatabase implements Database {
       // The driver's busy handler would block the event loop, so `#use` retries with timers instead.
       connection.exec("PRAGMA busy_timeout = 0");
       const file = queryValue(connection, "PRAGMA database_list", "file");
-      if (file === "")
+      if (file === "") {
         throw new LockConfigError(field, value, "a file: other processes cannot see an in-memory database");
+      }
       this.#file = file;
       checkAccess(this.#source, file);
       // In other encodings, SQLite maps different characters to the same one, so distinct keys could collide.

@@ -97,8 +97,9 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   override _write(data: Buffer, _: BufferEncoding, done: Done): void {
-    if (this.#socket === undefined)
+    if (this.#socket === undefined) {
       return done(new ProtocolError("the driver tried to send data before the connection was ready"));
+    }
     try {
       this.guard.onSend(data);
     } catch (error) {

@@ -29,8 +29,9 @@ export function mysqlLoginError(error: Error, server: string): LockConfigError |
     return isError(error.cause) ? tlsConfigError(error.cause, server, { ...advice, skipVerification }) : undefined;
   }
   if (error instanceof TypeError && /SSL profile/.test(error.message)) return refuse("a profile of mysql2", "ssl");
-  if (errno === insecureTransport || /insecure transport/i.test(error.message))
+  if (errno === insecureTransport || /insecure transport/i.test(error.message)) {
     return refuse(`a connection over TLS. Set ${enableTls}`);
+  }
   // Older drivers do not know this authentication plugin, and report it differently.
   if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" || /unknown plugin mysql_clear_password/.test(textOf(error))) {
     return refuse(`a verified TLS connection, because the server requests the password in plaintext. Set ${enableTls}`);

@@ -85,8 +85,9 @@ export class MysqlReplyGuard {
     if (!this.#isAtBodyStart) return;
     this.#isAtBodyStart = false;
     if (this.#mustBeError && marker !== errorMarker) throw new ProtocolError("a packet arrived out of sequence");
-    if (this.#isFirstPacket && marker === localInfileMarker)
+    if (this.#isFirstPacket && marker === localInfileMarker) {
       throw new ProtocolError("the server requested a local file");
+    }
     this.#isFirstPacket = false;
   }
 

@@ -122,8 +122,9 @@ export class PostgresReplyGuard {
   #checkHeader(type: string, length: number): void {
     if (!allowedTypes.includes(type)) throw invalidReply(`a message of type ${JSON.stringify(type)}`);
     if (length < 4 || length > maxMessageBytes) throw invalidReply(`a message of ${length} bytes`);
-    if (this.#pendingRequests === 0 && !asyncTypes.includes(type))
+    if (this.#pendingRequests === 0 && !asyncTypes.includes(type)) {
       throw new ProtocolError("the server sent a reply without a request");
+    }
   }
 
   /** Counts a row's memory by column, because the driver creates a property for each column even if it is empty. */
@@ -139,8 +140,9 @@ export class PostgresReplyGuard {
       this.#loginSteps += 1;
       if (this.#loginSteps > maxLoginSteps) throw invalidReply("too many authentication steps");
     }
-    if (this.#replyMemoryBytes > maxReplyMemoryBytes)
+    if (this.#replyMemoryBytes > maxReplyMemoryBytes) {
       throw new ProtocolError(`the reply is larger than ${maxReplyMemoryBytes} bytes`);
+    }
     if (statementEndTypes.includes(type)) this.#hasStatementEnded = true;
     if (type !== "Z") return;
     if (!this.#hasStatementEnded) throw new ProtocolError("the reply ended before its statement completed");

@@ -107,8 +107,9 @@ export class StatementBatch implements PgQuery {
   handleReadyForQuery(): void {
     const [replyCount, statementCount] = [this.#replies.length, this.#statements.length];
     // If the counts differ, replies could be attributed to the wrong statements.
-    if (replyCount !== statementCount)
+    if (replyCount !== statementCount) {
       return this.callback(new ProtocolError(`received ${replyCount} replies to ${statementCount} statements`), []);
+    }
     for (const name of this.#preparing) name.isPrepared = true;
     this.callback(undefined, this.#replies);
   }

@@ -138,8 +138,9 @@ function negotiationOf(parameter: string | undefined, hasTls: boolean): string {
     parameter === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", parameter];
   if (value === undefined || value === "" || (parameter === undefined && !hasTls)) return "postgres";
   const negotiation = checkOneOf<string>(field, value, negotiations);
-  if (negotiation === "direct" && !hasTls)
+  if (negotiation === "direct" && !hasTls) {
     throw new LockConfigError(field, value, "a TLS connection for this setting. Add sslmode=verify-full");
+  }
   return negotiation;
 }
 
