@@ -9,7 +9,7 @@ import { openServers } from "../helpers/server.js";
 const command = "/usr/bin/mariadb-dump";
 
 describe.each(await openServers("mariadb"))("during a dump of $name", (server) => {
-  /** Resolves with locks and a hold, while a dump stands still because its output is not read. */
+  /** Resolves with locks and a hold while a dump is stalled because its output is not being read. */
   async function duringDump(options: (database: string) => readonly string[]) {
     await ensureInstalled({ name: "mariadb-dump", files: [command], apt: ["mariadb-client"] });
     const { url, name, query } = await freshDatabase(server);

@@ -10,7 +10,7 @@ const node = config && (await startMariadb(config));
 afterAll(() => node?.stop());
 const others = await openServers("postgres", "mariadb", "mysql");
 
-// Where there is no Galera: its library comes from Debian's packages, and only root gets it installed.
+// Skipped without Galera. Its library comes from a Debian package, which only root can install.
 test.skipIf(node === undefined).each(["version", "for-update", "advisory"] as const)(
   "a node of a Galera cluster is reported once, under %s",
   async (strategy) => {
@@ -26,7 +26,7 @@ test.skipIf(node === undefined).each(["version", "for-update", "advisory"] as co
   },
 );
 
-test.skipIf(node === undefined)("a node of a Galera cluster is a warning to whoever named it by its URL", async () => {
+test.skipIf(node === undefined)("a Galera node causes a warning when the backend is configured by URL", async () => {
   const locks = await createLocks({ url: node?.url ?? "" });
   onTestFinished(() => locks.close());
   const codes: string[] = [];
@@ -49,7 +49,7 @@ test.runIf(isSelected("mysql"))("a member of a group with several primaries is r
   expect(notices.map(({ code }) => code)).toEqual(["GROUP_REPLICATION"]);
 });
 
-test.each(others)("no other $name is reported", async ({ database }) => {
+test.each(others)("an ordinary $name server is not reported", async ({ database }) => {
   const notices: ProviderNotice[] = [];
   const provider = sqlProvider({ url: database.url }, { emit: (notice) => notices.push(notice) });
   onTestFinished(() => provider.close());

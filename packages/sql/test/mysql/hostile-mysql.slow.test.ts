@@ -23,7 +23,7 @@ const greeting = packet(
 );
 const ok = (sequence: number) => packet(sequence, 0, 0, 0, 2, 0, 0, 0);
 
-/** One message of each kind that a broken or hostile server may send, as an answer to the first packet of a command. */
+/** One of each kind of message that a broken or hostile server may send in reply to a command's first packet. */
 const nonsense: Readonly<Record<string, Buffer>> = {
   nothing: packet(1),
   "an error without a message": packet(1, 0xff),
@@ -50,7 +50,7 @@ const nonsense: Readonly<Record<string, Buffer>> = {
   ones: Buffer.alloc(4_096, 255),
 };
 
-test("rows of nothing end when their names have filled the memory that an answer may have", () => {
+test("rows of NULLs are rejected once their column names exceed the memory limit for a reply", () => {
   const replies = new MysqlReplyGuard();
   replies.onReceive(greeting);
   replies.onSend(packet(0, 3, "SELECT 1"));
@@ -63,7 +63,7 @@ test("rows of nothing end when their names have filled the memory that an answer
       bytes += row.length;
     }
   }).toThrow("the reply is too large");
-  // The driver needs up to 40 for each.
+  // The driver needs up to 40 bytes of memory per byte.
   expect(bytes * 40).toBeLessThan(300 * 2 ** 20);
 });
 
@@ -72,7 +72,7 @@ interface Listener {
   readonly open: () => number;
 }
 
-/** Listens in the place of a server. */
+/** Starts a fake server. */
 async function hostile(speak: (socket: Socket) => void): Promise<Listener> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -99,7 +99,7 @@ async function failureOf(work: () => Promise<unknown>): Promise<{ readonly error
   throw new Error("it went well");
 }
 
-/** Makes a packet the next one of the conversation, with the number that is due. */
+/** Gives a packet the next sequence ID of the conversation. */
 const behind = (bytes: Buffer, sequence: number) => {
   const moved = Buffer.from(bytes);
   if (moved[3] === 1) moved[3] = sequence;
@@ -122,7 +122,7 @@ const scenes: Readonly<Record<string, (socket: Socket, bytes: Buffer) => void>> 
   },
 };
 
-/** All of them side by side: most of them wait. */
+/** Runs all cases concurrently, because most of them just wait. */
 const each = async (work: (bytes: Buffer, name: string) => Promise<void>): Promise<void> => {
   await Promise.all(
     Object.entries(nonsense).map(([name, bytes]) =>
@@ -133,7 +133,7 @@ const each = async (work: (bytes: Buffer, name: string) => Promise<void>): Promi
   );
 };
 
-describe("in the place of a server, nonsense", () => {
+describe("garbage from a fake server", () => {
   test.each(Object.entries(scenes))("%s", (_, scene) =>
     each(async (bytes, name) => {
       const listener = await hostile((socket) => scene(socket, bytes));
@@ -146,7 +146,7 @@ describe("in the place of a server, nonsense", () => {
   );
 });
 
-test("a hang-up after every byte of a greeting", async () => {
+test("a disconnect after each byte of the greeting", async () => {
   await Promise.all(
     Array.from({ length: greeting.length + 1 }, async (_, bytes) => {
       const listener = await hostile((socket) => socket.end(greeting.subarray(0, bytes)));
@@ -156,7 +156,7 @@ test("a hang-up after every byte of a greeting", async () => {
   );
 });
 
-test("an answer without end costs no memory, and ends", async () => {
+test("an endless reply is cut off without exhausting memory", async () => {
   const part = Buffer.concat([Buffer.from([0xff, 0xff, 0xff, 0]), Buffer.alloc(0xffffff)]);
   const listener = await hostile((socket) => {
     socket.write(greeting);
@@ -176,14 +176,14 @@ test("an answer without end costs no memory, and ends", async () => {
   await until(() => listener.open() === 0);
 });
 
-describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection", () => {
+describe.runIf(isSelected("mariadb"))("an established connection", () => {
   let database: Database;
   beforeAll(async () => {
     database = await openMariadb();
   });
   afterAll(() => database.stop());
 
-  /** Passes everything on, until told to say something of its own to the clients. */
+  /** A proxy that forwards all traffic until it is told to inject data for the clients. */
   async function start(query: string) {
     const clients = new Set<Socket>();
     let doomed: Buffer | undefined;
@@ -216,7 +216,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
 
   async function isExclusive(locks: Locks, key: string): Promise<void> {
     let one: Lock | undefined;
-    // A connection that nothing was asked on may still be found spoiled.
+    // An idle connection may only now turn out to be broken.
     await until(async () => {
       one = await locks.acquire(key, { waitTimeout: 20_000 }).catch(() => undefined);
       return one !== undefined;
@@ -228,7 +228,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
   describe.each(ways)("with %s", (strategy) => {
     const query = `strategy=${strategy}&table=${newTable()}`;
 
-    test("that hears nonsense while nothing was asked", () =>
+    test("that receives garbage while idle", () =>
       each(async (bytes, name) => {
         const { say, locks } = await start(query);
         const key = newKey();
@@ -244,7 +244,7 @@ describe.runIf(isSelected("mariadb"))("in the middle of its life, a connection",
         await isExclusive(locks, key);
       }));
 
-    test("that is answered with nonsense", () =>
+    test("that receives garbage as a reply", () =>
       each(async (bytes, name) => {
         const { answerWith, locks } = await start(query);
         const key = newKey();

@@ -28,7 +28,7 @@ const packet = (sequence: number, body: Buffer) =>
   Buffer.concat([Buffer.from([body.length & 0xff, body.length >> 8, 0, sequence]), body]);
 const capabilities = { tls: 0xffff, clear: 0xf7ff };
 
-/** The greeting of a server whose users log in in this way. */
+/** The greeting of a server that uses this authentication plugin. */
 function greeting(plugin: string, lower: number): Buffer {
   const body = [
     Buffer.from("\x0a8.4.0\0\x01\0\0\0" + "a".repeat(8) + "\0", "latin1"),
@@ -38,7 +38,7 @@ function greeting(plugin: string, lower: number): Buffer {
   return packet(0, Buffer.concat(body));
 }
 
-/** Stands in the place of a server, and keeps what it was told in clear. */
+/** A fake server that records everything it receives in plaintext. */
 async function sniff(...said: readonly Buffer[]): Promise<{ readonly port: number; readonly heard: () => Buffer }> {
   let heard = Buffer.alloc(0);
   const sockets = new Set<Socket>();
@@ -75,7 +75,7 @@ async function refusalOf(where: string | { readonly url: string; readonly tls?: 
   throw new Error("it was not refused");
 }
 
-describe("what a URL says about TLS in a way that could mean clear text is refused, and nothing is sent", () => {
+describe("TLS parameters that could result in plaintext are rejected before anything is sent", () => {
   test.each([
     "ssl=",
     "ssl",
@@ -122,7 +122,7 @@ describe("what a URL says about TLS in a way that could mean clear text is refus
   });
 });
 
-describe("the password is not sent before TLS is up, whatever the server asks for", () => {
+describe("the password is not sent before the TLS handshake, whatever the server requests", () => {
   const full = packet(2, Buffer.from([1, 4]));
   const cases: readonly (readonly [string, readonly Buffer[]])[] = [
     ["a server without TLS", [greeting("caching_sha2_password", capabilities.clear), full]],
@@ -165,7 +165,10 @@ describe("the password is not sent before TLS is up, whatever the server asks fo
   });
 });
 
-/** Resolves with the port of a server that asks for the password as it is, over TLS, and with a function that returns what it was told there. */
+/**
+ * Starts a server that requests the unhashed password over TLS. Resolves with its port and a function that returns what
+ * it received.
+ */
 async function tokenServer(certificate: Certificate) {
   let heard = "";
   const sockets = new Set<Socket>();
@@ -173,7 +176,7 @@ async function tokenServer(certificate: Certificate) {
     sockets.add(socket.on("error", () => {}));
     socket.write(greeting("mysql_native_password", capabilities.tls));
     socket.once("data", (data: Buffer) => {
-      // TLS begins behind the request for it.
+      // The TLS handshake follows the SSL request.
       socket.pause();
       socket.unshift(data.subarray(36));
       const secured = new TLSSocket(socket, { isServer: true, ...certificate });
@@ -192,7 +195,7 @@ async function tokenServer(certificate: Certificate) {
   return { port: (server.address() as { readonly port: number }).port, heard: () => heard };
 }
 
-test("a service that takes tokens for passwords gets them as they are, if it has proved who it is", async () => {
+test("a service that uses tokens as passwords receives them unhashed once it has been verified", async () => {
   const authority = await CertificateAuthority.create();
   const server = await tokenServer(await authority.issue());
   const url = `mysql://app@localhost:${server.port}/d`;
@@ -208,7 +211,7 @@ test("a service that takes tokens for passwords gets them as they are, if it has
   expect(server.heard()).toBe("t0ken\0");
 });
 
-describe("tls beside a URL", () => {
+describe("the tls option together with a URL", () => {
   const url = "mysql://u:p@127.0.0.1:1/d";
   test.each<readonly [string, unknown]>([
     [url, true],
@@ -259,7 +262,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     await locks.close();
   }
 
-  /** At once, by every way in, and with the remedy. */
+  /** Expects an immediate rejection from every entry point, with advice in the message. */
   async function refuses(
     where: { readonly url: string; readonly tls?: object },
     ...words: readonly (string | RegExp)[]
@@ -291,12 +294,12 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     test("verified, by the URL and the name", () =>
       works({ url: `${named(good.url)}${ssl({ ca: authority.ca })}`, strategy }));
     test("verified, by tls", () => works({ url: good.url, tls: { ca: authority.ca }, strategy }));
-    test("without proof, because it was asked for", () =>
+    test("unverified, when the URL requests that", () =>
       works({ url: `${good.url}${ssl({ rejectUnauthorized: false })}`, strategy }));
-    test("without proof, by tls", () => works({ url: good.url, tls: { rejectUnauthorized: false }, strategy }));
+    test("unverified, by tls", () => works({ url: good.url, tls: { rejectUnauthorized: false }, strategy }));
   });
 
-  test("an authority that nobody here knows", async () => {
+  test("an untrusted certificate authority", async () => {
     await refuses({ url: `${good.url}${ssl({})}` }, /tls: { ca }/, "rejectUnauthorized");
     await refuses({ url: `${good.url}?ssl=Amazon%20RDS` }, /tls: { ca }/);
     await refuses({ url: good.url, tls: { ca: (await CertificateAuthority.create()).ca } }, /tls: { ca }/);
@@ -315,7 +318,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
   });
 
   test.each(oddIdentityChecks)(
-    "a checkServerIdentity that %s takes no server, and ends no process",
+    "a checkServerIdentity that %s rejects the server without crashing the process",
     async (_, checkServerIdentity, said) => {
       const locks = await createLocks({ url: good.url, tls: { ca: authority.ca, checkServerIdentity } });
       onTestFinished(() => locks.close());
@@ -323,13 +326,13 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     },
   );
 
-  test("a certificate of this address alone, dialled by name", async () => {
+  test("a certificate for the IP address only, when connecting by name", async () => {
     const { url } = await start(await authority.issue({ hosts: ["127.0.0.1"], name: "db" }));
     await works({ url, tls: { ca: authority.ca } });
     await refuses({ url: named(url), tls: { ca: authority.ca } }, /is not (?:in the )?cert/);
   });
 
-  test("a knex of the application keeps what its driver does", async () => {
+  test("the application's knex keeps its driver's default verification", async () => {
     const { url } = await start(await authority.issue({ hosts: ["db.internal"] }));
     const { hostname: host, port, username: user, password: secret } = new URL(url);
     const connect = (options: object, more: object) =>
@@ -357,7 +360,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     await refuses({ url, tls: { ca: authority.ca } }, "expired");
   });
 
-  test("a server that wants a certificate of ours", async () => {
+  test("a server that requires a client certificate", async () => {
     const url = await addMysqlUser(good.database, "X509", "certified");
     const mine = await authority.issue({ name: "certified" });
     const foreign = await (await CertificateAuthority.create()).issue();
@@ -374,7 +377,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     expect(await locks.withLock(newKey(), async () => "works")).toBe("works");
   });
 
-  test("a user, or a server, for whom TLS is a must, in clear", async () => {
+  test("a plaintext connection to a user or server that requires TLS", async () => {
     await refuses({ url: good.url }, /requires TLS.*tls: {}/);
     const strict = await start(await authority.issue());
     await strict.database.query("SET GLOBAL require_secure_transport = ON");
@@ -407,7 +410,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     await until(() => performance.now() > expired, 10_000);
     await database.server.restart({ keepData: true });
     await until(() => lock.signal.aborted, 10_000);
-    // It was good before, and may be renewed.
+    // The certificate was valid before, and may be renewed.
     expect(await waiting).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     expect(((await waiting) as LockError).message).toContain("expired");
   });

@@ -9,10 +9,10 @@ import { ask, claim } from "../helpers/store.js";
 
 const servers = await openServers("mariadb", "mysql");
 
-test.runIf(isSelected("mariadb"))("a server that lets in nobody from this host is a wrong configuration", async () => {
+test.runIf(isSelected("mariadb"))("a server that rejects this host causes a configuration error", async () => {
   const server = await startMariadb();
   onTestFinished(() => server.stop());
-  // It asks for no log-in where it knows no user of the host. The session of this statement stays.
+  // The server rejects a host without any users before the login. This statement's session stays open.
   for (const sql of ["DROP USER dlock@'%'", "FLUSH PRIVILEGES"]) await server.query(sql);
   for (const strategy of ["version", "for-update", "advisory"]) {
     const locks = await createLocks(`${server.url}?strategy=${strategy}`);
@@ -74,7 +74,7 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     },
   );
 
-  test("a call that was given up locks nothing in the next transaction of its connection", async () => {
+  test("an aborted call locks nothing in the next transaction on its connection", async () => {
     const pool = createPool({ uri: database.url.replace("mariadb:", "mysql:"), connectionLimit: 1 });
     onTestFinished(() => pool.end());
     const provider = sqlProvider(pool, { strategy: "for-update", table: newTable() });
@@ -82,36 +82,36 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     const locks = await createLocks(provider);
     await (await locks.acquire("first")).release();
     for (const ms of [0, 3, 6, 10, 15, 20, 30]) {
-      // Connections of dlock's beside the transaction are closed after a second: the next call opens one.
+      // dlock closes its companion connections after a second, so the next call opens a new one.
       await sleep(1_100);
       const key = newKey();
       const client = await pool.getConnection();
       await client.beginTransaction();
       const signal = AbortSignal.timeout(ms);
-      // Whether it had the lock before it was given up does not matter: the rollback frees it.
+      // It does not matter whether the call got the lock before it was aborted, because the rollback releases it.
       await lockInTransaction(mysql2Executor(client), key, { locks: provider, signal }).catch(() => {});
       await client.rollback();
       await client.beginTransaction();
       await sleep(100);
-      // A statement beside the transaction may have the row for a moment. The transaction would have it until its end.
+      // A companion statement may lock the row briefly, whereas the transaction would lock it until it ends.
       expect(await locks.withLock(key, { waitTimeout: 20_000 }, () => ms)).toBe(ms);
       await client.rollback();
       client.release();
     }
   });
 
-  test("a clock that is set back while a reader makes a place for itself does not let it in", async () => {
+  test("setting the clock back after a reader inserts its pending row does not admit the reader", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(database.url, { table });
     const [before, reader] = [1, 2].map(() => claim(provider, key, 60_000, { mode: "shared" }));
     if (!before || !reader) throw new Error();
     const token = (await ask(before)) ?? 0n;
     await before.release();
-    // As if it were set back by a minute after the place was made.
+    // Simulate setting the clock back by a minute after the pending row was inserted.
     await database.query(
       `CREATE TRIGGER ${table}_back BEFORE INSERT ON ${table}_holders FOR EACH ROW SET NEW.expires = NEW.expires + 60000000`,
     );
-    // Nobody holds the lease, and nobody can have it yet.
+    // The lease is not held, and cannot be acquired yet.
     const busy = await application(database.url).transaction();
     await busy(table).where({ key }).forUpdate();
     const asked = ask(reader);
@@ -120,27 +120,24 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     expect((await asked) ?? (await ask(reader))).toBeGreaterThan(token);
   });
 
-  test.runIf(isSelected(name))(
-    "a server whose clock stands still during a statement keeps leases all the same",
-    async () => {
-      const still = await (name === "mariadb" ? startMariadb : startMysql)({ "sysdate-is-now": "ON" });
-      onTestFinished(() => still.stop());
-      const provider = provide(still.url);
-      const [key, dead] = [newKey(), newKey()];
-      const holder = claim(provider, key, 600);
-      const [token] = [await ask(holder), await ask(claim(provider, dead, 200))];
-      await sleep(400);
-      expect(await holder.renew(600)).toBe(true);
-      await sleep(400);
-      expect(await ask(claim(provider, key))).toBeUndefined();
-      expect(await ask(claim(provider, dead))).toBeTypeOf("bigint");
-      expect(await ask(holder)).toBe(token);
-    },
-  );
+  test.runIf(isSelected(name))("leases still work on a server whose clock is frozen during a statement", async () => {
+    const still = await (name === "mariadb" ? startMariadb : startMysql)({ "sysdate-is-now": "ON" });
+    onTestFinished(() => still.stop());
+    const provider = provide(still.url);
+    const [key, dead] = [newKey(), newKey()];
+    const holder = claim(provider, key, 600);
+    const [token] = [await ask(holder), await ask(claim(provider, dead, 200))];
+    await sleep(400);
+    expect(await holder.renew(600)).toBe(true);
+    await sleep(400);
+    expect(await ask(claim(provider, key))).toBeUndefined();
+    expect(await ask(claim(provider, dead))).toBeTypeOf("bigint");
+    expect(await ask(holder)).toBe(token);
+  });
 });
 
 test.runIf(isSelected("mariadb"))(
-  "a transaction that the server has rolled back because its lock was not free is told so",
+  "a transaction that the server rolled back because its lock was held gets an error that explains this",
   async () => {
     const strict = await startMariadb({ "innodb-rollback-on-timeout": "ON" });
     onTestFinished(() => strict.stop());
@@ -150,7 +147,8 @@ test.runIf(isSelected("mariadb"))(
     onTestFinished(() => provider.close());
     const locks = await createLocks(provider);
     const client = await pool.getConnection();
-    // As libraries show it that use one object for all transactions of a connection: only there the row is asked for while it is locked.
+    // Imitate a library that reuses one object for all transactions of a connection. Only then is the locked row
+    // requested.
     const connection = {};
     const trx: SqlExecutor = {
       dialect: "mysql",

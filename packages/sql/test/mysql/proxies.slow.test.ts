@@ -5,9 +5,9 @@ import { locksOf, opened } from "../helpers/fresh-database.js";
 import { refusal, startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 
-describe.each(await openServers("mariadb", "mysql"))("a proxy before $name", ({ name, database }) => {
+describe.each(await openServers("mariadb", "mysql"))("a proxy in front of $name", ({ name, database }) => {
   test.runIf(name === "mariadb")(
-    "that sends reads elsewhere lets the tables be created, and locks be had",
+    "that routes reads elsewhere still allows creating tables and acquiring locks",
     async () => {
       const url = await startPooler(database, { splits: true });
       const locks = await createLocks({ url, table: newTable() });
@@ -17,7 +17,7 @@ describe.each(await openServers("mariadb", "mysql"))("a proxy before $name", ({ 
     },
   );
 
-  test("before sessions that begin without autocommit: a lock that was released is free", async () => {
+  test("whose sessions start without autocommit still frees a released lock", async () => {
     const table = newTable();
     const afterCreate = (
       raw: { query(sql: string, done: (error: Error | null) => void): void },

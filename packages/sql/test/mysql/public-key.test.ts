@@ -22,7 +22,7 @@ const greeting = packet(
 );
 const plugin = "caching_sha2_password\0";
 
-/** Listens as a MySQL without TLS that was just started: it has to see the password. Counts the clients that ask for its public key. */
+/** Imitates a freshly started MySQL without TLS, which needs the full password. Counts requests for its public key. */
 async function freshServer(): Promise<{ readonly port: number; readonly asked: () => number }> {
   const sockets = new Set<Socket>();
   let asked = 0;
@@ -31,11 +31,11 @@ async function freshServer(): Promise<{ readonly port: number; readonly asked: (
     socket.on("error", () => {}).write(greeting);
     socket.on("data", (data: Buffer) => {
       const sequence = data[3] ?? 0;
-      // Old drivers begin with another way to log in, whatever the greeting says.
+      // Older drivers start with a different authentication plugin, regardless of the greeting.
       if (sequence === 1 && !data.includes(plugin)) {
         return void socket.write(packet(2, 0xfe, plugin, "aaaaaaaabbbbbbbbbbbb\0"));
       }
-      // The request for the key has one byte. Anything longer is a scrambled password, which is not enough.
+      // The key request is one byte long. Anything longer is a scrambled password, which is not sufficient.
       if (data.length > 5) return void socket.write(packet(sequence + 1, 1, 4));
       if (data.equals(packet(sequence, 2))) asked++;
       socket.destroy();
@@ -59,11 +59,11 @@ const strategies = ["version", "for-update", "advisory"] as const;
 const settings = (port: number) => ({ host: "127.0.0.1", port, user: "app", password: "secret", database: "app" });
 const allowing = { allowPublicKeyRetrieval: true };
 
-/** false: the driver asks every server for its key. */
+/** False if the driver always requests the server's key. */
 const canRefuse = "allowPublicKeyRetrieval" in Object((createPool({}) as MysqlPool).config?.connectionConfig);
 
 test.runIf(canRefuse).each(strategies)(
-  "whoever did not allow it does not ask for the public key, and is told what to write: %s",
+  "the public key is not requested unless allowed, and the error names the setting: %s",
   async (strategy) => {
     const { port, asked } = await freshServer();
     const knex = createKnex({ client: "mysql2", connection: settings(port) });
@@ -82,33 +82,30 @@ test.runIf(canRefuse).each(strategies)(
   },
 );
 
-test.each(strategies)(
-  "whoever allowed it asks for the public key, in the URL, a pool and a knex: %s",
-  async (strategy) => {
-    const given = [
-      (port: number) => `mysql://app:secret@127.0.0.1:${port}/app?strategy=${strategy}&allowPublicKeyRetrieval=true`,
-      (port: number) => createPool({ ...settings(port), ...allowing }),
-      (port: number) => createPromisePool({ ...settings(port), ...allowing }),
-      (port: number) => createPool(`mysql://app:secret@127.0.0.1:${port}/app?allowPublicKeyRetrieval=true`),
-      (port: number) => createKnex({ client: "mysql2", connection: { ...settings(port), ...allowing } as object }),
-      (port: number) =>
-        createKnex({
-          client: "mysql2",
-          connection: `mysql://app:secret@127.0.0.1:${port}/app?allowPublicKeyRetrieval=true`,
-        }),
-    ];
-    for (const give of given) {
-      const { port, asked } = await freshServer();
-      const source = give(port);
-      expect(
-        await refusalOf(typeof source === "string" ? source : sqlProvider(source as SqlSource, { strategy })),
-      ).not.toBeInstanceOf(LockConfigError);
-      expect(asked()).toBeGreaterThan(0);
-    }
-  },
-);
+test.each(strategies)("the public key is requested when allowed by the URL, a pool or knex: %s", async (strategy) => {
+  const given = [
+    (port: number) => `mysql://app:secret@127.0.0.1:${port}/app?strategy=${strategy}&allowPublicKeyRetrieval=true`,
+    (port: number) => createPool({ ...settings(port), ...allowing }),
+    (port: number) => createPromisePool({ ...settings(port), ...allowing }),
+    (port: number) => createPool(`mysql://app:secret@127.0.0.1:${port}/app?allowPublicKeyRetrieval=true`),
+    (port: number) => createKnex({ client: "mysql2", connection: { ...settings(port), ...allowing } as object }),
+    (port: number) =>
+      createKnex({
+        client: "mysql2",
+        connection: `mysql://app:secret@127.0.0.1:${port}/app?allowPublicKeyRetrieval=true`,
+      }),
+  ];
+  for (const give of given) {
+    const { port, asked } = await freshServer();
+    const source = give(port);
+    expect(
+      await refusalOf(typeof source === "string" ? source : sqlProvider(source as SqlSource, { strategy })),
+    ).not.toBeInstanceOf(LockConfigError);
+    expect(asked()).toBeGreaterThan(0);
+  }
+});
 
-test("a pool of an older mysql2, which always asks for the public key, has locks that do", async () => {
+test("locks on an older mysql2 pool request the public key, as that pool always does", async () => {
   const { port, asked } = await freshServer();
   const { createPool: createOldPool } = createRequire(import.meta.url)("mysql2-oldest") as {
     readonly createPool: typeof createPool;
@@ -118,7 +115,7 @@ test("a pool of an older mysql2, which always asks for the public key, has locks
 });
 
 test.each(["false", "1", ""])(
-  "allowPublicKeyRetrieval=%s in a URL is refused, as older drivers ask in any case",
+  "allowPublicKeyRetrieval=%s in a URL is rejected, because older drivers request the key anyway",
   async (value) => {
     const url = `mysql://app:secret@127.0.0.1/app?allowPublicKeyRetrieval=${value}`;
     await expect(createLocks(url)).rejects.toThrow(
@@ -139,7 +136,7 @@ test.runIf(isSelected("mysql"))("a lock outlives the restart of a MySQL without 
   const key = newKey();
   const held = await locks.acquire(key, { ttl: 20_000 });
   await mysql.server.restart({ keepData: true });
-  // Rejects unless the server, which has forgotten the password, lets in a new connection.
+  // This rejects unless the server, whose password cache is now empty, accepts a new connection.
   await held.extend(20_000);
   expect(held.signal.aborted).toBe(false);
   await held.release();

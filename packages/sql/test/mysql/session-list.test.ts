@@ -7,15 +7,15 @@ import { expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
 
-// MySQL refuses to show its sessions meanwhile, which is how a connection learns its name.
+// During such a statement, MySQL fails to list its sessions, and a connection needs that list to identify itself.
 test.runIf(isSelected("mysql")).each(["ON", "OFF"])(
-  "locks of MySQL are had whatever characters the statements of others have, with its performance schema %s",
+  "MySQL locks work whatever characters other sessions' statements contain, with the performance schema %s",
   async (schema) => {
     const database = await startMysql({ "performance-schema": schema });
     onTestFinished(() => database.stop());
     let over = false;
     const others = (async () => {
-      // Where MySQL has no other list of its sessions, there has to be a moment between two of them.
+      // If MySQL has no other process list, there must be a gap between two such statements.
       while (!over) {
         await database.query("SELECT '🔑', SLEEP(0.3)");
         if (schema === "OFF") await sleep(30);
@@ -33,7 +33,7 @@ test.runIf(isSelected("mysql")).each(["ON", "OFF"])(
 );
 
 test.runIf(isSelected("mysql"))(
-  "a lock of MySQL is given up from the side although the performance schema has no room for its session",
+  "a MySQL lock is released from another connection even if the performance schema omits its session",
   async () => {
     const most = { "performance-schema": "ON", "performance-schema-max-thread-instances": "20" };
     const database = await startMysql(most);

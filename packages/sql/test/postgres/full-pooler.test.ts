@@ -7,7 +7,7 @@ import { newKey } from "../helpers/server.js";
 import { sharedDatabase } from "../helpers/shared-database.js";
 
 test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
-  "a renewal has its place in the queue of a pooler although every connection of the locks waits there for something else",
+  "a renewal enters the pooler's queue even when all of dlock's connections are already waiting there",
   paced(async (pace) => {
     const pooler = await startPgbouncer(await sharedDatabase("postgres"), { default_pool_size: "1" });
     onTestFinished(() => pooler.stop());

@@ -8,7 +8,9 @@ import { sharedDatabase } from "../helpers/shared-database.js";
 const keyMessage = "K".charCodeAt(0);
 const keyHeader = 5;
 
-/** Stands before PostgreSQL as Neon's proxy does: each client has a session of its own, and another number for it. Returns its URL. */
+/**
+ * Starts a proxy like Neon's, which gives each client its own session but a fake session ID. Returns the proxy's URL.
+ */
 async function hideNumbers(): Promise<string> {
   const database = await sharedDatabase("postgres");
   const sockets = new Set<Socket>();
@@ -16,7 +18,7 @@ async function hideNumbers(): Promise<string> {
     const behind = connect(database.port, database.host);
     let isHidden = false;
     behind.on("data", (data: Buffer) => {
-      // With the server's last word of the log-in, which comes in one piece on loopback.
+      // The ID is in the server's last login reply, which arrives as one chunk on loopback.
       for (let at = 0; !isHidden && at + keyHeader <= data.length; at += 1 + data.readUInt32BE(at + 1)) {
         isHidden = data[at] === keyMessage;
         if (isHidden) data.writeInt32BE(2_000_000_000, at + keyHeader);
@@ -44,8 +46,8 @@ async function hideNumbers(): Promise<string> {
 
 const options = ["strategy=advisory", "strategy=for-update", "notify=true"];
 
-describe.runIf(isSelected("postgres"))("what needs a session of its own", () => {
-  test.each(options)("%s works behind a proxy that only hides the numbers of sessions", async (option) => {
+describe.runIf(isSelected("postgres"))("features that need a dedicated session", () => {
+  test.each(options)("%s works behind a proxy that only hides session IDs", async (option) => {
     const url = `${await hideNumbers()}?table=${newTable()}&${option}`;
     const [one, other] = [await createLocks(url, { connect: true }), await createLocks(url)];
     onTestFinished(async () => void (await Promise.all([one.close(), other.close()])));

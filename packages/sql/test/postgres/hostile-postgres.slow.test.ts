@@ -48,7 +48,7 @@ interface Listener {
   readonly open: () => number;
 }
 
-/** Listens in the place of a server; `speak` has the first word after the client's. */
+/** Starts a fake server that calls `speak` after the client's first message. */
 async function hostile(speak: (socket: Socket) => void): Promise<Listener> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -66,7 +66,7 @@ async function hostile(speak: (socket: Socket) => void): Promise<Listener> {
   return { url: `postgres://u:p@127.0.0.1:${port}/d`, open: () => sockets.size };
 }
 
-/** Some at a time: a server has so many connections. */
+/** Runs a few at a time, because the server limits its connections. */
 async function each(work: (bytes: Buffer) => Promise<void>): Promise<void> {
   const all = Object.entries(nonsense);
   while (all.length > 0) {
@@ -82,11 +82,11 @@ async function each(work: (bytes: Buffer) => Promise<void>): Promise<void> {
   }
 }
 
-/** The kinds of connection: for statements, for notifications, and those that a lock lives by. */
+/** The kinds of connection: for statements, for notifications, and for session-based locks. */
 const ways = ["strategy=version&notify=true", "strategy=for-update"];
 const code = /^LOCK_(?:BACKEND|CONFIG)$/;
 
-/** Returns how it failed, and after how many ms. */
+/** Returns the error, and how many milliseconds the call took to fail. */
 async function failureOf(work: () => Promise<unknown>): Promise<{ readonly error: LockError; readonly took: number }> {
   const before = performance.now();
   try {
@@ -97,11 +97,11 @@ async function failureOf(work: () => Promise<unknown>): Promise<{ readonly error
   throw new Error("it went well");
 }
 
-/** An error at the log-in, whose text needs the square of the time where a pattern looks for the end of what began so often. */
+/** A login error whose message repeats the start of a pattern, so that matching it takes quadratic time. */
 const endless = message("E", Buffer.from(`SFATAL\0C28000\0M${"no pg_hba.conf entry ".repeat(100_000)}\0\0`));
 
-describe.each(ways)("in the place of a server, with %s", (query) => {
-  test("an error whose text is long is told at once", async () => {
+describe.each(ways)("a fake server, with %s", (query) => {
+  test("an error with a long message is reported immediately", async () => {
     const listener = await hostile((socket) => socket.write(endless));
     const locks = await createLocks(`${listener.url}?${query}`, { backendTimeout: 5_000 });
     onTestFinished(() => locks.close());
@@ -110,7 +110,7 @@ describe.each(ways)("in the place of a server, with %s", (query) => {
     expect(error.message.length).toBeLessThan(3_000);
   });
 
-  test("a way to log in that the driver does not know is named", async () => {
+  test("an unsupported authentication method is named in the error", async () => {
     const listener = await hostile((socket) => socket.write(letters("R", 0, 0, 0, 8, 0, 0, 0, 7)));
     const locks = await createLocks(`${listener.url}?${query}`);
     onTestFinished(() => locks.close());
@@ -130,7 +130,7 @@ describe.each(ways)("in the place of a server, with %s", (query) => {
     await until(() => listener.open() === 0, 10_000);
   });
 
-  test("what is said after it let us in", async () => {
+  test("garbage after a successful login", async () => {
     await each(async (bytes) => {
       const listener = await hostile((socket) => socket.write(Buffer.concat([authenticated, ready, bytes])));
       await using locks = await createLocks(`${listener.url}?${query}`, { backendTimeout: 500 });
@@ -139,7 +139,7 @@ describe.each(ways)("in the place of a server, with %s", (query) => {
     });
   });
 
-  test("a hang-up after every byte of a greeting", async () => {
+  test("a disconnect after each byte of the greeting", async () => {
     const greeting = Buffer.concat([
       authenticated,
       message("S", text("server_version\x0017")),
@@ -156,7 +156,7 @@ describe.each(ways)("in the place of a server, with %s", (query) => {
   });
 });
 
-/** Messages with the names of so many columns, and with a row of null values. */
+/** Builds a row description with this many columns, and a row of NULL values. */
 const names = (columns: number) => {
   const each = Array.from({ length: columns }, (_, column) => [text(`column_${column}`), Buffer.alloc(18)]).flat();
   return message("T", Buffer.concat([Buffer.from([columns >> 8, columns & 255]), ...each]));
@@ -169,7 +169,7 @@ test.each<readonly [string, Buffer, Buffer]>([
   ["rows without end", Buffer.alloc(0), message("D", Buffer.from([0, 0]))],
   ["notices without end", Buffer.alloc(0), message("N", Buffer.from("SNOTICE\0\0"))],
   ["parameters without end", Buffer.alloc(0), message("S", text("a\0b"))],
-])("junk without end costs no memory and ends: %s", async (_, first, again) => {
+])("endless garbage is cut off without exhausting memory: %s", async (_, first, again) => {
   const chunk = Buffer.concat(Array.from({ length: Math.ceil(2 ** 16 / again.length) }, () => again));
   const listener = await hostile((socket) => {
     socket.write(Buffer.concat([authenticated, ready, first]));
@@ -188,7 +188,7 @@ test.each<readonly [string, Buffer, Buffer]>([
   await until(() => listener.open() === 0);
 });
 
-test("a row without the columns that were named is none", async () => {
+test("a row that lacks the described columns is rejected", async () => {
   const listener = await hostile((socket) => {
     socket.write(Buffer.concat([authenticated, ready]));
     // The driver copies all names for each row.
@@ -204,7 +204,7 @@ test("a row without the columns that were named is none", async () => {
   });
 });
 
-test("rows of nothing end when their names have filled the memory that an answer may have", () => {
+test("rows of NULLs are rejected once their column names exceed the memory limit for a reply", () => {
   const replies = new PostgresReplyGuard();
   replies.onReceive(names(1_600));
   const row = nulls(1_600);
@@ -216,7 +216,7 @@ test("rows of nothing end when their names have filled the memory that an answer
   expect(rows).toBeLessThan(1_000);
 });
 
-/** Passes everything on, until told to say something of its own to the clients. */
+/** A proxy that forwards all traffic until it is told to inject data for the clients. */
 async function relay(database: Database) {
   const clients = new Set<Socket>();
   let doomed: ((client: Socket, data: Buffer) => void) | undefined;
@@ -240,14 +240,14 @@ async function relay(database: Database) {
   url.port = String((server.address() as { readonly port: number }).port);
   return {
     url: url.href,
-    /** At once, on every connection. */
+    /** Sends the data immediately, on every connection. */
     say: (bytes: Buffer) => clients.forEach((client) => client.write(bytes)),
-    /** In the place of all further answers. */
+    /** Sends the data instead of all further replies. */
     answerWith: (answer: typeof doomed) => void (doomed = answer),
   };
 }
 
-/** Returns the answer without what stands between the end of its statement number `statements` and the end of all. */
+/** Truncates a reply after its first `statements` statements, but keeps the message that ends the reply. */
 function shortened(answer: Buffer, statements: number): Buffer {
   const kept: Buffer[] = [];
   for (let at = 0, ended = 0; at < answer.length;) {
@@ -260,7 +260,7 @@ function shortened(answer: Buffer, statements: number): Buffer {
   return Buffer.concat(kept);
 }
 
-describe.runIf(isSelected("postgres"))("in the middle of its life, a connection", () => {
+describe.runIf(isSelected("postgres"))("an established connection", () => {
   let database: Database;
   beforeAll(async () => {
     database = await openPostgres();
@@ -274,10 +274,10 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
     return { line, locks };
   }
 
-  /** Resolves if the lock can be taken, and by nobody else meanwhile. */
+  /** Resolves if the lock can be acquired and excludes other clients. */
   async function isExclusive(locks: Locks, key: string): Promise<void> {
     let one: Lock | undefined;
-    // A connection that nothing was asked on may still be found spoiled.
+    // An idle connection may only now turn out to be broken.
     await until(async () => {
       one = await locks.acquire(key, { waitTimeout: 20_000 }).catch(() => undefined);
       return one !== undefined;
@@ -288,7 +288,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
 
   describe.each(ways)("with %s", (way) => {
     const query = `${way}&table=${newTable()}`;
-    // Makes the table beforehand. Those who make tables wait for each other, and the last of six would miss its short timeout.
+    // Create the table first. Table creation is serialized, so the last of six clients would miss its short timeout.
     beforeAll(async () => {
       await using locks = await createLocks(`${database.url}?${query}`);
       await locks.withLock(newKey(), () => {});
@@ -309,7 +309,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
         else await waited.release();
         await isExclusive(locks, key);
       });
-    test("that hears nonsense while nothing was asked", paced(hearsNonsense));
+    test("that receives garbage while idle", paced(hearsNonsense));
 
     const isAnsweredWithNonsense = (pace: number) =>
       each(async (bytes) => {
@@ -324,9 +324,9 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
         line.answerWith(undefined);
         await isExclusive(locks, key);
       });
-    test("that is answered with nonsense", paced(isAnsweredWithNonsense));
+    test("that receives garbage as a reply", paced(isAnsweredWithNonsense));
 
-    test("that is answered with an answer too much, or none", async () => {
+    test("that receives an extra reply, or no reply", async () => {
       const row = message("D", Buffer.from([0, 1, 0, 0, 0, 1, 49]));
       const done = message("C", text("UPDATE 1"));
       const answers = [ready, Buffer.concat([done, ready, done, ready]), Buffer.concat([row, ready]), done];
@@ -336,7 +336,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
         const lock = await locks.acquire(key);
         line.say(answer);
         await sleep(20);
-        // Somebody else has it, or nobody knows: in no case is it given twice.
+        // Either another client holds the lock or the outcome is unknown. It is never granted twice.
         const second = await locks.tryAcquire(key).catch(() => undefined);
         if (second !== undefined) expect(lock.signal.aborted).toBe(true);
         await second?.release().catch(() => {});
@@ -345,7 +345,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
       }
     });
 
-    test("that ends after any byte of an answer", async () => {
+    test("that closes after any byte of a reply", async () => {
       for (const bytes of [1, 2, 4, 5, 6, 11, 30]) {
         const { line, locks } = await start(query);
         const key = newKey();
@@ -366,7 +366,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
     });
   });
 
-  test("that leaves out the last answers gets no lock by it", async () => {
+  test("that drops the last replies does not grant a lock", async () => {
     const line = await relay(database);
     const query = `strategy=for-update&table=${newTable()}`;
     const open = (url: string) => createLocks(`${url}?${query}`, { backendTimeout: 2_000 });
@@ -375,7 +375,7 @@ describe.runIf(isSelected("postgres"))("in the middle of its life, a connection"
     for (const statements of [1, 2, 3]) {
       const key = newKey();
       const lock = await holder.acquire(key);
-      // From here on there is a connection, and the next answer on it is that to the attempt.
+      // A connection is now open, and the next reply on it belongs to the attempt.
       await other.withLock(newKey(), async () => {});
       line.answerWith((client, answer) => {
         line.answerWith(undefined);

@@ -7,14 +7,14 @@ import { application, newTable, openServers, provide } from "../helpers/server.j
 
 const many = 5_000;
 
-// Any role of the database may say anything on any channel.
+// Any database role can send any payload on any channel.
 describe.each(await openServers("postgres"))("with notify on $name, a flood of", ({ database }) => {
   const locksOn = async (table: string): Promise<Locks> => {
     const locks = await createLocks(provide(database.url, { table, notify: true }), { ttl: 30_000 });
     onTestFinished(() => locks.close());
     return locks;
   };
-  /** Each in a transaction of its own, and some after the others: what comes together is told together. */
+  /** Sends each in its own transaction, spread over time, because simultaneous notifications are delivered together. */
   const flood = async (table: string, payload: string) => {
     const knex = application(database.url, { pool: { min: 0, max: 2 } });
     const say = (index: number) =>
@@ -24,9 +24,9 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
     );
     await Promise.all(texts.map((text) => knex.raw(text)));
   };
-  /** Times the tables were looked at, as the server has counted. */
+  /** The number of scans of the tables, according to the server's statistics. */
   const scans = async (table: string) => {
-    // Sessions tell what they have counted once they have been idle for a while.
+    // Sessions report their statistics only after they have been idle for a while.
     await sleep(1_500);
     const rows = await database.query(
       `SELECT coalesce(seq_scan, 0) + coalesce(idx_scan, 0) AS scans FROM pg_stat_user_tables WHERE relname LIKE '${table}%'`,
@@ -34,7 +34,7 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
     return rows.reduce((sum, row) => sum + Number(row["scans"]), 0);
   };
 
-  /** ms for which the machine kept everybody waiting since then, which is nobody's delay. */
+  /** How many milliseconds the whole machine has stalled since then, which does not count as a delay. */
   const stall = async (since: number) => longestStall(await StallMonitor.get().stalls(since, now()));
 
   const payloads = {
@@ -46,7 +46,7 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
   };
 
   test.each(Object.entries(payloads))(
-    "%s costs few looks, and delays neither a hand-off nor the process",
+    "%s causes few polls, and delays neither a hand-off nor the process",
     async (_, payload) => {
       const table = newTable();
       const [holding, waiting] = [await locksOn(table), await locksOn(table)];
@@ -60,7 +60,7 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
         await lock.release();
       });
       await until(async () => (await database.sessions()).some(({ statement }) => statement === `LISTEN "${table}"`));
-      // Two looks are every two seconds, without any hint.
+      // Without notifications, there are two reads every two seconds.
       await sleep(2_500);
       const before = await scans(table);
       const delays = monitorEventLoopDelay({ resolution: 5 });
@@ -70,7 +70,8 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
       delays.disable();
       const stalled = await stall(since);
       const looks = (await scans(table)) - before;
-      // Each second: by the poll interval, half a look for each of the three; the writer behind a reader says so, and looks again. By hints, ten, and ten before.
+      // Per second, polling costs half a read for each of the three waiters, and a writer behind a reader registers and
+      // reads again. Notifications add ten, plus an initial burst of ten.
       const seconds = (now() - since) / 1_000;
       expect(looks).toBeLessThan(payload.includes("waited for") ? 40 + 30 * seconds : 20 + 14 * seconds);
       expect(delays.max / 1e6).toBeLessThan(500 + stalled);

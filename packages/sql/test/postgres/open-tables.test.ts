@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
 
 describe.runIf(isSelected("postgres"))("tables that default privileges open to others", () => {
-  test("are reported to whoever creates them, with the roles that could end locks", async () => {
+  test("are reported on creation, with the roles that could break locks", async () => {
     const database = await startPostgres();
     onTestFinished(() => database.stop());
     const app = await addPostgresUser(database);
@@ -27,7 +27,7 @@ describe.runIf(isSelected("postgres"))("tables that default privileges open to o
     expect(others).toEqual([]);
     expect(notice?.code).toBe("TABLE_OPEN");
     expect(notice?.message).toMatch(/let (?=.*anon)(?=.*Web user).* change public\.dlock_leases.*\?schema=/);
-    // Once they are there, somebody may have granted these rights on purpose.
+    // On existing tables, these privileges may have been granted deliberately.
     expect(await noticesOf("")).toEqual([]);
     // The new tables are closed, but the first ones are still on the search path.
     const codes = (await noticesOf("?schema=private")).map(({ code }) => code);

@@ -4,7 +4,7 @@ import { afterAll, describe, test } from "vitest";
 import { serverHarness } from "../helpers/server-harness.js";
 import { guarantees, shared } from "../helpers/version-harness.js";
 
-// Less than the laws' clients need at once: transactions of different clients do share sessions.
+// Fewer sessions than the conformance tests use concurrently, so that different clients really share sessions.
 if (isSelected("postgres") && isSelected("pgbouncer")) {
   describe("strategy version behind pgbouncer in transaction mode", async () => {
     const postgres = await startPostgres();

@@ -3,7 +3,7 @@ import { createLocks, LockConfigError } from "@dlock/core";
 import { isSelected, type Pgbouncer, type StartedDatabase, startPgbouncer, startPostgres } from "@dlock/testbed";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
-describe.runIf(isSelected("postgres"))("what a pooler refuses is told at once, with its reason", () => {
+describe.runIf(isSelected("postgres"))("a pooler's rejection is reported immediately, with its reason", () => {
   let postgres: StartedDatabase;
   beforeAll(async () => {
     postgres = await startPostgres();
@@ -40,7 +40,7 @@ describe.runIf(isSelected("postgres"))("what a pooler refuses is told at once, w
     });
   });
 
-  test("a password that the server behind it does not take", async () => {
+  test("a password that the server behind the pooler rejects", async () => {
     const url = new URL(postgres.url);
     url.password = "other";
     await refuses((await start(url.href, "plain")).url, () => {}, /authentication failed/);

@@ -43,11 +43,11 @@ describe.runIf(isSelected("postgres"))("Pgpool-II", () => {
     expect(await postgres.server.log()).not.toContain("pool_version");
   });
 
-  test("no session is terminated through an address that has come to lead to it", async () => {
+  test("no session is terminated through an address that now points to Pgpool-II", async () => {
     const sockets = new Set<Socket>();
     let port = postgres.port;
     let sent = "";
-    // It never passes the end of a connection on, so a session that was given up stays.
+    // It never forwards a disconnect, so an abandoned session stays open.
     const relay = createServer({ allowHalfOpen: true }, (client) => {
       const behind = connect(port, postgres.host);
       if (port !== postgres.port) client.on("data", (data: Buffer) => (sent += data.toString("latin1")));

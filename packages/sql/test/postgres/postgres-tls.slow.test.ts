@@ -22,7 +22,7 @@ import { application, newKey } from "../helpers/server.js";
 const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 const password = "Sn1ffMe";
 
-/** Stands in the place of a server, and keeps what it was told in clear. */
+/** A fake server that records everything it receives in plaintext. */
 async function sniff(answerToTls = "S"): Promise<{ readonly port: number; readonly heard: () => Buffer }> {
   let heard = Buffer.alloc(0);
   const sockets = new Set<Socket>();
@@ -32,7 +32,7 @@ async function sniff(answerToTls = "S"): Promise<{ readonly port: number; readon
     socket.on("data", (data: Buffer) => {
       heard = Buffer.concat([heard, data]);
       if (data.length === 8) socket.write(answerToTls);
-      // Asks for the password in clear.
+      // Request the password in plaintext.
       else if (data.length > 8 && data.readInt32BE(4) === 196_608) {
         socket.write(Buffer.from([82, 0, 0, 0, 8, 0, 0, 0, 3]));
       }
@@ -66,7 +66,7 @@ async function refusalOf(where: string | { readonly url: string; readonly tls?: 
   throw new Error("it was not refused");
 }
 
-describe("what a URL says about TLS in a way that could mean clear text is refused, and nothing is sent", () => {
+describe("TLS parameters that could result in plaintext are rejected before anything is sent", () => {
   test.each([
     "sslmode=",
     "sslmode",
@@ -115,7 +115,7 @@ describe("what a URL says about TLS in a way that could mean clear text is refus
     expect(heard()).toHaveLength(0);
   });
 
-  test("a file without what it is named for, by its parameter and its name", async () => {
+  test("a file with the wrong contents, naming the parameter and the file", async () => {
     const folder = mkdtempSync(join(tmpdir(), "dlock-sql-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const { port, heard } = await sniff();
@@ -149,7 +149,7 @@ describe("what a URL says about TLS in a way that could mean clear text is refus
     expect(heard()).toHaveLength(0);
   });
 
-  test.each(["prefer", "allow", "on", "Require", "1"])("PGSSLMODE=%s, where the URL says nothing", async (mode) => {
+  test.each(["prefer", "allow", "on", "Require", "1"])("PGSSLMODE=%s, when the URL sets no mode", async (mode) => {
     setEnvironment("PGSSLMODE", mode);
     const { port, heard } = await sniff();
     const error = await refusalOf(`postgres://u:${password}@127.0.0.1:${port}/d`);
@@ -175,9 +175,9 @@ const waysToAskForTls: readonly (readonly [string, object])[] = [
 ];
 
 describe.each(answersToTls.map((answer, place) => [answer, place] as const))(
-  "the password is not sent before TLS is up, whatever the server answers: %j",
+  "the password is not sent before the TLS handshake, whatever the server replies: %j",
   (answer, place) => {
-    // Each answer meets two of the ways, and each way two answers.
+    // Each reply is paired with two configurations, and each configuration with two replies.
     const ways = waysToAskForTls.filter((_, way) => (way + place) % 3 === 0);
     test.each(ways)("postgres://…%s %j", async (query, beside) => {
       setEnvironment("PGSSLMODE", "disable");
@@ -189,16 +189,16 @@ describe.each(answersToTls.map((answer, place) => [answer, place] as const))(
         const error = await locks.tryAcquire("k").catch((failure: unknown) => failure);
         expect((error as LockError).code).toMatch(/^LOCK_(?:CONFIG|BACKEND)$/);
       };
-      // On a busy machine, the time may be over before anything was said.
+      // On a busy machine, the call may time out before anything was sent.
       while (heard().length === 0) await Promise.all(strategies.map(ask));
       expect(heard().includes(password)).toBe(false);
-      // Nor the name of the user, with which the start-up message begins.
+      // The user name, which is in the startup message, must not be sent either.
       expect(heard().includes("user")).toBe(false);
     });
   },
 );
 
-test("sslmode=disable is what it says, whatever the environment wants", async () => {
+test("sslmode=disable overrides the environment", async () => {
   setEnvironment("PGSSLMODE", "verify-full");
   const { port, heard } = await sniff();
   await using locks = await createLocks(`postgres://u:${password}@127.0.0.1:${port}/d?sslmode=disable`);
@@ -207,7 +207,7 @@ test("sslmode=disable is what it says, whatever the environment wants", async ()
   expect(heard().includes(password)).toBe(true);
 });
 
-describe("tls beside a URL", () => {
+describe("the tls option together with a URL", () => {
   const url = "postgres://u:p@127.0.0.1:1/d";
   test.each<readonly [string, unknown]>([
     [url, true],
@@ -233,7 +233,7 @@ describe("tls beside a URL", () => {
     }
   });
 
-  test("and beside a knex of the application", () => {
+  test("and together with the application's knex", () => {
     const options = { tls: {} } as object;
     expect(() => sqlProvider(application("postgres://u:p@127.0.0.1:1/d"), options)).toThrow(LockConfigError);
   });
@@ -294,7 +294,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     await locks.close();
   }
 
-  /** At once, by every way in, and with the remedy. */
+  /** Expects an immediate rejection from every entry point, with advice in the message. */
   async function refuses(
     where: { readonly url: string; readonly tls?: object },
     ...words: readonly (string | RegExp)[]
@@ -326,12 +326,12 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
       works({ url: `${good.url}?sslrootcert=${encodeURIComponent(ca)}`, strategy }));
     test("sslmode=require with its authority", () =>
       works({ url: `${good.url}?sslmode=require&sslrootcert=${encodeURIComponent(ca)}`, strategy }));
-    test("not verified, because it was asked for", () => works({ url: `${good.url}?sslmode=no-verify`, strategy }));
+    test("unverified, when the URL requests that", () => works({ url: `${good.url}?sslmode=no-verify`, strategy }));
     test("verified, by tls", () => works({ url: good.url, tls: { ca: authority.ca }, strategy }));
-    test("by tls without proof", () => works({ url: good.url, tls: { rejectUnauthorized: false }, strategy }));
+    test("unverified, by tls", () => works({ url: good.url, tls: { rejectUnauthorized: false }, strategy }));
   });
 
-  test("PGSSLMODE in the environment does not take TLS away, and gives it where the URL says nothing", async () => {
+  test("PGSSLMODE cannot disable TLS, and enables it when the URL sets no mode", async () => {
     setEnvironment("PGSSLMODE", "disable");
     await works({ url: `${good.url}?${verified}` });
     await works({ url: good.url, tls: { ca: authority.ca } });
@@ -346,11 +346,11 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     (mode) => refuses({ url: `${good.url}?sslmode=${mode}` }, "sslrootcert=", "sslmode=no-verify"),
   );
 
-  test("an authority that is another one", async () => {
+  test("the wrong certificate authority", async () => {
     await refuses({ url: good.url, tls: { ca: (await CertificateAuthority.create()).ca } }, /tls: { ca }/);
   });
 
-  test("a server for which TLS is a must, in clear", () =>
+  test("a plaintext connection to a server that requires TLS", () =>
     refuses({ url: good.url }, "no encryption", "sslmode=verify-full"));
 
   test("a server without TLS", async () => {
@@ -383,7 +383,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
   });
 
   test.each(oddIdentityChecks)(
-    "a checkServerIdentity that %s takes no server, and ends no process",
+    "a checkServerIdentity that %s rejects the server without crashing the process",
     async (_, checkServerIdentity, said) => {
       const locks = await createLocks({ url: good.url, tls: { ca: authority.ca, checkServerIdentity } });
       onTestFinished(() => locks.close());
@@ -395,7 +395,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     await works({ url: good.url, tls: { ca: authority.ca, checkServerIdentity: undefined } });
   });
 
-  test("a server that wants a certificate of ours", async () => {
+  test("a server that requires a client certificate", async () => {
     const { url } = await start(await authority.issue(), { clientCert: true });
     const mine = await authority.issue({ name: "app" });
     const [cert, key] = [file("client.pem", mine.cert), file("client.key", mine.key)];
@@ -414,13 +414,13 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     expect(await locks.withLock(newKey(), async () => "works")).toBe("works");
   });
 
-  test("a key that is not that of the certificate", async () => {
+  test("a key that does not match the certificate", async () => {
     const [one, other] = [await authority.issue(), await authority.issue()];
     const error = await refusalOf({ url: good.url, tls: { ca: authority.ca, cert: one.cert, key: other.key } });
     expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining("key values mismatch") });
   });
 
-  test("a key that was replaced before its certificate passes, where both were good before", async () => {
+  test("replacing the key before its certificate is a transient error if both worked before", async () => {
     const [one, other] = [await authority.issue(), await authority.issue()];
     const [cert, key] = [file("renewed.pem", one.cert), file("renewed.key", one.key)];
     const locks = await createLocks({
@@ -462,7 +462,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     );
   });
 
-  test("a knex of the application keeps its own settings, a key and a certificate included", async () => {
+  test("the application's knex keeps its own settings, including a key and a certificate", async () => {
     const { url } = await start(await authority.issue(), { clientCert: true });
     const mine = await authority.issue({ name: "app" });
     const { hostname, port, username, password: secret } = new URL(url);
@@ -475,7 +475,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     }
   });
 
-  test("holders under each strategy live through an expired certificate, and hear of it by name", async () => {
+  test("holders under each strategy survive an expired certificate, and the error names the cause", async () => {
     const validFor = 10_000;
     const issued = performance.now();
     const { url, database } = await start(await authority.issue({ validFor }));
@@ -537,7 +537,7 @@ describe.runIf(isSelected("postgres"))("a cancel request", () => {
       giveUp.abort();
       await waiter;
       await until(async () => !(await database.sessions()).some(({ waits }) => waits));
-      // It stops waiting before it says so.
+      // The server stops waiting before it reports that.
       await until(async () => (await database.server.log()).includes("canceling statement due to user request"));
       await lock.release();
       const sslRequest = "0000000804d2162f";

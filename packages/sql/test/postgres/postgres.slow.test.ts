@@ -11,7 +11,7 @@ const notify = { notify: true } as const;
 
 describe.runIf(isSelected("postgres"))("on postgres, strategy version", async () => {
   if (!isSelected("postgres")) return;
-  // Otherwise written to the disk several times a second.
+  // By default, the WAL is flushed several times a second.
   const database = await startPostgres({ wal_writer_delay: "10s" });
   afterAll(() => database.stop());
 
@@ -24,7 +24,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     await sleep(50);
   }
 
-  test("a release does not wait for the commit to be safe, an acquisition and a renewal do", async () => {
+  test("a release commits asynchronously, but an acquisition and a renewal do not", async () => {
     const provider = provide(database.url);
     const [held, released] = [claim(provider, newKey()), claim(provider, newKey())];
     await Promise.all([ask(held), ask(released)]);
@@ -44,14 +44,14 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const token = await ask(holder);
     await holder.release();
     await database.server.restart({ keepData: true });
-    // Nobody lost anything but time.
+    // The crash only caused a delay.
     expect((await provider.inspect(key)).holders[0]?.fencingToken).toBe(token);
     await using locks = await createLocks(provider);
     const lock = await locks.acquire(key, { waitTimeout: 4_000 });
     expect(lock.fencingToken).toBeGreaterThan(token ?? 0n);
   });
 
-  test("with notify, waiters are told of a release and look no oftener than every two seconds meanwhile", async () => {
+  test("with notify, waiters are notified of a release and poll at most every two seconds", async () => {
     const [here, there] = [provide(database.url, notify), provide(database.url, notify)];
     for (const key of [newKey(), "k".repeat(900)]) {
       const holder = claim(here, key);
@@ -65,7 +65,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
             "n"
           ],
         );
-      // Figures come late.
+      // The statistics are updated with a delay.
       await sleep(2_500);
       const before = await looks();
       await sleep(3_000);
@@ -79,7 +79,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     }
   });
 
-  test("with notify, a waiter whose listening was cut off is served all the same, and listens again", async () => {
+  test("with notify, a waiter whose LISTEN connection was cut still gets the lock, and resubscribes", async () => {
     const [here, there] = [provide(database.url, notify), provide(database.url, notify)];
     const key = newKey();
     const holder = claim(here, key);
@@ -96,7 +96,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     await until(async () => ![undefined, first].includes(await listener()));
   });
 
-  test("with notify, a connection that went silent is replaced by one that hears", async () => {
+  test("with notify, an unresponsive LISTEN connection is replaced", async () => {
     const locks = await createLocks(provide(database.url, notify));
     onTestFinished(() => locks.close());
     const key = newKey();
@@ -107,7 +107,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       (await database.sessions()).filter(({ statement }) => statement.startsWith("LISTEN")).map(({ id }) => id);
     await until(async () => (await listeners()).length > 0);
     const before = await listeners();
-    // Its process stands still, as if the link had gone.
+    // Suspend its server process, to simulate a dead link.
     for (const id of before) process.kill(id, "SIGSTOP");
     onTestFinished(() => before.forEach((id) => process.kill(id, "SIGCONT")));
     await until(async () => (await listeners()).some((id) => !before.includes(id)), 60_000);
@@ -115,11 +115,11 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const watch = new Stopwatch();
     await holder.release();
     await (await next).release();
-    // Looks are every two seconds.
+    // Waiters poll every two seconds.
     expect(await watch.elapsed()).toBeLessThan(500);
   });
 
-  test("with notify, a forced release is told too", async () => {
+  test("with notify, a forced release also notifies waiters", async () => {
     const provider = provide(database.url, notify);
     const key = newKey();
     await ask(claim(provider, key));
@@ -133,7 +133,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
   });
 
   test.runIf(isSelected("pgbouncer"))(
-    "notify is refused behind a transaction pooler, where nobody would hear it",
+    "notify is rejected behind a transaction pooler, where notifications would be lost",
     async () => {
       const pooler = await startPgbouncer(database);
       onTestFinished(() => pooler.stop());
@@ -161,7 +161,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       await holder.release();
       const knex = application(pooler.url);
       const query = async (sql: string) => ((await knex.raw(sql)) as { rows: object[] }).rows;
-      // The driver's own among them: it is what the pooler sees to.
+      // This includes the driver's own setting, which the pooler manages.
       const set = await query(
         "SELECT name, setting FROM pg_settings WHERE source = 'session' AND name <> 'client_encoding'",
       );
@@ -170,7 +170,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     },
   );
 
-  test("a role that may not create tables uses the ones that are there, and is told when they are not", async () => {
+  test("a role that may not create tables uses existing ones, and gets an error if they are missing", async () => {
     for (const strategy of ["version", "for-update", "advisory"] as const) {
       const owner = sqlProvider({ url: database.url }, { strategy });
       await owner.createSchema();

@@ -23,7 +23,7 @@ const names = (connection: Connection): Promise<unknown[]> =>
 describe.runIf(server)("statements that PostgreSQL keeps prepared by name", () => {
   const url = server?.database.url ?? "";
 
-  test("are those that come again, and 64 at most", async () => {
+  test("are those that repeat, up to 64", async () => {
     const connection = await open(url);
     await values(connection, sql, "first");
     expect(await names(connection)).toEqual([]);
@@ -35,7 +35,7 @@ describe.runIf(server)("statements that PostgreSQL keeps prepared by name", () =
     expect(await names(connection)).toHaveLength(64);
   });
 
-  test("may be gone, or be about another type: they go on without a name", async () => {
+  test("fall back to unnamed statements if they are deallocated or a column type changes", async () => {
     for (const spoil of ["DEALLOCATE ALL", "ALTER TABLE spoilt ALTER COLUMN value TYPE text"]) {
       const connection = await open(url);
       await values(
@@ -49,7 +49,7 @@ describe.runIf(server)("statements that PostgreSQL keeps prepared by name", () =
     }
   });
 
-  test.runIf(isSelected("pgbouncer"))("are none behind a pooler, which lends their session to others", async () => {
+  test.runIf(isSelected("pgbouncer"))("are not used behind a pooler, which shares sessions among clients", async () => {
     const pooler = await startPgbouncer({ url }, { default_pool_size: "1" });
     onTestFinished(() => pooler.stop());
     const connection = await open(pooler.url);

@@ -26,7 +26,7 @@ const pgbouncer =
 afterAll(() => pgbouncer?.stop());
 const strategies = ["version", "for-update", "advisory"] as const;
 
-/** Two ways to name the same locks in one database, each by itself plain or likely. */
+/** Two ways to refer to the same locks in one database, each of which is plausible on its own. */
 interface Pair {
   readonly title: string;
   open(
@@ -74,28 +74,28 @@ const pairs: readonly Pair[] = [
     },
   },
   {
-    title: "a lent knex with a search path, and a URL",
+    title: "an external knex with a search path, and a URL",
     open: async ({ url, query }) => {
       await query("CREATE SCHEMA a");
       return [application(url, { searchPath: ["a"] }), url];
     },
   },
   {
-    title: "a lent knex with a longer search path, and one with another order",
+    title: "an external knex with a longer search path, and one with another order",
     open: async ({ url, query }) => {
       await query("CREATE SCHEMA a", "CREATE SCHEMA b");
       return [application(url, { searchPath: ["a", "b"] }), application(url, { searchPath: ["b", "a"] })];
     },
   },
   {
-    title: "a lent knex whose pool sets a search path, and a URL",
+    title: "an external knex whose pool sets a search path, and a URL",
     open: async ({ url, query }) => {
       await query("CREATE SCHEMA a");
       return [application(url, sets("a")), url];
     },
   },
   {
-    title: "a lent knex with options in its connection, and a URL",
+    title: "an external knex with options in its connection, and a URL",
     open: async ({ url, query }) => {
       await query("CREATE SCHEMA a");
       return [application(url, { connection: { connectionString: url, options: "-c search_path=a,public" } }), url];
@@ -126,7 +126,7 @@ describe.runIf(postgres)("on postgres", () => {
       expect(await database.tables()).toHaveLength(1);
     });
 
-    test("the table that is there wins, wherever it is in the path", async () => {
+    test("an existing table wins, wherever it is on the path", async () => {
       const database = await freshDatabase(server);
       await database.query("CREATE SCHEMA a", schema("postgres", undefined, strategy, "public"));
       const provider = opened(application(database.url, { searchPath: ["a", "nowhere", "public"] }), { strategy });
@@ -134,7 +134,7 @@ describe.runIf(postgres)("on postgres", () => {
       expect(await database.tables()).toEqual(["public"]);
     });
 
-    test("every statement names its schema: no name is found by the session, and no stranger's function", async () => {
+    test("every statement names its schema, so the search path cannot substitute a table or function", async () => {
       const role = await newRole(server);
       const database = await freshDatabase(server);
       await database.query(
@@ -197,7 +197,7 @@ describe.runIf(postgres)("on postgres", () => {
     return (error as LockConfigError).message;
   };
 
-  test("the table of a role is used by it, with a notice; other roles are refused, and so is a second table in public", async () => {
+  test("a role uses the table in its own schema, with a notice; other roles and a second table in public are rejected", async () => {
     const role = await newRole(server);
     const database = await freshDatabase(server);
     const url = as(role, database.url);
@@ -213,7 +213,7 @@ describe.runIf(postgres)("on postgres", () => {
     expect(await database.tables()).toEqual([role]);
     await database.query(schema("postgres", undefined, "version", "public"));
     expect(await refusal(database, url)).toMatch(new RegExp(`one of (public, ${role}|${role}, public)`));
-    // By name either will do.
+    // Either table works when its schema is named explicitly.
     await opened(url, { schema: role }).connect();
   });
 
@@ -242,7 +242,7 @@ describe.runIf(postgres)("on postgres", () => {
     }
   });
 
-  test("a temporary table of the name is nobody's, and not told", async () => {
+  test("a temporary table with the same name is ignored and not reported", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE TEMP TABLE dlock_leases (a integer)");
     const notices: ProviderNotice[] = [];
@@ -251,7 +251,7 @@ describe.runIf(postgres)("on postgres", () => {
     expect(await database.tables()).toContain("public");
   });
 
-  test("a second table out of the path's reach is told", async () => {
+  test("a second table outside the search path is reported", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA a");
     await opened(database.url, {}).connect();
@@ -261,7 +261,7 @@ describe.runIf(postgres)("on postgres", () => {
     expect(notices).toMatchObject([{ code: "TABLE_ELSEWHERE", message: expect.stringContaining("a too") as string }]);
   });
 
-  test("a schema that is missing, or in which nothing may be made, is a refusal that says what to do", async () => {
+  test("a missing schema, or one without the CREATE privilege, causes an error with advice", async () => {
     const role = await newRole(server);
     const database = await freshDatabase(server);
     expect(await refusal(database, database.url, { schema: "nowhere" })).toMatch(/schema: "nowhere".*CREATE SCHEMA/);
@@ -273,7 +273,7 @@ describe.runIf(postgres)("on postgres", () => {
   });
 
   test.each([`o"dd; name`, "A:key", "{schema}.", "select", "x".repeat(63)])(
-    "a schema called %s is one",
+    "a schema called %s works",
     async (name) => {
       const database = await freshDatabase(server);
       await database.query(`CREATE SCHEMA "${name.replaceAll('"', '""')}"`);
@@ -284,7 +284,7 @@ describe.runIf(postgres)("on postgres", () => {
     },
   );
 
-  test("the schema is settled once: a path that changes later changes nothing", async () => {
+  test("the schema is resolved once, so later changes to the path have no effect", async () => {
     const database = await freshDatabase(server);
     const locks = await locksOf(opened(database.url, { connections: 1 }));
     const key = newKey();
@@ -294,7 +294,7 @@ describe.runIf(postgres)("on postgres", () => {
     for (const { id } of await server.database.sessions()) void id;
     expect(await locks.tryAcquire(key)).toBeUndefined();
     await lock.release();
-    // A table that was dropped is made again where it was, and not beside another one.
+    // A dropped table is recreated in its old schema, and never alongside another one.
     await database.query("DROP TABLE public.dlock_leases");
     await expect(locks.acquire(key)).rejects.toThrow(/\?schema= to a /);
     await database.query("DROP TABLE a.dlock_leases");
@@ -303,7 +303,7 @@ describe.runIf(postgres)("on postgres", () => {
   });
 
   describe.runIf(pgbouncer)("behind pgbouncer in transaction mode", () => {
-    test("what a stranger has set in the session leads nowhere, and nothing is set there", async () => {
+    test("another client's session settings have no effect, and dlock sets none", async () => {
       const database = await freshDatabase(server, pgbouncer?.url);
       await database.query("CREATE SCHEMA strange", "CREATE SCHEMA a");
       const stranger = application(database.url, { pool: { min: 0, max: 1 } });
@@ -346,7 +346,7 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
       expect(found.filter((home) => home === app.name || home === locks.name)).toEqual([locks.name]);
     });
 
-    test("a knex of the application whose pool changes the database, one without any, and the database by name: never both hold", async () => {
+    test("a knex whose pool switches databases, a knex without a database, and an explicit database: never both hold", async () => {
       const [app, locks] = [await freshDatabase(server), await freshDatabase(server)];
       const afterCreate = (
         raw: { query(sql: string, done: (error: Error | null) => void): void },
@@ -381,7 +381,7 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
     });
   });
 
-  test("a database that is not there is refused, and odd names are names", async () => {
+  test("a missing database is rejected, and unusual names work", async () => {
     const app = await freshDatabase(server);
     await expect(opened(app.url, { schema: "nowhere" }).connect()).rejects.toThrow(/schema: "nowhere".*that exists/);
     const odd = `${newName("D")}-o\`dd:key {schema}.`;

@@ -27,16 +27,16 @@ test.each([
   ["a, public", "a public*", "public", true],
   ["a, a, public", "a* public", "a", true],
   ['"$user", me, public', "me* public", "me", true],
-  // Nobody else finds what is in these.
+  // Other sessions cannot see tables in these schemas.
   ["pg_temp, public", "pg_temp_3* pg_temp public", "public", false],
   ["pg_catalog, public", "pg_catalog public", "public", false],
-  // Made by somebody on purpose: without a look at it this one could be stopped by anybody.
+  // This table was created deliberately. If it were considered, any user could block this provider.
   ["public", "public* other*", "public", true],
-])("by %s in a database with %s it is %s", (path, schemas, schema, exists) => {
+])("with the path %s and the schemas %s, it chooses %s", (path, schemas, schema, exists) => {
   expect(choose(path, schemas)).toEqual({ schema, exists });
 });
 
-test("the only table of its name is used where only $user leads to it, and by no other role", () => {
+test("a table that is reachable only through $user is used by that role and no other", () => {
   const [path, schemas] = ['"$user", public', "me* you public"];
   expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, ofRole: true });
   expect(() => choose(path, schemas, "you")).toThrow(/table "t" exists in me, .*schema= to me /);
@@ -49,7 +49,7 @@ test.each([
   ["a", "a b* c*", /table "t" exists in b, c, .*\(a\).*to b, c .*to a for separate locks/],
   ['"$user"', "me public", /No schema of the search_path \(\$user\) exists/],
   ["", "public", /No schema of the search_path \(\)/],
-])("by %s in a database with %s it is refused", (path, schemas, why) => {
+])("the path %s with the schemas %s is rejected", (path, schemas, why) => {
   expect(() => choose(path, schemas)).toThrow(LockConfigError);
   expect(() => choose(path, schemas)).toThrow(why);
 });

@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
 
 describe.runIf(isSelected("postgres"))("during a failover", () => {
-  test("whoever reaches the server that is still a standby waits until it is none", async () => {
+  test("a client that reaches a standby waits until it is promoted", async () => {
     const database = await startPostgres();
     onTestFinished(() => database.stop());
     const options = ["strategy=version", "strategy=for-update", "strategy=advisory"];

@@ -31,7 +31,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   const isBusy = async () => (await running()).some(({ state }) => !/idle|Sleep/.test(state));
 
   test.each(["deadline", "abort"])(
-    "a statement that is cut off by its %s settles then, runs no longer at the server, and costs its connection",
+    "a statement that is interrupted by its %s settles then, stops on the server, and closes its connection",
     async (how) => {
       const pool = new ConnectionPool(connectorOf(), 1);
       const opened = await pool.take({ deadline: soon() });
@@ -50,8 +50,8 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     },
   );
 
-  // PostgreSQL gets all of them at once.
-  test.skipIf(postgres)("what takes several questions does not go on after the deadline", async () => {
+  // PostgreSQL receives all statements in one round trip.
+  test.skipIf(postgres)("a call with several round trips does not continue after the deadline", async () => {
     const [link, table] = [await database.link(), newTable()];
     await database.query(`CREATE TABLE ${table} (id int)`);
     const insert = (value: string, ...values: number[]) => ({ text: `INSERT INTO ${table} VALUES (${value})`, values });
@@ -61,14 +61,14 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       link.freeze("replies");
       const outcome = connection.runAll(statements, soon(200));
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: false });
-      // The first answer comes, while the session is still to be ended.
+      // The first reply arrives before the session has been terminated.
       link.heal();
       await until(async () => (await database.sessions()).every((session) => String(session.id) !== id.backend));
     }
     expect(await database.query(`SELECT id FROM ${table}`)).toEqual([]);
   });
 
-  test("to end one session leaves all others alone, also one that came after it under its number", async () => {
+  test("terminating a session leaves all others alone, including a later session with the same ID", async () => {
     const connector = connectorOf();
     const [one, other, third] = [
       await connector.open(soon()),
@@ -77,13 +77,13 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     ];
     await connector.end(one.id);
     await until(() => one.connection.lost.aborted);
-    // It is over: to end it once more is no error.
+    // Terminating a session that has already ended is not an error.
     await connector.end(one.id);
     await connector.end({ ...other.id, fingerprint: "1" });
     for (const { connection } of [other, third]) await connection.run("SELECT 1", [], soon());
   });
 
-  test("a connection that breaks during a statement is told, and does not go back", async () => {
+  test("a connection that breaks during a statement is reported and not returned to the pool", async () => {
     const link = await database.link();
     onTestFinished(() => link.close());
     const pool = new ConnectionPool(connectorOf(link.url), 1);
@@ -101,7 +101,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     );
   });
 
-  test("a connection that ends while nobody uses it is not lent again", async () => {
+  test("a connection that closes while idle is not reused", async () => {
     const before = (await database.sessions()).map(({ id }) => id);
     const pool = new ConnectionPool(connectorOf(), 1);
     await runOn(pool, "SELECT 1");
@@ -113,7 +113,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     expect((await runOn(pool, "SELECT 1")).rows).toHaveLength(1);
   });
 
-  test("one more connection is reserved for renewals, and a slow renewal keeps none from the next", async () => {
+  test("an extra connection is reserved for renewals, and a slow renewal does not block the next", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
     const taken = await pool.take({ deadline: soon() });
     const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
@@ -124,7 +124,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     expect([taken, reserved]).not.toContain(await pool.take({ deadline: soon(), slowFrom: soon() }));
   });
 
-  test("after a refusal only a renewal asks for another connection, and it asks once", async () => {
+  test("after the server refuses a connection, only a renewal tries to open another, and only once", async () => {
     const connector = connectorOf();
     const pool = new ConnectionPool(connector, 2);
     await pool.take({ deadline: soon() });
@@ -138,7 +138,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     await pool.take({ deadline: soon(), slowFrom: now() });
   });
 
-  test("a statement keeps its place in the queue when the reserved connection comes back", async () => {
+  test("a statement keeps its position in the queue when the reserved connection is returned", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
     const taken = await pool.take({ deadline: soon() });
     const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
@@ -155,7 +155,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     expect(served).toEqual(["first", "second"]);
   });
 
-  test("to open one over a link that is dead fails by the deadline and leaves nothing", async () => {
+  test("opening a connection over a dead link fails by the deadline and leaks nothing", async () => {
     const link = await database.link();
     onTestFinished(() => link.close());
     const before = (await database.sessions()).length;
@@ -184,7 +184,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     expect(codeOf(refused)).toBe(postgres ? "42703" : 1054);
   });
 
-  test("a session is ended by the server when it was idle for its time, and not before", async () => {
+  test("the server ends an idle session after its idle timeout, and not before", async () => {
     const { connection } = await connectorOf().open(soon(), { idle: 1_000 });
     await sleep(700);
     const since = now();
@@ -194,19 +194,16 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     expect(now() - since).toBeLessThan(1_500);
   });
 
-  test.runIf(postgres)(
-    "the kernel gives up a dead link later than the holder behind it gives up the lock",
-    async () => {
-      const { connection } = await connectorOf().open(soon(), { idle: 60_000 });
-      const told = async (setting: string) => (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
-      expect(Number(await told("tcp_keepalives_idle"))).toBeGreaterThan(60);
-      expect(Number(await told("tcp_user_timeout"))).toBeGreaterThan(60_000);
-      expect(await told("idle_session_timeout")).toBe("1min");
-      expect(await told("idle_in_transaction_session_timeout")).toBe("1min");
-    },
-  );
+  test.runIf(postgres)("the kernel times out a dead link only after the holder considers its lock lost", async () => {
+    const { connection } = await connectorOf().open(soon(), { idle: 60_000 });
+    const told = async (setting: string) => (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
+    expect(Number(await told("tcp_keepalives_idle"))).toBeGreaterThan(60);
+    expect(Number(await told("tcp_user_timeout"))).toBeGreaterThan(60_000);
+    expect(await told("idle_session_timeout")).toBe("1min");
+    expect(await told("idle_in_transaction_session_timeout")).toBe("1min");
+  });
 
-  test("a session that nobody needs is closed before the server would end it", async () => {
+  test("an unused session is closed before the server would end it", async () => {
     const connector = connectorOf();
     const before = (await database.sessions()).map(({ id }) => id);
     const session = new LockSession(connector.open(soon(), { idle: 3_000 }), 3_000, connector, () => {});
@@ -215,7 +212,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     await until(async () => (await database.sessions()).every(({ id }) => before.includes(id)), 2_000);
   });
 
-  test("what roles and servers say about time does not end a hold", async () => {
+  test("timeouts configured for roles and servers do not end a hold", async () => {
     const hostile = postgres
       ? [
           "idle_in_transaction_session_timeout = '200ms'",
@@ -246,7 +243,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     }
   });
 
-  test("tokens are exact although the application reads large numbers as it likes", async () => {
+  test("tokens are exact regardless of how the application parses big numbers", async () => {
     const require = createRequire(import.meta.url);
     const knex = application(database.url, postgres ? {} : { connection: numbersOf(database.url) });
     if (postgres) {
@@ -280,7 +277,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   });
 });
 
-test("the token of a locked row is drawn first, and the connection proves after it that it has the lock", async () => {
+test("the token for a locked row is issued first, and then the connection proves that it still holds the lock", async () => {
   const steps: string[] = [];
   const tokens = { nextToken: async () => (steps.push("draw"), 7n) };
   const readers = {};

@@ -15,7 +15,7 @@ import { openServers } from "../helpers/server.js";
 const require = createRequire(import.meta.url);
 const [postgres] = await openServers("postgres");
 
-/** The installed copies of a driver, the newest that the packages accept and the oldest, each with its version in the title. */
+/** The newest and oldest supported versions of a driver, each with its version in the title. */
 function copiesOf<Module>(name: string): readonly { readonly copy: string; readonly driver: Module }[] {
   return [name, `${name}-oldest`].map((path) => {
     const { version } = require(`${path}/package.json`) as { readonly version: string };
@@ -23,25 +23,25 @@ function copiesOf<Module>(name: string): readonly { readonly copy: string; reado
   });
 }
 
-/** What a MySQL with TLS says first. */
+/** The greeting of a MySQL server that supports TLS. */
 const greeting = Buffer.from(
   "    \x0a8.4.0\0\x01\0\0\0aaaaaaaa\0\xff\xff\x2d\x02\0\xff\xdf\x15\0\0\0\0\0\0\0\0\0\0bbbbbbbbbbbb\0mysql_native_password\0",
   "latin1",
 );
 greeting.writeInt32LE(greeting.length - 4);
 
-/** Settings of mysql2 that say nothing about how to connect, or that dlock sets itself. */
+/** The mysql2 settings that are unrelated to connecting, or that dlock sets itself. */
 const ofNoAccount =
   "isServer infileStreamFactory supportBigNumbers bigNumberStrings decimalNumbers dateStrings debug trace stringifyObjects noBackslashEscapes enableKeepAlive keepAliveInitialDelay timezone queryFormat pool multipleStatements rowsAsArray namedPlaceholders nestTables typeCast maxPacketSize charsetNumber compress clientFlags pipelining maxPreparedStatements maxAllowedPacket jsonStrings gracefulEnd";
 
-/** Fails with a sentence. */
+/** Fails with a message that explains what changed. */
 function rests(file: string, fact: string, isTrue: boolean): void {
   if (!isTrue) throw new Error(`it is not true any more that ${fact}: packages/sql/src/${file} rests on that`);
 }
 
 describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }>("mysql2"))("$copy", ({ driver }) => {
   const file = "families/mysql/driver/mysql2.ts";
-  test("lets dlock give it a stream, and begin TLS on it", async () => {
+  test("lets dlock supply a stream and start TLS on it", async () => {
     const stream = new Duplex({ read: () => {}, write: (_data, _encoding, done) => done() });
     onTestFinished(() => void stream.destroy());
     let given: MysqlConfig | undefined;
@@ -66,7 +66,7 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     rests(file, "a connection begins TLS by its method startTLS", await began);
   });
 
-  test("prints no warning about the settings of dlock, and is given no way to read files", () => {
+  test("prints no warning about dlock's settings, and cannot read local files", () => {
     const printed = vi.spyOn(console, "error").mockImplementation(() => {});
     onTestFinished(() => printed.mockRestore());
     const stream = new Duplex({ read: () => {}, write: (_data, _encoding, done) => done() });
@@ -78,7 +78,7 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     ).toBeUndefined();
   });
 
-  test("shows the settings of a pool, and has no setting that dlock does not know", () => {
+  test("exposes a pool's settings, and has no setting that dlock does not know", () => {
     const pool = driver.createPool({ host: "db.example", user: "app", password: "secret" });
     const { connectionConfig = {} } = (pool.pool ?? pool).config ?? {};
     const { host, user, password, clientFlags } = connectionConfig;
@@ -96,20 +96,20 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
   ({ copy, driver }) => {
     const file = "families/postgres/driver/pg.ts";
 
-    test.skipIf(copy === "pg 8.2.0")("shows whether it binds a log-in, and how it begins TLS", () => {
+    test.skipIf(copy === "pg 8.2.0")("exposes its channel binding and TLS negotiation settings", () => {
       const client = new driver.Client({ ssl: {}, enableChannelBinding: true, sslnegotiation: "direct" });
       rests(file, "a client shows enableChannelBinding", client.enableChannelBinding === true);
       rests(file, "a client shows sslNegotiation", client.sslNegotiation === "direct");
     });
 
-    test("shows the settings of a pool, and what it makes its clients of", () => {
+    test("exposes a pool's settings and client class", () => {
       const { options, Client } = new driver.Pool({ host: "db.example", password: "secret" });
       const isShown = options["host"] === "db.example" && options["password"] === "secret";
       rests(file, "a pool shows its settings in options", isShown);
       rests(file, "a pool has the class of its clients as Client", "getStartupConf" in Client.prototype);
     });
 
-    test.runIf(postgres)("lets dlock see to TLS and to deadlines, and send its own queries", async () => {
+    test.runIf(postgres)("lets dlock handle TLS and deadlines, and send its own queries", async () => {
       const connectionString = postgres!.database.url;
       // The server has no TLS.
       const client: PgClient = new driver.Client({ connectionString, ssl: {}, query_timeout: 50 });
@@ -166,7 +166,7 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
 describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ driver: createKnex }) => {
   const file = "families/contract/knex-client.ts";
 
-  test("shows how it connects", async () => {
+  test("exposes how it connects", async () => {
     const knex = createKnex({
       client: "pg",
       connection: { host: "db.example" },
@@ -182,7 +182,7 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
     rests(file, "a client shows the settings for its next connection", host === "db.example");
   });
 
-  test.runIf(postgres)("shows the transaction that a savepoint is in, and its end", async () => {
+  test.runIf(postgres)("exposes a savepoint's transaction and when it ends", async () => {
     const knex = createKnex({ client: "pg", connection: postgres!.database.url });
     onTestFinished(() => knex.destroy());
     const [home, fact] = ["transactions/executors/knex-outermost.ts", "a savepoint leads to its transaction"];
@@ -197,7 +197,7 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
     rests(home, "a transaction tells of its end", isOver);
   });
 
-  test.runIf(postgres)("lends a connection beside its pool, and that of a transaction", async () => {
+  test.runIf(postgres)("provides a connection outside its pool, and a transaction's connection", async () => {
     const knex = createKnex({ client: "pg", connection: postgres!.database.url, pool: { min: 0, max: 1 } });
     onTestFinished(() => knex.destroy());
     const trx = await knex.transaction();

@@ -7,7 +7,7 @@ import { locksOf, newName, opened } from "../helpers/fresh-database.js";
 import { application, newTable, openServers, type Server } from "../helpers/server.js";
 import { connect, directory, foreign } from "../helpers/store.js";
 
-/** Keys that some encoding has one character for, or none. */
+/** Keys that some encodings merge or cannot represent. */
 const alike = ["a\u00a6", "a\uffe4", "a\ufffe", "a\uffff", "a\ufffd", "a\u20ac", "a🔑", "a"];
 
 async function refusal(call: Promise<unknown>): Promise<unknown> {
@@ -29,7 +29,7 @@ describe.each(servers)("on $name, a database", (server) => {
     return server.database.url.replace(/\/[^/]*$/, `/${name}`);
   };
 
-  test.each(["LATIN1", "EUC_JP", "WIN1252"])("in %s is refused at once, with what to do", async (encoding) => {
+  test.each(["LATIN1", "EUC_JP", "WIN1252"])("in %s is rejected immediately, with advice", async (encoding) => {
     const url = await made(encoding);
     const expected = {
       code: "LOCK_CONFIG",
@@ -74,7 +74,7 @@ test.runIf(servers.length > 0)("on postgres, a key is one lock whatever client_e
   const held = await holder!.acquire("café");
   for (const other of others) expect(await other.tryAcquire("café")).toBeUndefined();
   await held.release();
-  // A session of the application's is left as it is.
+  // dlock does not change the application's session.
   const inTransaction = knexes[1]!.transaction((trx) => lockInTransaction(trx, "café", { table }));
   expect(await refusal(inTransaction)).toMatchObject({ code: "LOCK_CONFIG", value: "client_encoding LATIN1" });
   await knexes[1]!.transaction((trx) => lockInTransaction(trx, "coffee", { table }));

@@ -16,7 +16,7 @@ void (async () => {
   const locks = await createLocks(sqlProvider({ url: process.argv[1] }, { strategy: process.argv[2] }), { backendTimeout: 5000, waitTimeout: 10000 });
   await locks.withLock("a", () => {});
   own.nextTick = () => {};
-  // The first one may still find a tick that was asked for before.
+  // The first call may still see a tick that was scheduled earlier.
   await locks.withLock("a", () => {});
   await locks.withLock("a", () => console.log("held"));
   process.exit();

@@ -12,13 +12,13 @@ const strategies: readonly SqlOptions[] = [
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
-// The comment at `fuzz` says what is demanded.
+// See `fuzz` for the properties that are checked.
 for (const server of servers) {
   for (const options of strategies) {
     if (options.notify && !server.postgres) continue;
     const what = `${options.strategy}${options.notify ? " with notify" : ""}`;
     test(
-      `whatever ${server.name} answers, every call ends and no grant is wrong: ${what}`,
+      `whatever ${server.name} replies, every call ends and no grant is wrong: ${what}`,
       { timeout: fuzzLimit },
       () => fuzzed(server, options),
     );
@@ -31,7 +31,7 @@ async function fuzzed({ name, database }: Server, options: SqlOptions): Promise<
     [url.hostname, url.port] = ["127.0.0.1", String(port)];
     return url.href;
   };
-  // The table is there before, so that the first connections do what they do most of the time.
+  // Create the table first, so that the first connections behave like typical ones.
   const maker = sqlProvider({ url: database.url }, options);
   await maker.connect?.();
   await maker.close();
@@ -42,6 +42,6 @@ async function fuzzed({ name, database }: Server, options: SqlOptions): Promise<
     open: (port) => sqlProvider({ url: at(port) }, options),
     openSound: () => sqlProvider({ url: database.url }, options),
   });
-  // Nobody's session stays behind.
+  // No session is left behind.
   await expect.poll(async () => (await database.sessions()).length, { timeout: 10_000 }).toBeLessThanOrEqual(before);
 }

@@ -7,8 +7,8 @@ import { ask, claim } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
-describe.each(servers)("while somebody has locked the whole table on $name", ({ database, postgres }) => {
-  test("a free lock is no lock that somebody else holds", async () => {
+describe.each(servers)("while another session has locked the whole table on $name", ({ database, postgres }) => {
+  test("a free lock is not reported as held", async () => {
     const table = newTable();
     const provider = sqlProvider({ url: database.url }, { table });
     onTestFinished(() => provider.close());
@@ -16,7 +16,7 @@ describe.each(servers)("while somebody has locked the whole table on $name", ({ 
     onTestFinished(() => locks.close());
     const [known, unknown, dead] = [newKey(), newKey(), newKey()];
     await locks.withLock(known, async () => {});
-    // Its holder has died, and its lease has ended.
+    // Its holder has died, and its lease has expired.
     await ask(claim(provider, dead, 50));
     await sleep(100);
     await application(database.url).transaction(async (backup) => {
@@ -29,7 +29,7 @@ describe.each(servers)("while somebody has locked the whole table on $name", ({ 
     for (const key of [known, unknown, dead]) expect(await locks.tryAcquire(key)).toBeDefined();
   });
 
-  test("a free lock that cannot be had costs none that is held by the same connection", async () => {
+  test("a blocked attempt on a free lock does not lose other locks on the same connection", async () => {
     const table = newTable();
     const provider = sqlProvider({ url: database.url }, { table, strategy: "advisory" });
     const locks = await createLocks(provider);
@@ -51,8 +51,8 @@ describe.each(servers)("while somebody has locked the whole table on $name", ({ 
   });
 });
 
-describe.each(servers)("while somebody has locked one row on $name", (server) => {
-  test("a key whose last holders, of a semaphore, have died is not said to have another limit", async () => {
+describe.each(servers)("while another session has locked one row on $name", (server) => {
+  test("a semaphore whose last holders have died does not cause a limit conflict", async () => {
     const { database } = server;
     const [key, table] = [newKey(), newTable()];
     const provider = sqlProvider({ url: database.url }, { table });

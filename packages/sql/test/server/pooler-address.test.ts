@@ -5,10 +5,10 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
 import { sharedDatabase } from "../helpers/shared-database.js";
 
-/** ms for each way. */
+/** The one-way delay in milliseconds. */
 const delay = 150;
 
-/** A FATAL error before the log-in, as PostgreSQL writes it. */
+/** A FATAL error before login, in PostgreSQL's format. */
 function refusal(code: string, message: string): Buffer {
   const fields = Buffer.from(`SFATAL\0VFATAL\0C${code}\0M${message}\0\0`);
   const header = Buffer.from("E\0\0\0\0");
@@ -16,7 +16,7 @@ function refusal(code: string, message: string): Buffer {
   return Buffer.concat([header, fields]);
 }
 
-/** Listens as some poolers do, which answer browsers on the port of their database. `full`: clients that it refuses first. */
+/** Imitates a pooler that also serves HTTP on its database port. It rejects the first `full` clients. */
 async function pooler(full = 0, why = "Max client connections reached"): Promise<string> {
   const database = await sharedDatabase("postgres");
   const sockets = new Set<Socket>();
@@ -46,8 +46,8 @@ async function pooler(full = 0, why = "Max client connections reached"): Promise
   return url.href;
 }
 
-describe.runIf(isSelected("postgres"))("a pooler that answers browsers on the same port", () => {
-  test("is a database, also when a log-in takes long", async () => {
+describe.runIf(isSelected("postgres"))("a pooler that also serves HTTP on the same port", () => {
+  test("is recognized as a database even if the login is slow", async () => {
     const locks = await createLocks(await pooler(), { backendTimeout: 20_000 });
     onTestFinished(() => locks.close());
     expect(await locks.withLock(newKey(), () => "held")).toBe("held");
@@ -58,13 +58,13 @@ describe.runIf(isSelected("postgres"))("a pooler that answers browsers on the sa
     "(ENOTFOUND) tenant/user postgres.abc not found",
     "(ESSLREQUIRED) SSL connection is required for user: app",
     "(EADDRNOTALLOWED) Address not in tenant allow_list: 10.0.0.1",
-  ])("is not waited for if people have to mend something: %s", async (why) => {
+  ])("is not retried if the configuration is wrong: %s", async (why) => {
     const locks = await createLocks(await pooler(Number.POSITIVE_INFINITY, why));
     onTestFinished(() => locks.close());
     await expect(locks.acquire(newKey())).rejects.toMatchObject({ code: "LOCK_CONFIG" });
   });
 
-  test("is waited for while it has no place", async () => {
+  test("is retried while it is full", async () => {
     const locks = await createLocks(await pooler(2), { backendTimeout: 20_000 });
     onTestFinished(() => locks.close());
     await (await locks.acquire(newKey())).release();

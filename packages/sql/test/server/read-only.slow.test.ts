@@ -15,7 +15,10 @@ import { newKey } from "../helpers/server.js";
 
 const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 
-/** A way in which an administrator stops writes, and takes that back. Sessions are ended where the setting is for new ones. */
+/**
+ * A way for an administrator to stop writes and allow them again. If the setting only affects new sessions, existing
+ * sessions are terminated.
+ */
 interface Freeze {
   readonly name: string;
   readonly stop: readonly string[];
@@ -88,7 +91,7 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
     for (const { id } of await database.sessions()) await database.terminate(id).catch(() => {});
   };
 
-  describe.each(freezes)("whoever stops writes by $name is obeyed", ({ stop, allow, endsSessions }) => {
+  describe.each(freezes)("read-only mode set by $name is respected", ({ stop, allow, endsSessions }) => {
     test.each(strategies)("under %s", async (strategy) => {
       const notices: ProviderNotice[] = [];
       const locks = await open(url, strategy, notices);
@@ -103,7 +106,7 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
       const refusal = await locks.acquire(newKey(), { waitTimeout: 10_000 }).catch((error: unknown) => error);
       expect(refusal).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringMatching(/takes no writes/) });
       expect(notices.map(({ code }) => code)).toContain("READ_ONLY");
-      // Whoever only connects is told too.
+      // A client that only connects gets the error too.
       const told: ProviderNotice[] = [];
       await open(url, strategy, told);
       expect(told.map(({ code }) => code)).toEqual(["READ_ONLY"]);
@@ -115,9 +118,9 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
 });
 
 describe.each(servers.filter(({ name }) => name === "postgres"))(
-  "a role that reads by default",
+  "a role that is read-only by default",
   ({ database, url }) => {
-    test.each(strategies)("has locks under %s, unless the database was set read-only", async (strategy) => {
+    test.each(strategies)("can lock under %s, unless the database was set read-only", async (strategy) => {
       onTestFinished(async () => void (await database.query("ALTER ROLE app RESET default_transaction_read_only")));
       await database.query("ALTER ROLE app SET default_transaction_read_only = on");
       for (const where of [url, `${url}?options=-c%20default_transaction_read_only%3Don`]) {

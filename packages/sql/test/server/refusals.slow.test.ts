@@ -17,7 +17,7 @@ const families = {
     start: startMysql,
     setPassword: setMysqlPassword,
     setLogin: setMysqlLogin,
-    // Only MariaDB ends all sessions of a user at once.
+    // Only MariaDB can end all of a user's sessions in one statement.
     disconnect: "SELECT CONCAT('KILL ', id) AS kill_it FROM information_schema.processlist WHERE user = 'app'",
   },
 };
@@ -37,7 +37,7 @@ async function locksAt(url: string, waiting: () => void = () => {}): Promise<Loc
 const selected = Object.entries(families).filter(([name]) => isSelected(name as keyof typeof families));
 
 test.each(selected.flatMap(([name, family]) => ["password", "account"].map((what) => ({ name, what, family }))))(
-  "a $what that $name took before is not final when it is refused: holds live on, and waiters are served when it counts again",
+  "when $name rejects a $what that worked before, holds survive and waiters are served once it works again",
   async ({ what, family: { start, create, setPassword, setLogin, disconnect } }) => {
     const refuse = what === "password" ? setPassword("new") : setLogin(false);
     const accept = what === "password" ? setPassword("old") : setLogin(true);

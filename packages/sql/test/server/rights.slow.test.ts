@@ -10,7 +10,7 @@ import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 
 const strategies = ["version", "for-update", "advisory"] as const satisfies readonly Strategy[];
 
-/** The tables of a provider that are there. */
+/** The provider's existing tables. */
 async function tablesOf({ postgres, database }: Server, table: string): Promise<readonly string[]> {
   const home = postgres ? "current_schema()" : "DATABASE()";
   const found = await database.query(
@@ -19,7 +19,7 @@ async function tablesOf({ postgres, database }: Server, table: string): Promise<
   return found.map(({ name }) => String(name));
 }
 
-/** The URL of a role that has these rights to the tables, and no other. */
+/** The URL of a role that has exactly these privileges on the tables. */
 async function roleWith(server: Server, tables: readonly string[], rights: string): Promise<string> {
   const { postgres, database } = server;
   const role = newName("r");
@@ -51,7 +51,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     onTestFinished(() => locks.close());
     return locks;
   };
-  /** All that a strategy has tables for. */
+  /** Uses every feature for which a strategy has a table. */
   const useAll = async (locks: Locks) => {
     for (const mode of ["exclusive", "shared"] as const) {
       if (locks.guarantees.modes.includes(mode)) {
@@ -70,27 +70,30 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   };
 
   describe.each(strategies)("under %s", (strategy) => {
-    test.each(Object.entries(emptied))("tables %s are used on by a role that may not create any", async (_, empty) => {
-      const options = { table: newTable(), strategy };
-      const tables = await create(options);
-      const url = await roleWith(server, tables, all);
-      const running = await locksOf(url, options);
-      await useAll(running);
-      for (const table of tables) await database.query(empty(table));
-      // Those that run, those that come, and those that would have them made.
-      await useAll(running);
-      await Promise.all([1, 2, 3].map(async () => useAll(await locksOf(url, options))));
-      for (const table of tables) await database.query(empty(table));
-      const provider = sqlProvider({ url }, options);
-      onTestFinished(() => provider.close());
-      await Promise.all([provider.createSchema(), provider.connect(), provider.createSchema()]);
-      await provider.createSchema();
-      const key = postgres ? "key" : "`key`";
-      const [row] = await database.query(`SELECT version FROM ${options.table} WHERE ${key} = ''`);
-      expect(Number(row?.["version"])).toBe(1);
-    });
+    test.each(Object.entries(emptied))(
+      "tables %s keep working for a role that may not create tables",
+      async (_, empty) => {
+        const options = { table: newTable(), strategy };
+        const tables = await create(options);
+        const url = await roleWith(server, tables, all);
+        const running = await locksOf(url, options);
+        await useAll(running);
+        for (const table of tables) await database.query(empty(table));
+        // This applies to running providers, new providers, and providers that try to create the tables.
+        await useAll(running);
+        await Promise.all([1, 2, 3].map(async () => useAll(await locksOf(url, options))));
+        for (const table of tables) await database.query(empty(table));
+        const provider = sqlProvider({ url }, options);
+        onTestFinished(() => provider.close());
+        await Promise.all([provider.createSchema(), provider.connect(), provider.createSchema()]);
+        await provider.createSchema();
+        const key = postgres ? "key" : "`key`";
+        const [row] = await database.query(`SELECT version FROM ${options.table} WHERE ${key} = ''`);
+        expect(Number(row?.["version"])).toBe(1);
+      },
+    );
 
-    test("a table that is gone is named to a role that may not create it, with what to do; the others are left alone", async () => {
+    test("a role that may not create a dropped table gets its name and advice; the other tables are left alone", async () => {
       const options = { table: newTable(), strategy };
       const tables = await create(options);
       for (const gone of tables) {
@@ -104,22 +107,25 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       }
     });
 
-    test.each(["", "SELECT", "SELECT, INSERT"])("a role with %o is told which GRANT it needs", async (rights) => {
-      const options = { table: newTable(), strategy };
-      const tables = await create(options);
-      const url = await roleWith(server, tables, rights);
-      const locks = await locksOf(url, options).catch((error: unknown) => error as LockConfigError);
-      const error = await (locks instanceof Error
-        ? Promise.resolve(locks)
-        : useAll(locks).catch((failure: unknown) => failure));
-      expect(error).toMatchObject({ code: "LOCK_CONFIG" });
-      const message = (error as Error).message;
-      expect(message).toMatch(/GRANT .*(SELECT, INSERT, UPDATE, DELETE|CREATE)/);
-      if (rights !== "" || postgres) expect(message).toContain(options.table);
-    });
+    test.each(["", "SELECT", "SELECT, INSERT"])(
+      "a role with %o gets an error that names the GRANT it needs",
+      async (rights) => {
+        const options = { table: newTable(), strategy };
+        const tables = await create(options);
+        const url = await roleWith(server, tables, rights);
+        const locks = await locksOf(url, options).catch((error: unknown) => error as LockConfigError);
+        const error = await (locks instanceof Error
+          ? Promise.resolve(locks)
+          : useAll(locks).catch((failure: unknown) => failure));
+        expect(error).toMatchObject({ code: "LOCK_CONFIG" });
+        const message = (error as Error).message;
+        expect(message).toMatch(/GRANT .*(SELECT, INSERT, UPDATE, DELETE|CREATE)/);
+        if (rights !== "" || postgres) expect(message).toContain(options.table);
+      },
+    );
   });
 
-  test("so it is for a lock in a transaction", async () => {
+  test("the same applies to a lock in a transaction", async () => {
     const table = newTable();
     const tables = await create({ table });
     const url = await roleWith(server, tables, all);
@@ -127,7 +133,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await application(url).transaction((trx) => lockInTransaction(trx, "key", { table, waitTimeout: 3_000 }));
   });
 
-  test("a holder that loses its row to whoever empties the table is told, and others hold with larger tokens", async () => {
+  test("a holder whose row is deleted learns of the loss, and later holders get larger tokens", async () => {
     const options = { table: newTable() };
     const tables = await create(options);
     const locks = await locksOf(await roleWith(server, tables, all), options);
@@ -144,7 +150,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
 describe.each(await openServers("postgres"))("on $name", (server) => {
   const { database } = server;
 
-  test("a login that gets another role at once frees a lock over a dead link, so that others have it", async () => {
+  test("a login that switches roles on connect can still free a lock over a dead link", async () => {
     const fresh = await freshDatabase(server);
     const [login, owner] = [await newRole(server), await newRole(server)];
     await fresh.query(
@@ -187,7 +193,7 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
         accepted: expect.stringContaining("CREATE POLICY … ON") as string,
       });
     }
-    // One for others does not help.
+    // A policy for other roles does not help.
     await database.query(`CREATE POLICY others ON ${table} TO CURRENT_USER USING (true)`);
     await expect(lockIt()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "trx" });
     await database.query(`CREATE POLICY dlock ON ${table} TO PUBLIC USING (true)`);
@@ -223,7 +229,7 @@ test.each([
   expect(missingRight(said)).toBe(`a role that has the rights it needs (${grant}): ${said}`);
 });
 
-test("on SQLite, tables that were emptied or dropped one by one are used on", async () => {
+test("on SQLite, locks keep working after each table is emptied or dropped", async () => {
   const file = join(directory(), "locks.db");
   const running = open(file);
   const use = async (provider = running) => {

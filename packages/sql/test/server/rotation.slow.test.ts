@@ -9,10 +9,10 @@ import { application, newKey, newTable, openServers, type Server } from "../help
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 const closing: Locks[] = [];
-// Together, and before the servers stop: a call that was cut off is undone for as long as `close` lets it.
+// Close concurrently and before the servers stop, because `close` keeps trying to undo an interrupted call.
 afterAll(async () => void (await Promise.all(closing.map((locks) => locks.close()))));
 
-/** A user of the test's own, and how his password changes: he has to connect again at once. */
+/** A user for this test, and a way to change its password that forces an immediate reconnect. */
 async function newUser({ postgres, database }: Server) {
   const name = newTable();
   const [create, change] = postgres
@@ -42,7 +42,7 @@ describe.each(servers)("$name", (server) => {
   }
 
   test.each(["version", "for-update", "advisory"] as const)(
-    "%s: is given the password of now at each connect",
+    "%s: receives the current password on each connect",
     async (strategy) => {
       const user = await newUser(server);
       let current = "token%1";
@@ -53,7 +53,7 @@ describe.each(servers)("$name", (server) => {
     },
   );
 
-  test("is given what stands in a file by then", async () => {
+  test("receives the current contents of a password file", async () => {
     const folder = await mkdtemp(join(tmpdir(), "dlock-"));
     onTestFinished(() => rm(folder, { recursive: true }));
     const file = join(folder, "pass word");
@@ -68,7 +68,7 @@ describe.each(servers)("$name", (server) => {
     }
   });
 
-  test("is given what the settings of a knex of the application say by now", async () => {
+  test("receives the current settings of the application's knex", async () => {
     const user = await newUser(server);
     let current = "token%1";
     const { hostname: host, port, pathname } = new URL(user.url);
@@ -86,7 +86,7 @@ describe.each(servers)("$name", (server) => {
     });
     let failures = 0;
     const token = async () => {
-      // What `fetch` throws when the service that gives tokens is away for a moment.
+      // This is what `fetch` throws when the token service is briefly unavailable.
       if (failures++ < 2) throw new TypeError("fetch failed");
       return connection();
     };
@@ -109,7 +109,7 @@ describe.each(servers)("$name", (server) => {
     });
   });
 
-  test.skipIf(server.postgres)("is given what a pool of mysql2 connects with by now", async () => {
+  test.skipIf(server.postgres)("receives the current settings of a mysql2 pool", async () => {
     const user = await newUser(server);
     const pool = createPool({ uri: user.url.replace("mariadb:", "mysql:"), password: "token%1" });
     onTestFinished(() => pool.end());

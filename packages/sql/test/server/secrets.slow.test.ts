@@ -6,7 +6,7 @@ import { application, openServers } from "../helpers/server.js";
 
 const body = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQDh7nq2";
 const pem = `-----BEGIN PRIVATE KEY-----\n${body}\n${body}\n-----END PRIVATE KEY-----\n`;
-/** An @ in one is told from that before a host only where it is percent-encoded. */
+/** An @ in a secret can be distinguished from the @ before the host only if it is percent-encoded. */
 const secrets = ["hunter2", "pa@hunter2", "pa/hunter2", "pa?hunter2", "pa&hunter2", "pa:hunter2", "12345:hunter2"];
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -76,7 +76,7 @@ test("a private key in a URL that is refused is not shown", async () => {
 });
 
 test.each([`{"key": "${pem}`, '{"passphrase": "hunter2', "{passphrase: 'hunter2'}", '[{"key":"hunter2"'])(
-  "an ssl that is no JSON is refused as that: %j",
+  "an ssl value that is invalid JSON is rejected as such: %j",
   async (ssl) => {
     const error = await failureOf(() => createLocks(`mysql://h/db?ssl=${encodeURIComponent(ssl)}`));
     expect(error).toMatchObject({ code: "LOCK_CONFIG", field: expect.stringContaining("ssl") as string });
@@ -85,7 +85,7 @@ test.each([`{"key": "${pem}`, '{"passphrase": "hunter2', "{passphrase: 'hunter2'
   },
 );
 
-describe.each(servers)("what $name and its driver say does not show a secret", ({ postgres, database }) => {
+describe.each(servers)("errors from $name and its driver do not reveal a secret", ({ postgres, database }) => {
   const beside = (query: string) => `${database.url}?${query}`;
   const ssl = (value: unknown) =>
     beside(`ssl=${encodeURIComponent(typeof value === "string" ? value : JSON.stringify(value))}`);
@@ -122,7 +122,7 @@ describe.each(servers)("what $name and its driver say does not show a secret", (
     }
   });
 
-  test("of a knex of the application", async () => {
+  test("from the application's knex", async () => {
     const provider = sqlProvider(application(wrong.href));
     const error = await failureOf(() => provider.connect());
     expect(error).toMatchObject({ code: "LOCK_CONFIG" });

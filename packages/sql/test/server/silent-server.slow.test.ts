@@ -11,7 +11,7 @@ import { newKey, openServers } from "../helpers/server.js";
 const program = fileURLToPath(new URL("../child/asker.mjs", import.meta.url));
 
 test.concurrent.each(["postgres", "mysql"].flatMap((scheme) => ["version", "advisory"].map((way) => [scheme, way])))(
-  "a process that is done is not kept by a server that never spoke: %s, %s",
+  "an unresponsive server does not keep a finished process alive: %s, %s",
   async (scheme, strategy) => {
     const sockets = new Set<Socket>();
     const server = createServer((socket) => void sockets.add(socket.on("error", () => {}).resume()));
@@ -24,13 +24,13 @@ test.concurrent.each(["postgres", "mysql"].flatMap((scheme) => ["version", "advi
     const watch = new Stopwatch();
     const { stdout } = await promisify(execFile)(process.execPath, [program, url, strategy ?? ""]);
     expect(stdout).toBe("LOCK_BACKEND\n");
-    // Nothing was ever asked for, so that there is nothing to undo. The second one is to see who listens.
+    // No request was sent, so there is nothing to undo. The second connection probes what is listening.
     expect(sockets.size).toBeLessThanOrEqual(2);
     expect(await watch.elapsed()).toBeLessThan(15_000);
   },
 );
 
-/** Passes connections on, until it has forgotten them: then it is silent on those that it has, as a firewall without its table is. */
+/** A proxy that can start dropping all traffic on its existing connections, like a firewall that lost its state. */
 async function forgetful(target: { readonly host: string; readonly port: number }) {
   const known = new Set<Socket>();
   const server = createServer((client) => {
@@ -46,7 +46,7 @@ async function forgetful(target: { readonly host: string; readonly port: number 
 }
 
 test.concurrent.each(await openServers("postgres", "mariadb", "mysql"))(
-  "a connection to $name that has died in silence does not use up the time of the next call",
+  "a connection to $name that died silently does not use up the next call's timeout",
   async ({ database }) => {
     const firewall = await forgetful(database);
     const url = Object.assign(new URL(database.url), { port: String(firewall.port) }).href;

@@ -3,7 +3,7 @@ import { isSelected, startMariadb, startPostgres } from "@dlock/testbed";
 import { sleep } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 
-/** Servers that let a role have no more than so many connections. */
+/** Servers that limit the number of connections per role. */
 const families = {
   postgres: {
     start: startPostgres,
@@ -24,7 +24,7 @@ const families = {
 };
 const selected = Object.entries(families).filter(([name]) => isSelected(name as keyof typeof families));
 
-test.each(selected)("on %s, holds outlive a server that gives no further connection", async (_, family) => {
+test.each(selected)("on %s, holds survive when the server accepts no more connections", async (_, family) => {
   const server = await family.start();
   onTestFinished(() => server.stop());
   for (const statement of [...family.create, family.limit(3)]) await server.query(statement);
@@ -38,7 +38,7 @@ test.each(selected)("on %s, holds outlive a server that gives no further connect
     onTestFinished(() => locks.close());
     return locks;
   };
-  // None of them has to wait, and yet they have to do with few connections.
+  // None of these locks is contended, but they must share a few connections.
   const bursts = await locksOf({ strategy: "for-update" });
   await bursts.withLock("first", () => {});
   const tries = Array.from({ length: 10 }, (__, place) => bursts.tryWithLock(`try ${place}`, () => sleep(50)));

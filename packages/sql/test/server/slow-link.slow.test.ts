@@ -10,13 +10,13 @@ const places = servers.flatMap((server) =>
   (["version", "for-update", "advisory"] as const).map((strategy) => ({ ...server, strategy })),
 );
 
-/** ms that a question and its answer take: more than a third of the ttl. */
+/** The round-trip time in milliseconds, which is more than a third of the ttl. */
 const roundTrip = 360;
 const ttl = 1_000;
 
 /**
- * As `paced`, with a pace of at least 2. Where a renewal waits for the answer to the one before it, a hold has only a fifth of its ttl to
- * spare, and other tests stop this process or the server for 200 ms now and then.
+ * Like `paced`, with a pace of at least 2. When a renewal waits for the reply to the previous one, a hold has only a
+ * fifth of its ttl to spare, and other tests occasionally stall this process or the server for 200 ms.
  */
 const unhurried = (run: (pace: number, context: TestContext) => Promise<void>) =>
   paced((pace, context: TestContext) => run(Math.max(2, pace), context));
@@ -43,7 +43,7 @@ describe.concurrent.each(places)(
     const holds: readonly SqlOptions[] = strategy === "version" ? [{}, { connections: 1 }] : [{}];
     for (const options of holds) {
       test(
-        `a hold lives on, although no answer comes within a third of its ttl: ${JSON.stringify(options)}`,
+        `a hold survives even if no reply arrives within a third of its ttl: ${JSON.stringify(options)}`,
         unhurried(async (pace, { onTestFinished }) => {
           const { link, locks } = await slow(onTestFinished, options);
           const told: string[] = [];
@@ -61,7 +61,7 @@ describe.concurrent.each(places)(
     }
 
     test.runIf(strategy === "version")(
-      "so does the first reader, for whom the tables are made",
+      "so does the first reader, which creates the tables",
       unhurried(async (pace, { onTestFinished }) => {
         const { link, locks } = await slow(onTestFinished, { table: `leases_${crypto.randomUUID().slice(0, 8)}` });
         const lock = await locks.acquire(newKey(), { ttl: pace * ttl, mode: "shared" });
@@ -74,13 +74,13 @@ describe.concurrent.each(places)(
     );
 
     test(
-      "the first lock, for which the connection is made, has most of its ttl left",
+      "the first lock, which opens the connection, has most of its ttl left",
       paced(async (pace, { onTestFinished }: TestContext) => {
         for (const call of ["tryAcquire", "acquire"] as const) {
           const { link, locks } = await slow(onTestFinished);
           await locks.withLock(newKey(), async () => {});
           const other = await slow(onTestFinished);
-          // Many round trips have to fit into the time that a database has for its answer.
+          // Many round trips must fit within the backend timeout.
           other.link.delay(Math.min(pace, 3) * 60);
           const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
           expect(lock).toBeDefined();
@@ -93,10 +93,10 @@ describe.concurrent.each(places)(
       }),
     );
 
-    // for-update and the names of MySQL have none. Of MySQL's rows it is two statements, which are prepared at their first use: on the
-    // one connection that is open at first, too many round trips of a third of the ttl each.
+    // for-update and MySQL's named locks cannot downgrade. A lease downgrade on MySQL takes two statements, each
+    // prepared on first use. On the only open connection, that is too many round trips of a third of the ttl each.
     test.skipIf(strategy === "for-update" || !postgres)(
-      "a downgrade whose answer comes late costs no hold (skipped on for-update, which has none, and on MySQL, where it takes several round trips)",
+      "a late reply to a downgrade does not lose the hold (skipped on for-update, which cannot downgrade, and on MySQL, where it takes several round trips)",
       unhurried(async (pace, { onTestFinished }) => {
         const { link, locks } = await slow(onTestFinished);
         const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
@@ -121,7 +121,7 @@ describe.each(servers.filter(({ postgres }) => postgres))("on $name", ({ databas
   // Only where the server's processes are on this machine.
   const local = database.server !== undefined;
   test.runIf(local)(
-    "a connection whose server process stands still keeps no other hold from its renewals",
+    "a connection whose server process is stalled does not block the renewals of other holds",
     paced(async (pace) => {
       const before = new Set((await database.sessions()).map(({ id }) => id));
       const provider = sqlProvider({ url: database.url }, { strategy: "version", connections: 1 });

@@ -18,7 +18,7 @@ const pairs = await Promise.all(
 
 // PostgreSQL ends the sessions of a server that becomes a standby.
 describe.each(pairs)("a planned change of the primary on $name, which leaves sessions alone", ({ servers }) => {
-  /** Returns the address of the primary, and a function that gives its place to the other server. */
+  /** Returns the primary's address, and a function that switches over to the other server. */
   async function primary(strategy: Strategy, test: string) {
     const [before, after] = servers;
     const user = `${test}_${strategy.replace("-", "_")}`;
@@ -48,7 +48,7 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
   };
 
   test.each(["version", "for-update", "advisory"] as const)(
-    "%s: the next lock is one at the new primary",
+    "%s: the next lock is acquired on the new primary",
     async (strategy) => {
       const { url, change } = await primary(strategy, "next");
       const locks = await locksAt(url, strategy, { ttl: 3_000 });
@@ -59,7 +59,7 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
   );
 
   test.each(["for-update", "advisory"] as const)(
-    "%s: whoever was at the new primary before it took writes keeps the lock",
+    "%s: a client that connected to the new primary before it accepted writes keeps its lock",
     async (strategy) => {
       const [database] = servers;
       await database.query("SET GLOBAL read_only = 1");
@@ -68,21 +68,18 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
       await database.query("SET GLOBAL read_only = 0");
       await sleep(3_000);
       lock.throwIfLost();
-      // And then another one takes its place.
+      // Then another server becomes the primary.
       await database.query("SET GLOBAL read_only = 1");
       await until(() => lock.signal.aborted, 3_000);
     },
   );
 
-  test.each(["for-update", "advisory"] as const)(
-    "%s: whoever holds a lock learns that it is lost",
-    async (strategy) => {
-      const { url, change } = await primary(strategy, "held");
-      const locks = await locksAt(url, strategy, { ttl: 3_000 });
-      const lock = await locks.acquire(newKey());
-      await change();
-      await until(() => lock.signal.aborted, 3_000);
-      expect(() => lock.throwIfLost()).toThrow(LockLostError);
-    },
-  );
+  test.each(["for-update", "advisory"] as const)("%s: a holder learns that its lock is lost", async (strategy) => {
+    const { url, change } = await primary(strategy, "held");
+    const locks = await locksAt(url, strategy, { ttl: 3_000 });
+    const lock = await locks.acquire(newKey());
+    await change();
+    await until(() => lock.signal.aborted, 3_000);
+    expect(() => lock.throwIfLost()).toThrow(LockLostError);
+  });
 });

@@ -23,7 +23,7 @@ async function longestStall(work: () => Promise<unknown>): Promise<number> {
   }
 }
 
-test("a writer that shuts everybody out for 300 ms delays a hundred calls and stalls none of the process", async () => {
+test("a writer that locks the database for 300 ms delays a hundred calls without blocking the event loop", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   const holder = claim(provider, "renewed");
@@ -62,7 +62,7 @@ test("a database that stays locked is a retryable LockBackendError at the deadli
   expect((await provider.inspect("key")).holders).toEqual([]);
 });
 
-test("so it is when the process stands still until the deadline", async () => {
+test("the same applies when the process stalls until the deadline", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   await provider.connect();
@@ -76,7 +76,7 @@ test("so it is when the process stands still until the deadline", async () => {
   await expect(attempt).rejects.toMatchObject({ noEffect: true, cause: { code: "SQLITE_BUSY" } });
 });
 
-test("a release ends the attempt that waits for a locked database, at once", async () => {
+test("a release immediately ends an attempt that is waiting for a locked database", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   await provider.connect();
@@ -94,7 +94,7 @@ test("a release ends the attempt that waits for a locked database, at once", asy
   expect((await provider.inspect("key")).holders).toEqual([]);
 });
 
-test("a waiter that cannot even read is told when it is aborted, or that the database is locked", async () => {
+test("a waiter that cannot even read reports an abort, or that the database is locked", async () => {
   const file = join(directory(), "locks.db");
   foreign(file).exec("CREATE TABLE other (a); BEGIN EXCLUSIVE");
   const aborter = new AbortController();
@@ -106,7 +106,7 @@ test("a waiter that cannot even read is told when it is aborted, or that the dat
   await expect(turn).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
 });
 
-test("waiters read while somebody writes, and the first use waits for a locked database too", async () => {
+test("waiters can read during a write, and the first use also waits for a locked database", async () => {
   const file = join(directory(), "locks.db");
   const writer = foreign(file);
   writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE other (a); BEGIN IMMEDIATE");
@@ -122,7 +122,7 @@ test("waiters read while somebody writes, and the first use waits for a locked d
   writer.exec("COMMIT");
 });
 
-test("what was acquired after a locked database was waited for is committed", async () => {
+test("a lock that is acquired after waiting for a locked database is committed", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   await provider.connect();

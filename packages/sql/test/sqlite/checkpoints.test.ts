@@ -9,7 +9,7 @@ import { connect, directory, foreign } from "../helpers/store.js";
 
 const mebibyte = 2 ** 20;
 
-/** A database that tells of each checkpoint before it runs. */
+/** A database that reports each checkpoint before running it. */
 function open(file: string, onCheckpoint: () => void = () => {}) {
   const source = fileSource("filename", file, loadDriver(undefined));
   const watched = {
@@ -32,7 +32,7 @@ function open(file: string, onCheckpoint: () => void = () => {}) {
   return database;
 }
 
-/** Writes so many bytes into the log, in transactions of a few pages. */
+/** Writes this many bytes to the WAL, in transactions of a few pages. */
 async function fill(database: SqliteDatabase, bytes: number): Promise<void> {
   const limits = { deadline: now() + 60_000 };
   await database.query("CREATE TABLE IF NOT EXISTS t (a BLOB)", {}, limits);
@@ -41,7 +41,7 @@ async function fill(database: SqliteDatabase, bytes: number): Promise<void> {
   }
 }
 
-test("nobody can write while the log is written back, and the log stays small", async () => {
+test("a checkpoint blocks all writers, and the WAL stays small", async () => {
   const file = join(directory(), "locks.db");
   const writer = foreign(file);
   const refusals: unknown[] = [];
@@ -60,7 +60,7 @@ test("nobody can write while the log is written back, and the log stays small", 
   expect(statSync(`${file}-wal`).size).toBeLessThan(6 * mebibyte);
 });
 
-test("a log that grew beside a long read transaction shrinks after it", async () => {
+test("a WAL that grew during a long read transaction shrinks afterwards", async () => {
   const file = join(directory(), "locks.db");
   const database = open(file);
   await fill(database, 4_096);

@@ -25,7 +25,7 @@ function application(): { readonly folder: string; readonly run: (driver?: strin
   copyFileSync(join(here, "test", "child", "with-driver.mjs"), join(folder, "main.mjs"));
   const run = async (driver?: string, cwd: string = folder): Promise<string> => {
     const args = [join(folder, "main.mjs"), join(folder, "locks.db"), ...(driver === undefined ? [] : [driver])];
-    // Launchers of packages put folders there that an application does not have.
+    // Package launchers add directories to this variable that a real application would not have.
     const env = { ...process.env, NODE_PATH: "" };
     return (await promisify(execFile)(process.execPath, args, { cwd, env })).stdout.trim();
   };
@@ -41,7 +41,7 @@ function install(folder: string, name: string, version: string, main: string): v
 
 const works = `globalThis.loaded = "by better-sqlite3"; module.exports = require(${JSON.stringify(libsql)});`;
 
-test("without a package Node's own SQLite is taken, or one error has the line to type", async () => {
+test("without a driver package, node:sqlite is used, or the error gives the install command", async () => {
   const { run } = application();
   const sentence = "LOCK_CONFIG No SQLite driver found. Run: npm install libsql";
   expect(await run()).toBe(hasNodeSqlite ? "works" : sentence);
@@ -65,7 +65,7 @@ test("a driver is found in the working directory", async () => {
   expect(await run(undefined, other)).toBe("works");
 });
 
-test("better-sqlite3 is preferred where both are, unless the other is asked for", async () => {
+test("better-sqlite3 is preferred if both are installed, unless libsql is requested", async () => {
   const { folder, run } = application();
   symlinkSync(libsql, join(folder, "node_modules", "libsql"));
   install(folder, "better-sqlite3", "12.11.1", works);
@@ -73,7 +73,7 @@ test("better-sqlite3 is preferred where both are, unless the other is asked for"
   expect(await run("libsql")).toBe("works");
 });
 
-test.runIf(old)("a better-sqlite3 that would take this Node down is not loaded", async () => {
+test.runIf(old)("a better-sqlite3 that would crash this Node version is not loaded", async () => {
   const { folder, run } = application();
   install(folder, "better-sqlite3", "13.2.0", "process.exit(99)");
   expect(await run()).toMatch(/better-sqlite3 .* 13\.2\.0 needs Node 22, this is v20.*npm install libsql/);
@@ -81,7 +81,7 @@ test.runIf(old)("a better-sqlite3 that would take this Node down is not loaded",
   expect(await run()).toBe("works");
 });
 
-test("a driver that is installed but does not load is passed over, and named when there is no other", async () => {
+test("an installed driver that fails to load is skipped, and named if there is no other", async () => {
   const { folder, run } = application();
   install(
     folder,
@@ -95,7 +95,7 @@ test("a driver that is installed but does not load is passed over, and named whe
   expect(await run()).toBe("works");
 });
 
-test("the driver of a server that is not installed is told with the line to type, as soon as the server is named", async () => {
+test("a missing server driver is reported with its install command as soon as the provider is created", async () => {
   const { folder, run } = application();
   const program = `import { sqlProvider } from "@dlock/sql";
 for (const url of ["postgres://db/app", "mariadb://db/app"])

@@ -5,7 +5,7 @@ import { now, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 
-test("a repeat while the lease lasts gives the same token and restarts the lease at the full ttl", async () => {
+test("a retry during the lease returns the same token and restarts the lease with the full ttl", async () => {
   const provider = open(join(directory(), "locks.db"));
   const holder = claim(provider, "key", 400);
   const token = await ask(holder);
@@ -16,7 +16,7 @@ test("a repeat while the lease lasts gives the same token and restarts the lease
   expect(seen?.fencingToken).toBe(token);
 });
 
-test("what a claim takes after its lease ended is another hold, with a larger token, also when nobody came between", async () => {
+test("reacquiring an expired lease starts a new hold with a larger token, even without another holder in between", async () => {
   const holder = claim(open(join(directory(), "locks.db")), "key", 30);
   const first = await ask(holder);
   await sleep(40);
@@ -121,7 +121,7 @@ test("a forced release frees the lock and the next token is larger", async () =>
   const token = await ask(evicted);
   expect(await provider.forceRelease("key")).toBe(true);
   expect(await provider.forceRelease("key")).toBe(false);
-  // The row with the layout is not to be had.
+  // The layout row cannot be locked.
   await expect(provider.forceRelease("")).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });
   expect(await evicted.renew(1_000)).toBe(false);
   expect(await ask(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
@@ -153,7 +153,7 @@ test("keys are told apart byte by byte", async () => {
   expect(() => claim(provider, "k".repeat(1_025))).toThrow(/^key: .* at most 1024 bytes/);
 });
 
-test("waitTurn returns when the lease was given up, ends, or is waited for no longer", async () => {
+test("waitTurn returns when the lease is released or expires, or when the wait is aborted", async () => {
   const file = join(directory(), "locks.db");
   const [here, there] = [open(file), open(file)];
   const turn = async (aborter = new AbortController()): Promise<number> => {
@@ -182,7 +182,7 @@ test("an attempt that comes after its deadline has no effect", async () => {
   expect((await provider.inspect("key")).holders).toEqual([]);
 });
 
-test("closing twice does what closing once does, and whatever comes later is told so", async () => {
+test("close is idempotent, and later calls are rejected", async () => {
   const provider = open(join(directory(), "locks.db"));
   const holder = claim(provider, "key");
   await ask(holder);
@@ -200,7 +200,7 @@ test("closing twice does what closing once does, and whatever comes later is tol
   await untouched.close();
 });
 
-test("a loop that does nothing but lock leaves timers their turn", async () => {
+test("a tight loop of lock calls does not starve timers", async () => {
   const provider = open(join(directory(), "locks.db"));
   let ticks = 0;
   const timer = setInterval(() => ticks++, 1);

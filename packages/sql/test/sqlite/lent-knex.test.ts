@@ -35,7 +35,7 @@ withDialect("an application that fills its pool keeps its locks", async () => {
   await transaction.rollback();
 });
 
-withDialect("a transaction in place of a knex is refused: its rollback would undo locks", async () => {
+withDialect("a transaction is rejected as a knex instance, because its rollback would undo locks", async () => {
   const { knex } = application();
   const transaction = await knex.transaction();
   expect(() => lend(transaction)).toThrow(LockConfigError);
@@ -43,7 +43,7 @@ withDialect("a transaction in place of a knex is refused: its rollback would und
   await transaction.rollback();
 });
 
-test("a knex of another database, and what is no knex, is refused", () => {
+test("a knex for another database is rejected, as is anything that is not a knex", () => {
   const oracle = { client: { driverName: "oracledb", acquireRawConnection: () => {} } };
   expect(() => lend(oracle)).toThrow(
     /knex: "oracledb" is not accepted; expected a knex instance with client "pg", "mysql2"/,
@@ -53,7 +53,7 @@ test("a knex of another database, and what is no knex, is refused", () => {
   }
 });
 
-withDialect("a knex in memory is refused: nobody else would see the locks", async () => {
+withDialect("an in-memory knex is rejected, because other processes could not see the locks", async () => {
   const { knex } = application({ connection: { filename: ":memory:" } });
   await expect(lend(knex).connect()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "knex", value: ":memory:" });
 });
@@ -86,7 +86,7 @@ withDialect("the application's naming, its integers and its async configuration 
 });
 
 withDialect(
-  "a full disk is a retryable LockBackendError that leaves the last state, and what the application does to new connections is done to this one",
+  "a full disk causes a retryable LockBackendError and keeps the last state, and the application's connection hook runs",
   async () => {
     let pages = 1_000;
     const { knex } = application({
@@ -114,7 +114,7 @@ withDialect(
   },
 );
 
-test("knex says nothing on the console", async () => {
+test("knex prints nothing to the console", async () => {
   const said = (["log", "warn", "error", "info", "debug"] as const).map((name) => vi.spyOn(console, name));
   const written = [vi.spyOn(process.stdout, "write"), vi.spyOn(process.stderr, "write")];
   onTestFinished(() => [...said, ...written].forEach((spy) => spy.mockRestore()));

@@ -18,7 +18,7 @@ function mounted(file: string, place: string): boolean {
   return true;
 }
 
-test("a file that is mounted alone is refused: others would have other files beside it", async (context) => {
+test("a file that is mounted on its own is rejected, because other processes would have different WAL files", async (context) => {
   const [outside, inside] = [directory(), directory()];
   const place = join(inside, "locks file.db");
   if (!mounted(join(outside, "locks.db"), place)) context.skip("only root may mount, and not everywhere");

@@ -2,6 +2,6 @@ import { describe } from "vitest";
 import { sqliteLaws } from "../helpers/sqlite-laws.js";
 import { hasNodeSqlite } from "../helpers/store.js";
 
-describe.skipIf(!hasNodeSqlite)("on the SQLite of Node itself", () => {
+describe.skipIf(!hasNodeSqlite)("on node:sqlite", () => {
   sqliteLaws("node:sqlite");
 });

@@ -7,7 +7,7 @@ import { createLocks, LockConfigError } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
 import { connect, directory, open } from "../helpers/store.js";
 
-test("a path that cannot be a database is refused at the first use, with what would do", async () => {
+test("a path that cannot be a database is rejected on first use, with advice", async () => {
   const root = directory();
   writeFileSync(join(root, "text"), "This is no database, and long enough to be looked at as one.".repeat(20));
   for (const [name, accepted] of [
@@ -28,11 +28,11 @@ test("a path that cannot be a database is refused at the first use, with what wo
   }
 });
 
-test("a device is refused: SQLite would call it locked, for ever", async () => {
+test("a device is rejected, because SQLite would report it as locked forever", async () => {
   await expect(open("/dev/null").connect()).rejects.toThrow(/filename: "\/dev\/null" is not accepted; expected a file/);
 });
 
-test("the refusal reaches whoever asked for the lock, and names the url", async () => {
+test("the error reaches the caller of the lock, and names the url", async () => {
   const locks = await createLocks("sqlite:/nowhere/locks.db");
   onTestFinished(() => locks.close());
   const calls = [locks.acquire("key"), locks.tryAcquire("key"), locks.inspect("key")];
@@ -41,7 +41,7 @@ test("the refusal reaches whoever asked for the lock, and names the url", async 
   await expect(createLocks("sqlite:/nowhere/locks.db", { connect: true })).rejects.toThrow(LockConfigError);
 });
 
-test("a path that came right works without a new provider", async () => {
+test("a path that has been fixed works without a new provider", async () => {
   const root = directory();
   const provider = open(join(root, "later", "locks.db"));
   await expect(provider.connect()).rejects.toThrow(LockConfigError);
@@ -49,7 +49,7 @@ test("a path that came right works without a new provider", async () => {
   await provider.connect();
 });
 
-test("a folder that is away for a moment, as during a deploy, is waited for", async () => {
+test("a briefly missing directory, as during a deployment, is retried", async () => {
   const root = directory();
   mkdirSync(join(root, "current"));
   const locks = await createLocks(`sqlite:${join(root, "current", "locks.db")}`);
@@ -119,7 +119,7 @@ test.skipIf(process.platform === "win32")("read-only files and directories are r
     refused(file, `a directory that this process may write to: SQLite keeps files beside ${file}`, cause);
   const [inEmpty = "", readOnly = "", readOnlyWal = "", file = "", walFile = ""] = files;
   expect(answers).toEqual([
-    // SQLite finds out; what is there is not touched.
+    // SQLite detects this itself, and the existing file is not touched.
     keepsFiles(inEmpty, true),
     keepsFiles(readOnly),
     keepsFiles(readOnlyWal),

@@ -24,7 +24,7 @@ async function message<Value>(child: ChildProcess): Promise<Value> {
 }
 
 test(
-  "six processes that start on no file at all create one table, never overlap, and see tokens grow",
+  "six processes that start without a file create one table, never overlap, and see increasing tokens",
   { retry: 0 },
   async () => {
     const file = join(directory(), "locks.db");
@@ -44,7 +44,7 @@ test(
       expect(span.from).toBeGreaterThan(before.to);
       expect(span.token).toBeGreaterThan(before.token);
     }
-    // Nothing keeps a process that has closed its locks.
+    // Nothing keeps a process alive after it has closed its locks.
     for (const [code] of await exits) expect(code).toBe(0);
     expect(foreign(file).prepare("SELECT claim, expires FROM dlock_leases WHERE key = 'key'").all()).toEqual([
       { claim: "", expires: 0 },
@@ -52,7 +52,7 @@ test(
   },
 );
 
-test("the database is in WAL mode, for everybody and for good", () => {
+test("the database stays in WAL mode for all connections", () => {
   const file = join(directory(), "locks.db");
   const child = start(file, "1");
   return message(child).then(async () => {

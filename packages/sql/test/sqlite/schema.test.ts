@@ -62,7 +62,7 @@ test("what a claim writes is what other releases read", async () => {
   expect(side.prepare(read).all()).toEqual([{ ...row, claim: "", expires: 0 }]);
 });
 
-test("a table of another layout is refused, by whoever comes first", async () => {
+test("a table with another layout is rejected by whichever call comes first", async () => {
   const file = join(directory(), "locks.db");
   const other = foreign(file);
   other.exec(layout1.replace("of dlock', 1", "of dlock', 2"));
@@ -74,7 +74,7 @@ test("a table of another layout is refused, by whoever comes first", async () =>
   }
 });
 
-test("a table of holders without a column of ours is refused as a table, by readers and by who waits for them", async () => {
+test("a holders table that lacks a column is rejected by readers and by waiting writers", async () => {
   const file = join(directory(), "locks.db");
   const side = foreign(file);
   side.exec(
@@ -100,7 +100,7 @@ test("the printed schema and createSchema may be run again and again", async () 
   expect((await provider.inspect("key")).holders).toHaveLength(1);
 });
 
-test("tables in one file are apart", async () => {
+test("different tables in one file are independent", async () => {
   const filename = join(directory(), "locks.db");
   const [one, two] = ["one", "Two"].map((table) => {
     const provider = sqlProvider({ filename }, { strategy: "version", table });
@@ -112,7 +112,7 @@ test("tables in one file are apart", async () => {
   expect(await ask(claim(two, "key"))).toBeTypeOf("bigint");
 });
 
-test("a table that was dropped is created again, and its holders are told", async () => {
+test("a dropped table is recreated, and its holders learn of the loss", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   const holder = claim(provider, "key");
@@ -150,7 +150,7 @@ test("a link in the path that leads to another folder, as after a deploy, is a f
   await ask(holder);
   rmSync(link);
   symlinkSync("2", link);
-  // Before anybody else has made the new file.
+  // No other process has created the new file yet.
   const next = claim(provider, "next");
   expect(await ask(next)).toBeTypeOf("bigint");
   expect(await ask(claim(open(filename), "next"))).toBeUndefined();
@@ -159,7 +159,7 @@ test("a link in the path that leads to another folder, as after a deploy, is a f
   expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
 });
 
-test("a link in the path that is gone leads nobody to another file: the one that is open is used on", async () => {
+test("if a symlink in the path disappears, the open file stays in use", async () => {
   const home = directory();
   const link = join(home, "link.db");
   const file = join(home, "locks.db");
@@ -174,7 +174,7 @@ test("a link in the path that is gone leads nobody to another file: the one that
   expect(await holder.renew(1_000)).toBe(true);
 });
 
-test("somebody else's table of that name is refused, and left alone", async () => {
+test("an unrelated table with the same name is rejected and left alone", async () => {
   const file = join(directory(), "locks.db");
   foreign(file).exec("CREATE TABLE dlock_leases (a TEXT)");
   await expect(open(file).connect()).rejects.toMatchObject({

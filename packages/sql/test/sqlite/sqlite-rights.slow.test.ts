@@ -16,7 +16,9 @@ import { isOpenToAll, SmallDisk } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connect } from "../helpers/store.js";
 
-/** Root may do everything: it has two others try it. Without root there is one user, who takes the rights from himself. */
+/**
+ * Root bypasses permissions, so it runs the test as two other users. Otherwise, one user revokes its own permissions.
+ */
 const isRoot = process.getuid?.() === 0;
 const [owner, stranger] = isRoot ? [65_533, 65_534] : [undefined, undefined];
 
@@ -29,7 +31,7 @@ class User {
     this.#child = child;
   }
 
-  /** `groups`: beside that of the user. */
+  /** `groups` lists the user's supplementary groups. */
   static async start(uid: number | undefined, ...groups: readonly number[]): Promise<User> {
     const args = uid === undefined ? [] : [uid, ...groups].map(String);
     const child = fork(new URL("../child/as-user.mjs", import.meta.url), args, { execArgv: [] });
@@ -58,7 +60,7 @@ class User {
   }
 }
 
-/** A folder with a file's place in it, which belongs to the owner; gone after the test. */
+/** A path for a file, in a directory that belongs to the owner and is removed after the test. */
 function folderOf(mode: number): { readonly folder: string; readonly file: string } {
   const root = mkdtempSync(join(tmpdir(), "dlock-rights-"));
   chmodSync(root, 0o755);
@@ -87,7 +89,7 @@ const refusal = (file: string, said: RegExp | string) => ({
 
 const calls = ["take", "connect", "inspect", "forceRelease", "createSchema"] as const;
 
-/** False where root has the repository, or Node, in a folder of his own: the two others could not run. */
+/** False if the repository or Node is in a directory private to root, where the other two users could not run it. */
 const canRun = !isRoot || isOpenToAll(import.meta.dirname, process.execPath);
 
 describe.skipIf(process.platform === "win32" || !canRun)("a user who may not write", () => {
@@ -116,14 +118,14 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
       expect(contents(folder)).toEqual(before);
       if (!isRoot) chmodSync(file, 0o644);
       const three = await User.start(owner);
-      // The hold keeps them out, if there is one, and not the file.
+      // Only the hold, if there is one, keeps them out. The file permissions do not.
       expect(await three.do("take", file)).toBe(holds ? "not free" : "taken");
       if (holds) expect(await one.do("connect", file)).toBe("done");
     },
   );
 
   test.each([0o644, 0o444, 0o400, 0o640, 0o200])(
-    "a database in another mode, with rights %o, stays in it",
+    "a database in another journal mode, with permissions %o, stays in that mode",
     async (mode) => {
       const { folder, file } = folderOf(0o777);
       const other = connect(file);
@@ -143,7 +145,7 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
     },
   );
 
-  test("a folder in which nobody else may make files is named, whether the file is there or not", async () => {
+  test("a directory in which other users may not create files is named, whether or not the file exists", async () => {
     const { folder, file } = folderOf(0o777);
     const one = await User.start(owner);
     expect(await one.do("take", file)).toBe("taken");
@@ -166,8 +168,8 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
     expect(await (await User.start(owner)).do("take", file)).toBe("taken");
   });
 
-  // It takes two users, whom only root can be.
-  test.runIf(isRoot)("a file for all in a folder from which nobody may remove what others made", async () => {
+  // This needs two users, and only root can switch users.
+  test.runIf(isRoot)("a world-writable file in a directory with the sticky bit", async () => {
     const { folder, file } = folderOf(0o1777);
     const [one, two] = await Promise.all([User.start(owner), User.start(stranger)]);
     expect(await one.do("take", file)).toBe("taken");
@@ -180,17 +182,17 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
     await two.do("close");
     expect(contents(folder)).toEqual(before);
     expect(await (await User.start(owner)).do("take", file)).toBe("taken");
-    // A file of his own is his.
+    // The user's own file works.
     expect(await two.do("take", join(folder, "own.db"))).toBe("taken");
   });
 });
 
-// It takes two users, whom only root can be.
-describe.runIf(isRoot)("files that SQLite keeps beside one that is shared", () => {
+// This needs two users, and only root can switch users.
+describe.runIf(isRoot)("the WAL files of a shared database", () => {
   const [team, everybody] = [65_532, 0o666];
   const [one, two] = [owner ?? 0, stranger ?? 0];
 
-  test("are named where they keep somebody out, until what is said is done", async () => {
+  test("are named if they lock a user out, until the advice is followed", async () => {
     const { folder, file } = folderOf(0o777);
     const [holder, other] = await Promise.all([User.start(one), User.start(two)]);
     expect(await holder.do("hold", file)).toBe("held");
@@ -209,7 +211,7 @@ describe.runIf(isRoot)("files that SQLite keeps beside one that is shared", () =
     expect(await other.do("take", file)).toBe("not free");
   });
 
-  test("would be another group's: whoever would keep the owner out by them is told how to share the folder", async () => {
+  test("are not created with a group that would lock the owner out; the error explains how to share the directory", async () => {
     const { folder, file } = folderOf(0o770);
     chownSync(folder, one, team);
     const first = await User.start(one, team);
@@ -229,7 +231,7 @@ describe.runIf(isRoot)("files that SQLite keeps beside one that is shared", () =
   });
 });
 
-describe("what is no database of ours is left as it is", () => {
+describe("anything that is not a dlock database is left unchanged", () => {
   const junk = (bytes: number) => Buffer.from(Array.from({ length: bytes }, (_, index) => (index * 167 + 91) % 256));
   const files: Readonly<Record<string, (file: string) => void>> = {
     "a text": (file) => writeFileSync(file, "This is no database.\n".repeat(200)),
@@ -293,11 +295,9 @@ describe("what is no database of ours is left as it is", () => {
   });
 });
 
-test("a disk that is full is named by the file, leaves nothing that keeps anybody out, and passes", async ({
-  skip,
-}) => {
+test("a full disk is reported with the file name, leaves no lock behind, and is transient", async ({ skip }) => {
   const disk = await SmallDisk.make(512 * 1024);
-  // To mount one takes root on Linux.
+  // Mounting a file system requires root on Linux.
   if (disk === undefined) return skip("no file system of its own may be mounted here");
   onTestFinished(() => disk.remove());
   chmodSync(disk.path, 0o777);
@@ -306,7 +306,7 @@ test("a disk that is full is named by the file, leaves nothing that keeps anybod
   expect(await one.do("take", old)).toBe("taken");
   await one.do("close");
   for (const file of [old, fresh]) {
-    // Each time: the system may give room back later, that of files which were closed.
+    // Fill it each time, because the system may reclaim the space of closed files later.
     disk.fill();
     const answer = await one.do("take", file);
     expect(answer).toMatchObject({ name: "LockBackendError", code: "LOCK_BACKEND", retryable: true });

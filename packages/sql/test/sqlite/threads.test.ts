@@ -6,7 +6,7 @@ import { Worker } from "node:worker_threads";
 import { createLocks } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
 
-test("a worker thread that was terminated in its section is told to those who wait, one that runs is not", async () => {
+test("waiters learn of a worker thread that was terminated in its critical section, but not of one that is running", async () => {
   const folder = await mkdtemp(join(tmpdir(), "dlock-threads-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const url = `sqlite:${folder}/locks.db`;

@@ -10,7 +10,7 @@ import { ask, claim, connect, directory } from "../helpers/store.js";
 const largest = 2n ** 63n - 1n;
 const table = "dlock_leases";
 
-/** A connection that looks at the tables and changes them from the side. */
+/** A separate connection that reads and modifies the tables. */
 interface Side {
   run(sql: string): Promise<unknown>;
   rows(sql: string): Promise<readonly unknown[]>;
@@ -95,7 +95,7 @@ async function provideLocks(provider: SqlProvider): Promise<Locks> {
   return locks;
 }
 
-/** Asks until there is an answer: the connection of somebody who left may stand in the way for a moment. */
+/** Retries until there is a result, because the connection of a departed client may briefly be in the way. */
 async function answer<Value>(call: () => Promise<Value | undefined>): Promise<Value | undefined> {
   for (const end = performance.now() + 10_000; performance.now() < end; await sleep(20)) {
     const value = await call();
@@ -104,7 +104,7 @@ async function answer<Value>(call: () => Promise<Value | undefined>): Promise<Va
   return undefined;
 }
 
-/** Typed, final, and of use to whoever has to repair it. */
+/** Expects a typed, non-retryable error that explains how to repair the row. */
 function expectDiagnosis(
   error: unknown,
   key: string,
@@ -133,7 +133,7 @@ describe.each(places)("$name", (place) => {
     ["at its maximum", String(largest)],
     ["below zero", "-5"],
     ["at its minimum", String(-(2n ** 63n))],
-  ])("a version %s is followed by no token, and stays as it is", async (_, version) => {
+  ])("a version %s yields no token and is left unchanged", async (_, version) => {
     const { provider, side } = await place.open();
     const first = claim(provider(), "k");
     await ask(first);
@@ -152,17 +152,17 @@ describe.each(places)("$name", (place) => {
     onTestFinished(() => locks.close());
     expectDiagnosis(await failureOf(locks.acquire("k")), "k", "version");
     expectDiagnosis(await failureOf(answer(() => locks.tryAcquire("k"))), "k", "version");
-    // A session that is ended lets go a moment later.
+    // A terminated session releases its locks a moment later.
     await vi.waitFor(async () => expect((await locks.inspect("k")).holders).toEqual([]), 5_000);
     expect(await side.rows(rows)).toEqual(before);
-    // The repair that the error asks for.
+    // Apply the repair that the error suggests.
     await side.run(`DELETE FROM ${table} WHERE ${quote(place)} = 'k'`);
     const lock = await locks.acquire("k");
     expect(lock.fencingToken).toBeGreaterThan(10n ** 15n);
     expect(await lock.release()).toBe(true);
   });
 
-  test("the last token before the end is given, confirmed, and followed by none", async () => {
+  test("the largest possible token is issued and confirmed, and none follows it", async () => {
     const { provider, side } = await place.open();
     const first = claim(provider(), "k");
     await ask(first);
@@ -191,7 +191,7 @@ describe.each(places)("$name", (place) => {
   });
 
   if (place.name !== "sqlite") {
-    test("a version that is NULL is followed by no token, and shown as what it is", async () => {
+    test("a NULL version yields no token and is reported as such", async () => {
       const { provider, side } = await place.open();
       const first = claim(provider(), "k");
       await ask(first);
@@ -214,7 +214,7 @@ describe.each(places)("$name", (place) => {
   }
 
   if (place.postgres) {
-    test("a version whose column has another type is told with what to do", async () => {
+    test("a version column of another type causes an error with advice", async () => {
       const { provider, side, own } = await place.open();
       await (await provideLocks(provider())).withLock("k", () => {});
       for (const type of ["text", "double precision"]) {
@@ -233,13 +233,13 @@ describe.each(places)("$name", (place) => {
     test.each([
       ["of nobody", ""],
       ["of somebody who died", "somebody"],
-    ])("a time at its maximum, %s, keeps nobody waiting for ever, and stays as it is", async (_, holder) => {
+    ])("a maximum expiry, %s, keeps no waiter waiting forever and is left unchanged", async (_, holder) => {
       const { provider, side, url, own } = await place.open();
       const first = claim(provider(), "k");
       await ask(first);
       const locks = await createLocks(provider());
       onTestFinished(() => locks.close());
-      // Two wait already, the others come then.
+      // Two claims are already waiting, and the others arrive later.
       const waiting = [failureOf(locks.acquire("k")), failureOf(locks.acquire("k", { mode: "shared" }))];
       await sleep(200);
       await side.run(`UPDATE ${table} SET claim = '${holder}', expires = ${largest} WHERE ${quote(place)} = 'k'`);
@@ -258,12 +258,12 @@ describe.each(places)("$name", (place) => {
         expectDiagnosis(error, "k", "expires");
       }
       expect(await side.rows(rows)).toEqual(before);
-      // The repair that the error asks for.
+      // Apply the repair that the error suggests.
       await side.run(`UPDATE ${table} SET claim = '', expires = 0 WHERE ${quote(place)} = 'k'`);
       expect(await ask(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
     });
 
-    test("a time at its maximum, of readers of whom none is left, is over once a reader has left", async () => {
+    test("a maximum expiry on a lease without remaining readers is cleared when a reader leaves", async () => {
       const { provider, side } = await place.open();
       await ask(claim(provider(), "k"));
       await side.run(`UPDATE ${table} SET claim = 'shared/somebody', expires = ${largest} WHERE ${quote(place)} = 'k'`);
@@ -274,19 +274,19 @@ describe.each(places)("$name", (place) => {
       expect(await ask(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
     });
 
-    test("a time at its maximum of one of several readers keeps no writer waiting for ever", async () => {
+    test("a maximum expiry on one of several readers keeps no writer waiting forever", async () => {
       const { provider, side, own } = await place.open();
       const permits = { limit: 2 } as const;
       for (let held = 0; held < 2; held++) await ask(claim(provider(), "k", 60_000, permits));
       await side.run(`UPDATE ${table}_holders SET expires = ${largest} WHERE ${quote(place)} = 'k'`);
       const error = await failureOf(answer(() => ask(claim(provider(), "k", 60_000, permits))));
       expectDiagnosis(error, "k", "expires", "one of its rows", `${own}_holders`);
-      // The repair that the error asks for.
+      // Apply the repair that the error suggests.
       await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = 'k'`);
       expect(await ask(claim(provider(), "k", 60_000, permits))).toBeGreaterThan(10n ** 15n);
     });
 
-    test.each([-1n, 0n, -largest - 1n])("a token of %s of one who shares is named by its table", async (token) => {
+    test.each([-1n, 0n, -largest - 1n])("a shared holder's token of %s is reported with its table", async (token) => {
       const { provider, side, own } = await place.open();
       for (const kind of [{ mode: "shared" }, { limit: 2 }] as const) {
         const key = kind.mode ?? "permits";
@@ -294,11 +294,11 @@ describe.each(places)("$name", (place) => {
         await ask(one);
         await ask(other);
         await side.run(`UPDATE ${table}_holders SET token = ${token} WHERE ${quote(place)} = '${key}'`);
-        // A holder that asks once more is given no such token either.
+        // A holder that retries is not given the corrupt token either.
         for (const call of [() => provider().inspect(key), () => ask(one)]) {
           expectDiagnosis(await failureOf(call()), key, "token", "one of its rows", `${own}_holders`);
         }
-        // The repair that the error asks for.
+        // Apply the repair that the error suggests.
         await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = '${key}'`);
         expect((await provider().inspect(key)).holders).toEqual([]);
         expect(await ask(claim(provider(), key, 60_000, kind))).toBeGreaterThan(10n ** 15n);
@@ -308,7 +308,7 @@ describe.each(places)("$name", (place) => {
     test.each([
       ["at their minimum", -largest - 1n],
       ["at their maximum", largest],
-    ])("times %s end nobody's wait for another key", async (_, expires) => {
+    ])("times %s do not interrupt waits for other keys", async (_, expires) => {
       const { provider, side } = await place.open();
       const [locks, others] = [await createLocks(provider()), await createLocks(provider())];
       onTestFinished(async () => void (await Promise.all([locks.close(), others.close()])));

@@ -4,7 +4,7 @@ import { newKey, openServers, provide } from "../helpers/server.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
-test.each(servers)("on $name, list shows a key that is stored cut as such, with its holders", async ({ database }) => {
+test.each(servers)("on $name, list shows a truncated key as such, with its holders", async ({ database }) => {
   await using locks = await createLocks(provide(database.url));
   const start = newKey();
   for (const mode of ["exclusive", "shared"] as const) {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { storedKey, storedKeyLength } from "../../src/families/tables/stored-key.js";
 
-test("a key stands in a table as it is, unless it is long", () => {
+test("a key is stored verbatim unless it is long", () => {
   for (const key of ["a", "日本", "k".repeat(450), "😀".repeat(112)]) expect(storedKey(key)).toBe(key);
 });
 
-test("long keys are cut at a character and told apart by a hash, and none of them is like a key that is not cut", () => {
+test("long keys are truncated at a character boundary, distinguished by a hash, and never collide with a verbatim key", () => {
   const keys = [
     "k".repeat(451),
     "k".repeat(452),

@@ -7,7 +7,7 @@ import { newKey } from "../helpers/server.js";
 
 const all = await applications();
 
-// Whatever a statement of ours calls a part of itself, and words of SQL.
+// The aliases that dlock's statements use, and SQL keywords.
 const names = [
   ..."setting free updated inserted ended lease old dead mine other moment writer held idle reader".split(" "),
   ..."excluded next ends one space class found key select order user DUAL Table_1".split(" "),
