@@ -26,13 +26,13 @@ export interface SqlOptions {
   readonly connections?: number | undefined;
   /**
    * Wakes waiters with NOTIFY when a lock is released, so they do not have to poll every 100 ms. Requires PostgreSQL
-   * and the `version` strategy. Default: `false`.
+   * and the `version` strategy. Default: false.
    */
   readonly notify?: boolean | undefined;
   /**
    * Grants exclusive locks to waiters in arrival order. With `false`, the first request after a release gets the lock,
    * which is faster for locks that are held for about a millisecond. Applies to the `version` strategy, except on
-   * SQLite. Default: `true`.
+   * SQLite. Default: true.
    */
   readonly queue?: boolean | undefined;
   /**

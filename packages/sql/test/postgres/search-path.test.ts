@@ -38,7 +38,7 @@ test.each([
 
 test("a table that is reachable only through $user is used by that role and no other", () => {
   const [path, schemas] = ['"$user", public', "me* you public"];
-  expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, ofRole: true });
+  expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, isRoleSchema: true });
   expect(() => choose(path, schemas, "you")).toThrow(/table "t" exists in me, .*schema= to me /);
 });
 
