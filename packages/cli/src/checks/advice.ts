@@ -15,7 +15,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "look at firewalls and the network on the way to the server",
   ],
   [/takes no writes/, "connect to a server that takes writes"],
-  [/whoever uses that one is not excluded/, "set schema in all processes, and remove the other table"],
+  [/processes that use it are not excluded/, "set schema in all processes, and remove the other table"],
   [/may not read who else may change/, "grant this user the right admin there"],
 ];
 

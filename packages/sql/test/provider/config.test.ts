@@ -20,15 +20,15 @@ function refusal(entry: ProviderEntry): unknown {
 test.each([
   ["sqlite:", "url", "sqlite:./locks.db, sqlite:///path"],
   ["sqlite:?table=t", "url", "sqlite:./locks.db"],
-  ["sqlite::memory:", "url", "nobody else would see locks in memory"],
+  ["sqlite::memory:", "url", "other processes cannot see an in-memory database"],
   ["sqlite:a%00b.db", "url", "a path without NUL"],
   ["sqlite://server/locks.db", "url", "a file has no host"],
   ["sqlite:./100%.db", "url", "%25"],
   ["sqlite:./locks.db?tabel=t", "url", "only strategy, table, driver"],
   ["sqlite:./locks.db?connections=2", "url", "only strategy, table, driver"],
   ["sqlite:./locks.db?table=a-b", "table", "letters, digits and underscores"],
-  ["sqlite:./locks.db?table=sqlite_locks", "table", "not SQLite's own"],
-  ["sqlite:./locks.db?table=json_each", "table", "not SQLite's own"],
+  ["sqlite:./locks.db?table=sqlite_locks", "table", "not reserved by SQLite"],
+  ["sqlite:./locks.db?table=json_each", "table", "not reserved by SQLite"],
   ["sqlite:./locks.db?driver=sqlite3", "driver", '"better-sqlite3" or "libsql"'],
   ["sqlite:./locks.db?strategy=for-update", "strategy", '"version", the only strategy on SQLite'],
   ["oracle://db/app", "url", "postgres://[user:password@]host[:port]/database"],
@@ -50,14 +50,14 @@ test.each([
   ["postgres://db/app?strategy=optimistic", "strategy", '"version" or "for-update" or "advisory"'],
   ["postgres://db/app?table=a.b", "table", "letters, digits and underscores"],
   ["postgres://db/app?schema=", "schema", "a name of at most 63 bytes"],
-  ["postgres://db/app?schema=$user", "schema", "$user is another one for each role"],
-  ["postgres://db/app?schema=pg_catalog", "schema", "not the server's own"],
+  ["postgres://db/app?schema=$user", "schema", "$user is a different schema for each role"],
+  ["postgres://db/app?schema=pg_catalog", "schema", "not a system schema"],
   [`postgres://db/app?schema=${"ä".repeat(32)}`, "schema", "a name of at most 63 bytes"],
   ["postgres://db/app?schema=a%00b", "schema", "without control characters"],
   ["postgres://db/app?schema=a&schema=b", "url", "once in its query"],
   ["postgres://db/app?table=a&table=b", "url", "once in its query"],
   [`mysql://db/app?schema=${"a".repeat(65)}`, "schema", "a name of at most 64 bytes"],
-  ["mysql://db/app?schema=mysql", "schema", "not the server's own"],
+  ["mysql://db/app?schema=mysql", "schema", "not a system schema"],
   ["sqlite:./locks.db?schema=public", "schema", "an SQLite file has one schema"],
   ["sqlite:./locks.db?table=a&table=b", "url", "once in its query"],
   ["postgres://db/app?schema=%FF", "url", "%25"],
@@ -191,7 +191,7 @@ test("sqlProvider refuses what it does not know", () => {
   expect(refused("./locks.db")).toThrow(LockConfigError);
   expect(refused({ filename: "./locks.db" }, { strategy: "for-update" })).toThrow(/the only strategy on SQLite/);
   expect(refused({ filename: "./locks.db" }, { notify: true })).toThrow(/only PostgreSQL has NOTIFY/);
-  expect(refused({ filename: "./locks.db" }, { connections: 2 })).toThrow(/on SQLite there is one/);
+  expect(refused({ filename: "./locks.db" }, { connections: 2 })).toThrow(/SQLite always uses one connection/);
   expect(refused({ filename: "./locks.db" }, { emit: "console" })).toThrow(/emit.*a function/);
   expect(refused({ url: "sqlite:./locks.db" })).toThrow(/\{ filename \} names a file/);
   expect(refused({ url: "postgres://db/app?strategy=advisory" })).toThrow(/in the second argument: sqlProvider/);

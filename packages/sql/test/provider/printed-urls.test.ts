@@ -82,7 +82,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, as providers have it,", () =
   test("takes the authorities that are known anyway, by libpq's word for them", async () => {
     // For a private authority there is no such word.
     const error = await refusalOf(`${url}?sslmode=verify-full&sslrootcert=system`);
-    expect(error.message).toContain("an authority that is known here");
+    expect(error.message).toContain("a certificate from a trusted authority");
   });
 
   test("takes a socket without a host, as Google Cloud has it", async () => {
@@ -153,7 +153,7 @@ describe.runIf(isSelected("mariadb"))("MariaDB, as providers have it,", () => {
       "ssl=true",
       "sslaccept=strict",
     ]) {
-      expect((await refusalOf(`${url}?${query}`)).message).toContain("an authority that is known here");
+      expect((await refusalOf(`${url}?${query}`)).message).toContain("a certificate from a trusted authority");
     }
   });
 });

@@ -87,7 +87,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         await trx.raw("SET TRANSACTION READ ONLY");
         const refused = lockInTransaction(trx, key, { strategy, waitTimeout: 2_000 });
         await expect(refused).rejects.toThrow(LockConfigError);
-        await expect(refused).rejects.toThrow(/read only/);
+        await expect(refused).rejects.toThrow(/is read-only/);
         expect(await trx("public.work").select()).toEqual([]);
       });
       await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
@@ -140,7 +140,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         refusal = await lockInTransaction(trx, key, { waitTimeout: 0 }).catch((error: unknown) => error);
         return !(refusal instanceof LockTimeoutError && performance.now() - since >= 200);
       });
-      expect(String(refusal)).toMatch(/^LockConfigError: .*\?schema= with public/);
+      expect(String(refusal)).toMatch(/^LockConfigError: .*\?schema= to public/);
       await expect(lockInTransaction(trx, key, { waitTimeout: 0, schema: "public" })).rejects.toMatchObject({
         code: "LOCK_TIMEOUT",
       });
@@ -197,9 +197,9 @@ describe.runIf(postgres)("a row of the application's, in a transaction on postgr
       await database.query(...row("public"), ...row("tenant"), `GRANT USAGE ON SCHEMA public, empty TO ${role}`);
       const knex = application(database.url);
       const refused = [
-        ["SET LOCAL search_path TO empty", "product", /the search_path of the transaction lead to/],
+        ["SET LOCAL search_path TO empty", "product", /visible to the transaction's role and search_path/],
         [`SET LOCAL ROLE ${role}`, "public.product", new RegExp(`role ${role} may SELECT and UPDATE`)],
-        [`SET LOCAL ROLE ${role}`, "tenant.product", /lead to/],
+        [`SET LOCAL ROLE ${role}`, "tenant.product", /visible to the transaction's role/],
       ] as const;
       for (const [before, table, why] of refused) {
         await knex.transaction(async (trx) => {

@@ -628,9 +628,7 @@ describe.each(places.filter(({ name }) => name === "sqlite"))("$title", (place) 
     await (await locks.acquire(key)).release();
     await knex.transaction(async (trx) => {
       await value(trx);
-      await expect(lock(trx, key)).rejects.toThrow(
-        /trx: "a snapshot" is not accepted; expected a transaction that takes its lock/,
-      );
+      await expect(lock(trx, key)).rejects.toThrow(/Acquire the lock before the transaction reads/);
     });
     await knex.transaction(async (trx) => {
       await trx(table).update({ value: 5 });
