@@ -12,7 +12,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/max number of clients|too many (?:clients|connections)/i, "close connections, or raise the limit of the server"],
   [/ETIMEDOUT|EHOSTUNREACH|no answer(?! from)|did not answer/, "check firewalls and the network path to the server"],
   [/takes no writes/, "connect to a server that takes writes"],
-  [/whoever uses that one is not excluded/, "set schema in all processes, and remove the other table"],
+  [/processes that use it are not excluded/, "set schema in all processes, and remove the other table"],
   [/may not read who else may change/, "grant this user the right admin there"],
 ];
 

@@ -2,7 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { type Settings, settingsOf, type SqlOptions } from "./options.js";
 import { checkSqliteSchema } from "../families/sqlite/schema-name.js";
 
-/** Returns the options of a provider on a file, checked and complete. Throws `LockConfigError` for any that only a server has. */
+/** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */
 export function sqliteSettingsOf(options: SqlOptions): Settings {
   const settings = settingsOf(options);
   if (settings.strategy !== "version") {
@@ -12,7 +12,7 @@ export function sqliteSettingsOf(options: SqlOptions): Settings {
   if (settings.notify) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
   if (options.queue) throw new LockConfigError("queue", true, "false: waiters on SQLite have no queue");
   if (settings.connections !== undefined) {
-    throw new LockConfigError("connections", settings.connections, "nothing: on SQLite there is one");
+    throw new LockConfigError("connections", settings.connections, "no value: SQLite always uses one connection");
   }
   return settings;
 }

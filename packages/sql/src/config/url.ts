@@ -4,16 +4,16 @@ import type { UrlRules } from "../families/contract/driver/url-rules.js";
 import { optionFields } from "./options.js";
 import { families } from "../client/families.js";
 
-/** The parts of a URL: a file or a server, and options of dlock in `query`. */
+/** A parsed URL: an SQLite file name or a URL for the driver, plus dlock's own options in `query`. */
 export type ParsedUrl = { readonly query: Readonly<Record<string, unknown>> } & (
   | { readonly filename: string }
   | { readonly url: string }
 );
 
-const accepted =
+const urlFormats =
   "sqlite:./locks.db, sqlite:///path/to/locks.db, postgres://[user:password@]host[:port]/database, mysql://… or mariadb://…";
-/** Parameters for Prisma and old drivers, with which an application may share the URL. They are ignored. */
-const ignored = [
+/** Parameters meant for Prisma or older drivers. dlock ignores them so that it can share the application's URL. */
+const ignoredParameters = [
   "pgbouncer",
   "connection_limit",
   "pool_timeout",
@@ -22,7 +22,7 @@ const ignored = [
   "max_connection_lifetime",
   "max_idle_connection_lifetime",
   "single_use_connections",
-  // dlock needs UTF-8 and UTC, and sets them itself.
+  // dlock needs UTF-8 and UTC, and sets both itself.
   "charset",
   "timezone",
   "supa",
@@ -33,71 +33,73 @@ const ignored = [
   "keepalives_interval",
   "keepalives_count",
 ];
-/** Parameters that would mean something else here, and what to write instead. */
-const refused: Readonly<Record<string, string>> = {
+/** Parameters that dlock rejects because it would not honor their meaning, each with advice for the error. */
+const rejectedParameters: Readonly<Record<string, string>> = {
   uselibpqcompat:
-    "no uselibpqcompat: with it, require verifies nothing, which is sslmode=no-verify here; verify-full verifies the server",
+    "no uselibpqcompat: it makes sslmode=require skip verification. Use sslmode=no-verify for that, or sslmode=verify-full to verify the server",
   target_session_attrs: "no target_session_attrs: name the host of the primary",
 };
-/** Takes a URL apart. Throws `LockConfigError` for one that names no database, or has parameters that nobody knows. */
+/** Parses a database URL. Throws `LockConfigError` if it names no database or has an unknown parameter. */
 export function parseUrl(url: string): ParsedUrl {
   const [scheme] = /^[a-z][a-z\d+.-]*(?=:)/i.exec(url) ?? [];
-  if (scheme?.toLowerCase() === "sqlite") return sqliteFile(url);
+  if (scheme?.toLowerCase() === "sqlite") return parseSqliteUrl(url);
   const family = Object.values(families).find(({ urls }) => urls.schemes.includes(scheme?.toLowerCase() ?? ""));
-  if (family === undefined) return refuseUrl(url, accepted);
-  return server(url, family.urls);
+  if (family === undefined) return refuseUrl(url, urlFormats);
+  return parseServerUrl(url, family.urls);
 }
 
-function server(url: string, { parameters, standardize }: UrlRules): ParsedUrl {
-  const { address: place, query } = splitUrl(url);
-  // If the query names a socket, tools leave the host out.
-  const address =
-    query["host"] || query["socketPath"] || query["socket"]
-      ? place.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost")
-      : place;
+function parseServerUrl(url: string, { parameters, normalize }: UrlRules): ParsedUrl {
+  const { address: rawAddress, query } = splitUrl(url);
+  // Tools omit the host when the query names a Unix socket. `URL` needs one, so add a placeholder.
+  const namesHostOrSocket = Boolean(query["host"] || query["socketPath"] || query["socket"]);
+  const address = namesHostOrSocket ? rawAddress.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : rawAddress;
   if (address.includes("#")) return refuseUrl(url, "a # written as %23");
   const [, hosts = ""] = /^[^:]*:\/\/(?:[^/]*@)?([^/]*)/.exec(address) ?? [];
-  // A path names the folder of a socket, and may have a comma.
+  // A comma separates several hosts, unless `?host=` is the path of a socket directory, which may contain commas.
   if (hosts.includes(",") || /^[^/]*,/.test(query["host"] ?? "")) {
     return refuseUrl(url, "one host: dlock does not choose among several");
   }
-  if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, accepted);
+  if (!URL.canParse(address) || !address.includes("://")) return refuseUrl(url, urlFormats);
+  // Called only for validation: it throws on malformed percent-encoding.
   decode(url, url);
   if (!/^\/[^/@]+$/.test(new URL(address).pathname)) {
     return refuseUrl(url, "the name of a database at its end: …//host/database");
   }
-  for (const name of ignored) delete query[name];
-  for (const [name, instead] of Object.entries(refused)) {
-    if (name in query) throw new LockConfigError("url", name, instead);
+  for (const name of ignoredParameters) delete query[name];
+  for (const [name, advice] of Object.entries(rejectedParameters)) {
+    if (name in query) throw new LockConfigError("url", name, advice);
   }
-  standardize(query);
+  normalize(query);
   checkFields("url", query, [...optionFields, ...parameters]);
-  const drivers = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
+  const driverParameters = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
   const options = Object.entries(query).filter(([name]) => !parameters.includes(name));
   return {
-    url: drivers.size > 0 ? `${address}?${drivers.toString()}` : address,
-    query: Object.fromEntries(options.map(([name, value]) => [name, optionOf(name, value)])),
+    url: driverParameters.size > 0 ? `${address}?${driverParameters.toString()}` : address,
+    query: Object.fromEntries(options.map(([name, value]) => [name, parseOptionValue(name, value)])),
   };
 }
 
 /**
- * Returns the value of an option, which is text in a query. Text that makes no sense stays as it is: whoever checks the option refuses it
- * by name.
+ * Converts a query string value to the option's type. An invalid value stays a string, so that option validation
+ * rejects it later with an error that names the option.
  */
-function optionOf(name: string, value: string): unknown {
+function parseOptionValue(name: string, value: string): unknown {
   if (name === "connections" && /^\d+$/.test(value)) return Number(value);
   if ((name === "notify" || name === "queue") && (value === "true" || value === "false")) return value === "true";
   return value;
 }
 
-function sqliteFile(url: string): ParsedUrl {
+function parseSqliteUrl(url: string): ParsedUrl {
   const { address, query } = splitUrl(url);
   const path = address.slice("sqlite:".length);
   const filename = decode(path.startsWith("///") ? path.slice(2) : path, url);
   if (filename === "" || filename === ":memory:") {
-    return refuseUrl(url, `${accepted}: nobody else would see locks in memory (memory: is for that)`);
+    return refuseUrl(
+      url,
+      `${urlFormats}: other processes cannot see an in-memory database (use memory: for in-process locks)`,
+    );
   }
-  if (filename.startsWith("//")) return refuseUrl(url, `${accepted}: a file has no host`);
+  if (filename.startsWith("//")) return refuseUrl(url, `${urlFormats}: a file has no host`);
   return { filename, query };
 }
 
@@ -105,7 +107,7 @@ function decode(path: string, url: string): string {
   try {
     return decodeURIComponent(path);
   } catch (error) {
-    // The message of the cause says no more than that.
+    // The cause's message ("URI malformed") adds nothing, so it is not quoted.
     throw new LockConfigError("url", url, "UTF-8 in which a % is written as %25", undefined, error);
   }
 }

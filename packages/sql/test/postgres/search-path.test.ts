@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { expect, test } from "vitest";
-import { chooseSchema, schemasOf } from "../../src/families/postgres/search-path.js";
+import { chooseSchema, parseSearchPath } from "../../src/families/postgres/search-path.js";
 
 test.each([
   ['"$user", public', ["$user", "public"]],
@@ -9,7 +9,7 @@ test.each([
   ["Tenant_A,b", ["tenant_a", "b"]],
   ['"Tenant A", "o""dd, name" ,c', ["Tenant A", 'o"dd, name', "c"]],
 ])("the search path %s is %j", (path, schemas) => {
-  expect(schemasOf(path)).toEqual(schemas);
+  expect(parseSearchPath(path)).toEqual(schemas);
 });
 
 /** Schemas of a database; those with a star have the table. */
@@ -17,7 +17,7 @@ function choose(path: string, schemas: string, role = "me") {
   const found = new Map(
     schemas.split(" ").map((name) => [name.replace("*", ""), { hasTable: name.endsWith("*") }] as const),
   );
-  return chooseSchema({ table: "t", path: schemasOf(path), roles: [role], found });
+  return chooseSchema({ table: "t", path: parseSearchPath(path), roles: [role], found });
 }
 
 test.each([
@@ -27,29 +27,29 @@ test.each([
   ["a, public", "a public*", "public", true],
   ["a, a, public", "a* public", "a", true],
   ['"$user", me, public', "me* public", "me", true],
-  // Nobody else finds what is in these.
+  // Other sessions cannot see tables in these schemas.
   ["pg_temp, public", "pg_temp_3* pg_temp public", "public", false],
   ["pg_catalog, public", "pg_catalog public", "public", false],
-  // Made by somebody on purpose: without a look at it this one could be stopped by anybody.
+  // This table was created deliberately. If it were considered, any user could block this provider.
   ["public", "public* other*", "public", true],
-])("by %s in a database with %s it is %s", (path, schemas, schema, exists) => {
+])("with the path %s and the schemas %s, it chooses %s", (path, schemas, schema, exists) => {
   expect(choose(path, schemas)).toEqual({ schema, exists });
 });
 
-test("the only table of its name is used where only $user leads to it, and by no other role", () => {
+test("a table that is reachable only through $user is used by that role and no other", () => {
   const [path, schemas] = ['"$user", public', "me* you public"];
-  expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, ofRole: true });
-  expect(() => choose(path, schemas, "you")).toThrow(/schema= with me, where a table "t" is/);
+  expect(choose(path, schemas)).toEqual({ schema: "me", exists: true, isRoleSchema: true });
+  expect(() => choose(path, schemas, "you")).toThrow(/table "t" exists in me, .*schema= to me /);
 });
 
 test.each([
-  ['"$user", public', "me* public other*", /schema=me, if the table "t" there is meant/],
+  ['"$user", public', "me* public other*", /table "t" in me .*schema= to me if you mean that table/],
   ['"$user", public', "me* public*", /one of (me, public|public, me)/],
   ["a, b", "a* b*", /one of a, b/],
-  ["a", "a b* c*", /with b, c, where a table "t" is .*\(a\).*with a for locks apart/],
-  ['"$user"', "me public", /no schema of the search_path \(\$user\) exists/],
-  ["", "public", /no schema of the search_path \(\)/],
-])("by %s in a database with %s it is refused", (path, schemas, why) => {
+  ["a", "a b* c*", /table "t" exists in b, c, .*\(a\).*to b, c .*to a for separate locks/],
+  ['"$user"', "me public", /No schema of the search_path \(\$user\) exists/],
+  ["", "public", /No schema of the search_path \(\)/],
+])("the path %s with the schemas %s is rejected", (path, schemas, why) => {
   expect(() => choose(path, schemas)).toThrow(LockConfigError);
   expect(() => choose(path, schemas)).toThrow(why);
 });

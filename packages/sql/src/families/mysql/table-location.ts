@@ -1,27 +1,32 @@
 import { LockConfigError } from "@dlock/core";
-import type { TablePlace, TableSearch } from "../contract/table-place.js";
+import type { LocatedTable, TableSearch } from "../contract/table-place.js";
 import { checkMysqlSchema } from "./names.js";
 
-/** Compares names without case, since some servers fold it: the database then has the name with which it was created. */
+/**
+ * Compares names case-insensitively, because some servers fold case. It returns the name that the database was created
+ * with.
+ */
 const databases = `SELECT schema_name AS name, @@lower_case_table_names AS folds, COALESCE(NULLIF(:named, ''), DATABASE()) AS wanted,
   EXISTS (SELECT 1 FROM information_schema.tables AS found WHERE found.table_schema = schema_name AND found.table_name = :table) AS has
 FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(COALESCE(NULLIF(:named, ''), DATABASE()))`;
 
 /**
- * Resolves with the database of the connection as it was configured, unless another one is asked for. Rejects with `LockConfigError` when
- * there is none.
+ * Resolves with the database named by the `schema` option, or else the connection's database. Rejects with
+ * `LockConfigError` if there is no such database.
  */
-export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<TablePlace> {
+export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<LocatedTable> {
   const rows = await ask(databases, { named: named ?? known ?? "", table });
   const row = rows.find(({ name, wanted }) => name === wanted) ?? rows.find(({ folds }) => Number(folds) > 0);
   if (row !== undefined) return { schema: checkMysqlSchema(row["name"]), exists: Number(row["has"]) > 0 };
   if (named === undefined) {
-    throw new LockConfigError("schema", "not given", "the database of the table: the connection has none");
+    const accepted = "the database for the lock table: the connection has none";
+    const message = "The connection has no default database. Set the schema option to the database for the lock table.";
+    throw new LockConfigError("schema", "not given", accepted, undefined, undefined, message);
   }
-  throw new LockConfigError("schema", named, "a database that is there and that this user may use");
+  throw new LockConfigError("schema", named, "a database that exists and that this user can access");
 }
 
-/** Creates tables, and resolves with their database. Each statement is a transaction of its own there. */
+/** Creates the tables and resolves with their database. MySQL commits each DDL statement separately. */
 export async function createInMysql(
   search: TableSearch,
   statementsIn: (schema: string) => readonly string[],

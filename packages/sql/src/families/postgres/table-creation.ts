@@ -1,14 +1,15 @@
 import { LockConfigError } from "@dlock/core";
 import type { Ask, TableSearch } from "../contract/table-place.js";
 import { codeOf } from "../transport/error-code.js";
-import { advisoryNumber } from "./statements/advisory-locks.js";
+import { advisoryLockId } from "./statements/advisory-locks.js";
 import { locateInPostgres } from "./table-location.js";
 
 const insufficientPrivilege = "42501";
-// One process at a time creates the tables, and sees those that the one before it has committed. Not READ WRITE, which the session says: a
-// standby would refuse it as something that it never does.
+// The advisory lock lets one process at a time create the tables, and READ COMMITTED lets it see the tables that the
+// previous process created. READ WRITE is left to the session's default, because a standby would reject it as
+// unsupported, which is not a retryable error.
 const begin = (table: string) => `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '1s';
-SELECT pg_catalog.pg_advisory_xact_lock(${advisoryNumber("create", table)})`;
+SELECT pg_catalog.pg_advisory_xact_lock(${advisoryLockId("create", table)})`;
 
 const writers = `SELECT DISTINCT CASE granted.grantee WHEN 0 THEN 'PUBLIC' ELSE pg_catalog.pg_get_userbyid(granted.grantee) END AS name
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace,
@@ -16,8 +17,8 @@ FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space
 WHERE space.nspname = :space AND class.relname = :table AND granted.grantee <> class.relowner AND granted.privilege_type IN ('UPDATE', 'DELETE', 'TRUNCATE')`;
 
 /**
- * Creates tables in one transaction, and resolves with their schema. Reports `TABLE_OPEN` if default privileges let other roles change them.
- * Rejects with `LockConfigError` when the role may not create them.
+ * Creates the tables in one transaction and resolves with their schema. Emits `TABLE_OPEN` if default privileges let
+ * other roles modify them. Rejects with `LockConfigError` if the role may not create tables.
  */
 export async function createInPostgres(
   search: TableSearch,
@@ -25,30 +26,30 @@ export async function createInPostgres(
 ): Promise<string> {
   const { table, named, known, emit, ask, run } = search;
   let schema = named ?? known ?? "";
-  let isThere = false;
+  let alreadyExisted = false;
   try {
     await run(begin(table));
-    ({ schema, exists: isThere } = await locateInPostgres(search));
+    ({ schema, exists: alreadyExisted } = await locateInPostgres(search));
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
-    throw codeOf(error) === insufficientPrivilege ? mayNotCreate(schema, error) : error;
+    throw codeOf(error) === insufficientPrivilege ? createDeniedError(schema, error) : error;
   }
-  // Only of a new table: the rights on an older one may be those that somebody has granted.
-  const message = isThere ? undefined : await openTableWarning(schema, table, ask);
+  // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
+  const message = alreadyExisted ? undefined : await openTableWarning(schema, table, ask);
   if (message !== undefined) emit({ code: "TABLE_OPEN", message });
   return schema;
 }
 
-/** Resolves with a warning if other roles than the owner may change the table. */
+/** Resolves with a warning if roles other than the owner can modify the table. */
 export async function openTableWarning(schema: string, table: string, ask: Ask): Promise<string | undefined> {
   const names = (await ask(writers, { space: schema, table })).map(({ name }) => name);
   if (names.length === 0) return undefined;
   const roles = names.join(", ");
-  return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: whoever has such a role, perhaps through an API of the hosting service, can end locks. Name another schema with ?schema=, or REVOKE ALL ON the tables of these locks FROM ${roles}`;
+  return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: any client with such a role, including your hosting provider's API, can break locks. Choose another schema with ?schema=, or run REVOKE ALL ON the lock tables FROM ${roles}`;
 }
 
-function mayNotCreate(schema: string, cause: unknown): LockConfigError {
-  const said = ((cause as Error).cause as Error | undefined)?.message;
-  const accepted = `one in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which somebody has by the SQL of schema("postgres", …): ${said}`;
+function createDeniedError(schema: string, cause: unknown): LockConfigError {
+  const serverMessage = ((cause as Error).cause as Error | undefined)?.message;
+  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${serverMessage}`;
   return new LockConfigError("schema", schema, accepted, undefined, cause);
 }

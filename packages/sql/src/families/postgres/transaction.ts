@@ -5,35 +5,40 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
-import { postgresOwnLease, postgresOwnNumber, postgresOwnRow } from "./statements/own-locks.js";
+import { leaseLockInTransaction, advisoryLockInTransaction, rowLockInTransaction } from "./statements/own-locks.js";
 
-/** The role of the transaction, and its rights to the table. */
-interface Right {
+/** The transaction's role and its privileges on the table. The property names are column aliases. */
+interface Privileges {
   readonly role: string;
-  /** `on`: the transaction may only read. */
+  /** `on` if the transaction is read-only. */
   readonly reads: string;
-  /** true or `t`, by the parsers of the application. */
+  /** Whether the role may lock rows. The value is `true` or `t`, depending on the application's type parsers. */
   readonly may: unknown;
-  /** Row-level security hides every row. */
+  /** Whether row-level security hides every row from the role. */
   readonly hidden: unknown;
   readonly encoding: string;
 }
 
-/** An answer of `pg`, or of PGlite, which counts only what was written. */
+/** A result from `pg` or PGlite. PGlite's `affectedRows` counts only written rows. */
 interface Result {
   readonly rows: readonly unknown[];
   readonly rowCount?: number | null | undefined;
   readonly affectedRows?: number | undefined;
 }
 
-/** An answer of postgres.js. */
+/** A result from postgres.js. */
 interface Rows extends Array<unknown> {
   readonly count?: number | null | undefined;
 }
 
-const isTrue = (said: unknown) => said === true || said === "t";
+const isTrue = (value: unknown) => value === true || value === "t";
 
-/** Transactions of PostgreSQL. */
+function unusableTransaction(value: string, problem: string, accepted: string): LockConfigError {
+  const message = `The transaction ${problem}. Use ${accepted}.`;
+  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+}
+
+/** Transaction support for PostgreSQL. */
 export const postgresTransactions: TransactionFamily = {
   strategies: strategyNames,
   checkSchema: checkPostgresSchema,
@@ -47,13 +52,13 @@ export const postgresTransactions: TransactionFamily = {
   },
   heartbeat: "SHOW transaction_isolation",
   isBehindSnapshot(error) {
-    // With the same code, a serializable transaction has to be repeated since others have read what it wrote.
+    // SQLSTATE 40001 is also used when a serializable transaction must be retried because of read/write dependencies.
     const { message, cause } = error as Error & { readonly cause?: { readonly file?: unknown } };
-    // Prisma tells the message only.
+    // Prisma exposes only the message, not the source file.
     const isConflict = cause?.file === "predicate.c" || message.includes("read/write dependencies");
     return hasCode(error, ["40001"]) && !isConflict;
   },
-  // Not as a column: Prisma does not read the type void.
+  // Call the function in FROM, because Prisma cannot read a column of type void.
   notify: "SELECT 1 FROM pg_catalog.pg_notify(?, ?)",
   async checkRights(run, schema, table, key) {
     const sql = `SELECT CAST(current_user AS pg_catalog.text) AS role, pg_catalog.current_setting('transaction_read_only') AS reads,
@@ -64,37 +69,43 @@ export const postgresTransactions: TransactionFamily = {
   CAST(pg_catalog.pg_encoding_to_char(pg_catalog.pg_char_to_encoding(pg_catalog.current_setting('client_encoding'))) AS pg_catalog.text) AS encoding
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE space.nspname = ? AND class.relname = ?`;
-    const [right] = (await run(sql, [schema, table])).rows as readonly Right[];
-    if (right?.reads === "on") throw new LockConfigError("trx", "read only", "a transaction that may write");
-    const where = `${schema}.${table}`;
-    if (right === undefined) {
-      throw new LockBackendError(`${where} is not there any more`, { retryable: true, noEffect: true });
+    const [privileges] = (await run(sql, [schema, table])).rows as readonly Privileges[];
+    if (privileges?.reads === "on") {
+      throw unusableTransaction("read only", "is read-only", "a transaction that may write");
     }
-    if (!["UTF8", "SQL_ASCII"].includes(right.encoding) && Buffer.byteLength(key) > key.length) {
-      throw new LockConfigError(
-        "trx",
-        `client_encoding ${right.encoding}`,
-        "a session in UTF8, as the driver sends it",
+    const qualifiedName = `${schema}.${table}`;
+    if (privileges === undefined) {
+      throw new LockBackendError(`The table ${qualifiedName} no longer exists.`, { retryable: true, noEffect: true });
+    }
+    if (!["UTF8", "SQL_ASCII"].includes(privileges.encoding) && Buffer.byteLength(key) > key.length) {
+      throw unusableTransaction(
+        `client_encoding ${privileges.encoding}`,
+        `has client_encoding ${privileges.encoding}, but the driver sends keys as UTF-8`,
+        "a session with client_encoding UTF8",
       );
     }
-    if (isTrue(right.may) && isTrue(right.hidden)) {
-      throw new LockConfigError(
-        "trx",
-        `role ${right.role}`,
-        `a role that sees the rows of ${where}: ${policyFor(where)}`,
+    if (isTrue(privileges.may) && isTrue(privileges.hidden)) {
+      throw unusableTransaction(
+        `role ${privileges.role}`,
+        `runs as role ${privileges.role}, from which row-level security hides the locks`,
+        `a role that sees the rows of ${qualifiedName}: ${policyFor(qualifiedName)}`,
       );
     }
-    if (isTrue(right.may)) return;
-    const accepted = `a role that may use it: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${where}, or take the lock before SET ROLE`;
-    throw new LockConfigError("trx", `role ${right.role}`, accepted);
+    if (isTrue(privileges.may)) return;
+    const accepted = `a role that has access: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${qualifiedName}, or take the lock before SET ROLE`;
+    throw unusableTransaction(
+      `role ${privileges.role}`,
+      `runs as role ${privileges.role}, which lacks privileges on the lock table`,
+      accepted,
+    );
   },
   own: {
     tables: `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class
 JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(space.nspname, 3) <> 'pg_'`,
-    lease: postgresOwnLease,
-    row: postgresOwnRow,
-    number: postgresOwnNumber,
+    lease: leaseLockInTransaction,
+    row: rowLockInTransaction,
+    number: advisoryLockInTransaction,
   },
   mark: {
     set: "SET LOCAL dlock.open = 'yes'",

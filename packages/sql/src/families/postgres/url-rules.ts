@@ -1,12 +1,12 @@
 import type { UrlRules } from "../contract/driver/url-rules.js";
 
-/** Parameters, and those of their values that ask for no more than is done anyway. */
-const asUsual: readonly (readonly [name: string, values: readonly string[]])[] = [
+/** Parameter values that request what dlock does anyway, and can therefore be dropped. */
+const redundantValues: readonly (readonly [name: string, values: readonly string[]])[] = [
   ["sslaccept", ["strict"]],
   ["gssencmode", ["disable", "prefer"]],
 ];
 
-/** URLs of PostgreSQL, as libpq reads them. */
+/** The URL rules for PostgreSQL, which follow libpq. */
 export const postgresUrls: UrlRules = {
   schemes: ["postgres", "postgresql"],
   parameters: [
@@ -22,7 +22,9 @@ export const postgresUrls: UrlRules = {
     "host",
     "options",
   ],
-  standardize(query) {
-    for (const [name, usual] of asUsual) if (usual.includes(query[name] ?? "")) delete query[name];
+  normalize(query) {
+    for (const [name, values] of redundantValues) {
+      if (values.includes(query[name] ?? "")) delete query[name];
+    }
   },
 };

@@ -4,8 +4,8 @@ import { messageOf } from "@dlock/core/adapter";
 import type { FileSource } from "./file-source.js";
 import { inaccessibleFile, isDanglingLink, isWritable, statsOf } from "./file.js";
 
-/** Primary result codes of SQLite, by number. */
-const names: Readonly<Record<number, string>> = {
+/** The names of SQLite's primary result codes. */
+const resultNames: Readonly<Record<number, string>> = {
   3: "PERM",
   5: "BUSY",
   6: "LOCKED",
@@ -17,64 +17,68 @@ const names: Readonly<Record<number, string>> = {
   26: "NOTADB",
 };
 
-/** Returns true if another connection is writing, opening or recovering the file: the same statement will succeed later. */
+/** Returns true if another connection is writing, opening or recovering the file, so the statement can be retried. */
 export function isBusy(error: unknown): boolean {
-  return ["BUSY", "LOCKED", "PROTOCOL"].includes(resultOf(error));
+  return ["BUSY", "LOCKED", "PROTOCOL"].includes(resultCodeOf(error));
 }
 
 /**
- * Returns the error of dlock for one of the driver: `LockConfigError` for a path that cannot work, else `LockBackendError`. `isProven`: it has worked, so
- * that its folder may come back, as during a deploy.
+ * Converts a driver error to a `LockConfigError` if the path cannot work, and to a `LockBackendError` otherwise.
+ * `hasOpened` means that the path has worked before, so a missing directory may reappear, for example during a
+ * deployment.
  */
-export function sqliteFailure(error: unknown, { field }: FileSource, file: string, isProven = false): LockError {
+export function sqliteFailure(error: unknown, { field }: FileSource, file: string, hasOpened = false): LockError {
   if (error instanceof LockError) return error;
-  const result = resultOf(error);
-  // This process may have no file descriptor left.
-  if (result === "CANTOPEN" && (isProven || mayBeOpened(file))) {
-    const message = `SQLite could not open ${file}, for now: ${messageOf(error)}`;
+  const result = resultCodeOf(error);
+  // The failure is probably temporary. For example, the process may have run out of file descriptors.
+  if (result === "CANTOPEN" && (hasOpened || mayBeOpened(file))) {
+    const message = `SQLite is temporarily unable to open ${file}: ${messageOf(error)}`;
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
   }
   if (["PERM", "READONLY", "CANTOPEN", "NOTADB"].includes(result)) {
     return new LockConfigError(field, file, acceptedFile(file, result), undefined, error);
   }
-  const said = messageOf(error);
-  const why = isBusy(error) ? "another connection kept it locked" : said;
-  const passing = isBusy(error) || ["FULL", "IOERR"].includes(result) || /no such table/.test(said);
-  return new LockBackendError(`SQLite failed on ${file}: ${why}`, {
+  const driverMessage = messageOf(error);
+  const reason = isBusy(error) ? "another connection kept it locked" : driverMessage;
+  const isTransient = isBusy(error) || ["FULL", "IOERR"].includes(result) || /no such table/.test(driverMessage);
+  return new LockBackendError(`SQLite failed on ${file}: ${reason}`, {
     cause: error,
-    retryable: passing,
+    retryable: isTransient,
     noEffect: isBusy(error),
   });
 }
 
 /**
- * Returns the primary result code, without SQLITE_. better-sqlite3 names extended codes, libsql numbers them, and neither has one for what
- * it could not open.
+ * Returns an error's primary result code without the `SQLITE_` prefix. better-sqlite3 reports extended codes by name
+ * and libsql by number. Neither sets a code when it cannot open the file, so that case is detected from the message.
  */
-function resultOf(error: unknown): string {
+function resultCodeOf(error: unknown): string {
   if (typeof error !== "object" || error === null) return "";
   const { code, rawCode, message } = error as { code?: unknown; rawCode?: unknown; message?: unknown };
-  if (typeof rawCode === "number") return names[rawCode & 0xff] ?? "";
+  if (typeof rawCode === "number") return resultNames[rawCode & 0xff] ?? "";
   const named = /^SQLITE_([A-Z]+)/.exec(String(code))?.[1];
   if (named !== undefined) return named;
   return /Cannot open database|Unable to open connection/.test(String(message)) ? "CANTOPEN" : "";
 }
 
-/** Returns true if nothing speaks against the path. */
+/** Returns true if the file system shows no reason why the file could not be opened. */
 function mayBeOpened(file: string): boolean {
-  const isPlace = statsOf(dirname(file))?.isDirectory() && !statsOf(file)?.isDirectory() && !isDanglingLink(file);
-  return isPlace === true && isWritable(dirname(file)) && inaccessibleFile(file) === undefined;
+  const isValidPath = statsOf(dirname(file))?.isDirectory() && !statsOf(file)?.isDirectory() && !isDanglingLink(file);
+  return isValidPath === true && isWritable(dirname(file)) && inaccessibleFile(file) === undefined;
 }
 
-/** Returns the file that would be accepted in place of this one, for a `LockConfigError`. `result`: the result code of SQLite. */
+/**
+ * Describes what is wrong with the file, as the `accepted` text of a `LockConfigError`. `result` is SQLite's result
+ * code.
+ */
 export function acceptedFile(file: string, result: string): string {
   if (result === "NOTADB") return `an SQLite database, or no file yet: ${file} is neither`;
   const directory = dirname(file);
-  if (statsOf(file)?.isDirectory()) return `a file, not a directory as ${file}`;
+  if (statsOf(file)?.isDirectory()) return `a file, but ${file} is a directory`;
   if (!statsOf(directory)?.isDirectory()) return `a file in a directory that exists, which ${directory} does not`;
   if (!isWritable(directory)) return `a directory that this process may write to: SQLite keeps files beside ${file}`;
-  const closed = inaccessibleFile(file) ?? file;
-  const accepted = `a file that this process may read and write, which ${closed} is not`;
-  if (closed === file) return accepted;
-  return `${accepted}: another user's SQLite made it. Give it the group and the rights of ${file}; chmod g+s ${directory} gives new ones the group`;
+  const inaccessible = inaccessibleFile(file) ?? file;
+  const accepted = `a file that this process may read and write, which ${inaccessible} is not`;
+  if (inaccessible === file) return accepted;
+  return `${accepted}: SQLite created it for another user. Give it the same group and permissions as ${file}, and run chmod g+s ${directory} so that new files inherit the group`;
 }

@@ -1,6 +1,6 @@
 import type { Connection } from "./file-source.js";
 
-/** What dlock uses of `node:sqlite`. The oldest Node that dlock supports has no types for it. */
+/** The parts of `node:sqlite` that dlock uses. The types for the oldest supported Node version do not include it. */
 interface NodeSqlite {
   readonly DatabaseSync: new (filename: string) => Database;
 }
@@ -20,54 +20,57 @@ interface NodeStatement {
 
 type Row = Record<string, unknown>;
 
-/** Returns the SQLite of Node itself, with the interface of better-sqlite3; `undefined`: this Node has none. */
+/** Adapts `node:sqlite` to the API of better-sqlite3. Returns `undefined` if this Node version lacks the module. */
 export function nodeDriver(): (new (filename: string) => Connection) | undefined {
-  const sqlite = quietly(() => process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined);
+  const sqlite = withoutExperimentalWarning(() => process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined);
   return sqlite && driverOf(sqlite);
 }
 
 function driverOf(sqlite: NodeSqlite): new (filename: string) => Connection {
   return class NodeConnection implements Connection {
     readonly #database: Database;
-    #closed = false;
+    #isClosed = false;
 
     constructor(filename: string) {
-      this.#database = numbered(() => new sqlite.DatabaseSync(filename));
+      this.#database = withRawCode(() => new sqlite.DatabaseSync(filename));
     }
 
     exec(sql: string): void {
-      numbered(() => this.#database.exec(sql));
+      withRawCode(() => this.#database.exec(sql));
     }
 
     prepare(sql: string): ReturnType<Connection["prepare"]> {
-      return numbered(() => statementOf(this.#database.prepare(sql), sql));
+      return withRawCode(() => statementOf(this.#database.prepare(sql), sql));
     }
 
     close(): void {
-      // The second time it would be an error.
-      if (!this.#closed) this.#database.close();
-      this.#closed = true;
+      // `node:sqlite` throws if a database is closed twice.
+      if (!this.#isClosed) this.#database.close();
+      this.#isClosed = true;
     }
   };
 }
 
 function statementOf(statement: NodeStatement, sql: string): ReturnType<Connection["prepare"]> {
-  // Otherwise a number above 2 ** 53 is an error.
+  // Without this, reading an integer above 2 ** 53 throws.
   statement.setReadBigInts(true);
-  // A binding that the statement does not have is an error.
+  // `node:sqlite` throws on bindings that the statement does not use, so they are filtered out.
   const names = [...new Set(Array.from(sql.matchAll(/:([a-z]\w*)/gi), ([, name = ""]) => name))];
-  const own = (bindings: object): object =>
+  const usedBindings = (bindings: object): object =>
     Object.fromEntries(names.map((name) => [name, (bindings as Row)[name]]).filter(([, value]) => value !== undefined));
   return {
     reader: /^\s*(?:SELECT|PRAGMA)\b|\bRETURNING\b/i.test(sql),
-    all: (bindings) => numbered(() => statement.all(own(bindings))).map(withNumbers),
-    get: (bindings) => withNumbers(numbered(() => statement.get(own(bindings)))),
-    run: (bindings) => ({ changes: Number(numbered(() => statement.run(own(bindings))).changes) }),
+    all: (bindings) => withRawCode(() => statement.all(usedBindings(bindings))).map(withNumbers),
+    get: (bindings) => withNumbers(withRawCode(() => statement.get(usedBindings(bindings)))),
+    run: (bindings) => ({ changes: Number(withRawCode(() => statement.run(usedBindings(bindings))).changes) }),
   };
 }
 
-/** Gives an error the number of its result as libsql does. All errors of `node:sqlite` have the same code. */
-function numbered<Value>(work: () => Value): Value {
+/**
+ * Runs `work` and copies SQLite's result code to `rawCode` on any error, as libsql does. `code` is of no use, because
+ * it is the same for all `node:sqlite` errors.
+ */
+function withRawCode<Value>(work: () => Value): Value {
   try {
     return work();
   } catch (error) {
@@ -76,15 +79,22 @@ function numbered<Value>(work: () => Value): Value {
   }
 }
 
-/** Makes numbers of bigints, as the other drivers do: dlock reads large ones as text. */
+/**
+ * Converts bigints to numbers, as the other drivers do. No precision is lost, because dlock selects large values as
+ * text.
+ */
 function withNumbers<Found extends Row | undefined>(row: Found): Found {
-  for (const name in row) if (typeof row[name] === "bigint") (row as Row)[name] = Number(row[name]);
+  for (const name in row) {
+    if (typeof row[name] === "bigint") (row as Row)[name] = Number(row[name]);
+  }
   return row;
 }
 
-/** Some versions of Node warn that the module is experimental, which the user of dlock did not choose. */
-function quietly<Value>(load: () => Value): Value {
-  const own = Object.getOwnPropertyDescriptor(process, "emitWarning");
+/**
+ * Suppresses the warning of some Node versions that SQLite is experimental, since the user did not choose the module.
+ */
+function withoutExperimentalWarning<Value>(load: () => Value): Value {
+  const descriptor = Object.getOwnPropertyDescriptor(process, "emitWarning");
   const emit = process.emitWarning.bind(process);
   process.emitWarning = (warning: string | Error, ...rest: never[]) => {
     if (!String(warning).startsWith("SQLite is an experimental")) emit(warning, ...rest);
@@ -92,7 +102,7 @@ function quietly<Value>(load: () => Value): Value {
   try {
     return load();
   } finally {
-    if (own === undefined) Reflect.deleteProperty(process, "emitWarning");
-    else Object.defineProperty(process, "emitWarning", own);
+    if (descriptor === undefined) Reflect.deleteProperty(process, "emitWarning");
+    else Object.defineProperty(process, "emitWarning", descriptor);
   }
 }

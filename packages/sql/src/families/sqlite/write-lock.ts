@@ -6,26 +6,30 @@ import type { Connection } from "./file-source.js";
 import { sqliteRows } from "./rows.js";
 
 /**
- * Makes an SQLite transaction the one that writes, by a statement that changes nothing. By `exec`, since under libsql a
- * prepared statement that met a locked database spoils those that follow. Rejects when others write until `end` (monotonic ms), and with
- * `LockConfigError` when the transaction has read before another one wrote.
+ * Acquires SQLite's write lock for a transaction by running a no-op write, retrying with exponential backoff. It uses
+ * `exec` because, with libsql, a prepared statement that hits a locked database breaks the statements after it.
+ *
+ * Rejects if other connections keep the write lock until the monotonic `deadline`. Rejects with `LockConfigError` if
+ * another connection has written since the transaction first read.
  */
-export async function takeWriteLock(connection: Connection, table: string, end: number): Promise<void> {
-  for (let ceiling = 2; ; ceiling = Math.min(ceiling * 2, 50)) {
+export async function takeWriteLock(connection: Connection, table: string, deadline: number): Promise<void> {
+  for (let backoffMs = 2; ; backoffMs = Math.min(backoffMs * 2, 50)) {
     try {
       connection.exec(`DELETE FROM ${table} WHERE 0`);
       return;
     } catch (error) {
       if (hasAnyCode(error, sqliteRows.conflicts)) {
-        const accepted = "a transaction that takes its lock before it reads: SQLite lets this one write no more";
-        throw new LockConfigError("trx", "a snapshot", accepted, undefined, error);
+        const accepted = "a transaction that takes its lock before it reads";
+        const message =
+          "SQLite does not let this transaction write, because another connection has written since its first read. Acquire the lock before the transaction reads.";
+        throw new LockConfigError("trx", "a snapshot", accepted, undefined, error, message);
       }
       if (!isBusy(error)) throw error;
-      if (monotonicNow() >= end) {
+      if (monotonicNow() >= deadline) {
         const message = "another connection kept the database locked";
         throw new LockBackendError(message, { retryable: true, noEffect: true, cause: error });
       }
-      await delay(ceiling * (0.5 + Math.random() / 2), { background: false });
+      await delay(backoffMs * (0.5 + Math.random() / 2), { background: false });
     }
   }
 }

@@ -1,27 +1,27 @@
 import { LockConfigError } from "@dlock/core";
 
-/** The rules of a family of servers for names of schemas. */
+/** A database family's rules for schema names. */
 export interface SchemaNameRules {
-  /** Bytes. A server would cut off what is behind: silently, or so that two names become one. */
-  readonly longest: number;
-  /** The schemas that are the server's own. */
+  /** The server would truncate a longer name, either silently or so that two names collide. */
+  readonly maxBytes: number;
+  /** Matches the server's system schemas. */
   readonly system: RegExp;
 }
 
 /**
- * Returns the name of a schema; on MySQL and MariaDB, of a database. Taken as it is written: it is always quoted. Throws `LockConfigError`
- * for any other value.
+ * Validates and returns a schema name (a database name on MySQL and MariaDB). The name is used verbatim, because dlock
+ * always quotes it. Throws `LockConfigError` if it is invalid.
  */
-export function checkSchemaName(schema: unknown, { longest, system }: SchemaNameRules): string {
+export function checkSchemaName(schema: unknown, { maxBytes, system }: SchemaNameRules): string {
   const size = typeof schema === "string" ? Buffer.byteLength(schema) : 0;
-  // A question mark would be a placeholder in statements that pass through a knex.
-  if (typeof schema !== "string" || size === 0 || size > longest || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
-    const accepted = `a name of at most ${longest} bytes, without control characters, ? and \\, and not between spaces`;
+  // knex would mistake a question mark in the name for a placeholder.
+  if (typeof schema !== "string" || size === 0 || size > maxBytes || /\p{Cc}|[?\\]|^ | $/u.test(schema)) {
+    const accepted = `a name of at most ${maxBytes} bytes, without control characters, ? or \\, and without leading or trailing spaces`;
     throw new LockConfigError("schema", schema, accepted);
   }
   if (schema === "$user") {
-    throw new LockConfigError("schema", schema, "the name of one schema: $user is another one for each role");
+    throw new LockConfigError("schema", schema, "a fixed schema name: $user is a different schema for each role");
   }
-  if (system.test(schema)) throw new LockConfigError("schema", schema, "one that is not the server's own");
+  if (system.test(schema)) throw new LockConfigError("schema", schema, "a schema that is not a system schema");
   return schema;
 }

@@ -1,42 +1,49 @@
 import { createHash } from "node:crypto";
 
-/** Bytes of a key that is stored as it is. */
-const longest = 450;
+/** Keys up to this length are stored verbatim. */
+const maxVerbatimBytes = 450;
 
-/** No key has this character. */
-const cutMark = "\0";
+/** Flags a name that is already in truncated form. No real key contains this character. */
+const truncatedMarker = "\0";
 
-/** Bytes that a column for stored keys has to hold; within what any index of MySQL, MariaDB and PostgreSQL takes. */
-export const storedKeyLength: number = longest + 65;
+/** The size of the key column in bytes. It fits the index limits of MySQL, MariaDB and PostgreSQL. */
+export const storedKeyLength: number = maxVerbatimBytes + 65;
 
 /**
- * Returns the key as it stands in a table of a server. A long key is cut, and its hash stands behind it: that is longer than any key that
- * is stored as it is, so that no two keys are stored alike.
+ * Converts a key to the form in which a server stores it. A long key is truncated and followed by its hash. The result
+ * is longer than any verbatim key, so the two forms cannot collide.
  */
 export function storedKey(key: string): string {
-  if (Buffer.byteLength(key) <= longest) return key;
-  if (key.endsWith(cutMark)) return key.slice(0, -cutMark.length);
+  if (Buffer.byteLength(key) <= maxVerbatimBytes) return key;
+  if (key.endsWith(truncatedMarker)) return key.slice(0, -truncatedMarker.length);
   const hash = createHash("sha256").update(key).digest("hex");
-  return `${head(key)}~${hash}`;
+  return `${truncate(key)}~${hash}`;
 }
 
-/** Returns a name that `storedKey` turns into this stored key, if that is a cut one. The whole key is not known. */
+/**
+ * Returns a stand-in name for a truncated key, whose original cannot be recovered. `storedKey` maps that name back to
+ * `stored`. Returns `undefined` if the key was not truncated.
+ */
 export function nameOfCut(stored: string): string | undefined {
-  return Buffer.byteLength(stored) === storedKeyLength ? stored + cutMark : undefined;
+  return Buffer.byteLength(stored) === storedKeyLength ? stored + truncatedMarker : undefined;
 }
 
-/** Returns a stored key for a row of dlock's own. No lock has it: it is longer than a whole key, and shorter than one that is cut. */
+/**
+ * Returns a stored key for one of dlock's internal rows. It cannot collide with a lock's key, because it is longer than
+ * any verbatim key and shorter than any truncated key.
+ */
 export function reservedKey(name: string): string {
-  return name.padEnd(longest + 1, "~");
+  return name.padEnd(maxVerbatimBytes + 1, "~");
 }
 
-/** Returns the first characters of the key, padded to `longest`. */
-function head(key: string): string {
-  let [text, bytes] = ["", 0];
+/** Truncates the key at a character boundary and pads it to exactly `maxVerbatimBytes`. */
+function truncate(key: string): string {
+  let text = "";
+  let bytes = 0;
   for (const character of key) {
     bytes += Buffer.byteLength(character);
-    if (bytes > longest) break;
+    if (bytes > maxVerbatimBytes) break;
     text += character;
   }
-  return text.padEnd(text.length + longest - Buffer.byteLength(text), "~");
+  return text.padEnd(text.length + maxVerbatimBytes - Buffer.byteLength(text), "~");
 }

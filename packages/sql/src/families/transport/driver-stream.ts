@@ -5,23 +5,23 @@ import { ProtocolError } from "./protocol-error.js";
 
 type Done = (error?: Error | null) => void;
 
-/** Looks at all that passes one connection. An error that it throws ends the connection. */
+/** Inspects all traffic on one connection. If a guard throws, the connection is destroyed. */
 interface StreamGuard {
-  /** Is called with whole messages that are about to be sent. */
-  ask(sent: Buffer): void;
-  /** Returns the part of the received data that the driver may see. */
-  take(received: Buffer): Buffer;
+  /** Receives complete messages just before they are sent. */
+  onSend(sent: Buffer): void;
+  /** Validates incoming data and returns the part that may be passed to the driver. */
+  onReceive(received: Buffer): Buffer;
 }
 
 /**
- * The stream that a driver takes for its socket. Its guard looks at all data before the driver does. An error that the driver throws over a reply
- * ends this connection, and not the process.
+ * A stream that the driver uses as its socket. The guard validates incoming data before the driver sees it. If the
+ * driver throws while parsing a reply, only this connection is destroyed, instead of the process crashing.
  */
 export class DriverStream<Guard extends StreamGuard> extends Duplex {
   readonly guard: Guard;
-  /** true: the server has said something, perhaps before this stream had a socket. */
-  heard = false;
-  readonly #given = new AbortController();
+  /** Whether the server has sent any data, including during TLS negotiation before a socket was attached. */
+  hasReceivedData = false;
+  readonly #destroyController = new AbortController();
   #socket: Duplex | undefined;
 
   constructor(guard: Guard) {
@@ -29,30 +29,32 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     this.guard = guard;
   }
 
-  /** Aborts when this stream is given up. */
-  protected get given(): AbortSignal {
-    return this.#given.signal;
+  /** Aborts when this stream is destroyed. */
+  protected get destroySignal(): AbortSignal {
+    return this.#destroyController.signal;
   }
 
-  /** Sends and receives through this socket from now on. */
+  /** Starts sending and receiving through `socket`. */
   protected attach(socket: Duplex): void {
     this.#socket = socket;
-    // Calls keep the process alive, connections do not.
+    // Only pending calls should keep the process alive, not idle connections.
     if (socket instanceof Socket) {
       socket.unref();
-      // Where the first address of a host failed, Node has given the socket another handle.
+      // If the host's first address fails, Node retries with a new handle, which must be unreferenced too.
       socket.once("connect", () => socket.unref());
     }
-    onAbort(this.given, () => socket.destroy());
+    onAbort(this.destroySignal, () => socket.destroy());
     socket.on("data", (data: Buffer) => this.#receive(data));
     socket.on("end", () => this.push(null)).on("error", (error) => this.destroy(error));
     socket.on("close", () => this.destroy());
   }
 
-  /** Returns the socket and forgets it. Until there is another one, any data from the driver ends the connection. */
+  /**
+   * Detaches and returns the socket. Until another socket is attached, any write by the driver fails the connection.
+   */
   protected detach(): Duplex {
     const socket = this.#socket;
-    if (socket === undefined) throw new Error("it is not connected");
+    if (socket === undefined) throw new Error("the stream has no socket");
     this.#socket = undefined;
     socket.removeAllListeners("data").removeAllListeners("end");
     return socket;
@@ -62,8 +64,8 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     return this;
   }
 
-  setKeepAlive(...terms: Parameters<Socket["setKeepAlive"]>): this {
-    if (this.#socket instanceof Socket) this.#socket.setKeepAlive(...terms);
+  setKeepAlive(...args: Parameters<Socket["setKeepAlive"]>): this {
+    if (this.#socket instanceof Socket) this.#socket.setKeepAlive(...args);
     return this;
   }
 
@@ -77,12 +79,15 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     return this;
   }
 
-  /** Never throws, whatever a listener does. */
+  /**
+   * Destroys the stream if one of the driver's listeners throws, so that the error does not become an uncaught
+   * exception.
+   */
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     try {
       return super.emit(event, ...values);
     } catch (error) {
-      this.destroy(new ProtocolError("not an answer that the driver can read", { cause: error }));
+      this.destroy(new ProtocolError("the driver could not parse the reply", { cause: error }));
       return true;
     }
   }
@@ -92,9 +97,11 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   override _write(data: Buffer, _: BufferEncoding, done: Done): void {
-    if (this.#socket === undefined) return done(new ProtocolError("not the moment to say anything"));
+    if (this.#socket === undefined) {
+      return done(new ProtocolError("the driver tried to send data before the connection was ready"));
+    }
     try {
-      this.guard.ask(data);
+      this.guard.onSend(data);
     } catch (error) {
       return done(error as Error);
     }
@@ -111,15 +118,17 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    this.#given.abort();
+    this.#destroyController.abort();
     done(error);
   }
 
   #receive(data: Buffer): void {
-    this.heard = true;
+    this.hasReceivedData = true;
     try {
-      const admitted = this.guard.take(data);
-      if (admitted.length > 0 && !this.push(admitted)) this.#socket?.pause();
+      const validated = this.guard.onReceive(data);
+      if (validated.length === 0) return;
+      const hasCapacity = this.push(validated);
+      if (!hasCapacity) this.#socket?.pause();
     } catch (error) {
       this.destroy(error as Error);
     }

@@ -5,59 +5,61 @@ import { LockConfigError } from "@dlock/core";
 import { onAbort } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
 
-/** The address of a server. */
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
-  /** The path of a Unix socket, in place of host and port. */
+  /** The path of a Unix socket. If set, it is used instead of the host and port. */
   readonly path?: string | undefined;
-  /** Makes the socket, where a knex of the application has one of its own. */
+  /** Creates the socket, if the application supplies its own through the driver's `stream` setting. */
   readonly dial?: (() => Socket) | undefined;
 }
 
 /**
- * Resolves when it is connected; rejects with `LockConfigError` where there is no such address. The socket has an error listener for its
- * whole life; an abort destroys it, then and later.
+ * Opens a socket and resolves once it is connected. Rejects with `LockConfigError` if the address is invalid. The
+ * socket always has an error listener, and aborting `signal` destroys it even after it has connected.
  */
-export async function dial({ host, port, path, dial: make }: ServerAddress, signal: AbortSignal): Promise<Socket> {
+export async function dial(
+  { host, port, path, dial: createSocket }: ServerAddress,
+  signal: AbortSignal,
+): Promise<Socket> {
   signal.throwIfAborted();
-  const socket = make?.() ?? new Socket();
+  const socket = createSocket?.() ?? new Socket();
   socket.on("error", () => {});
   onAbort(signal, () => socket.destroy());
   socket.setNoDelay(true);
   try {
-    // Node would go by the port.
+    // Given an empty path, Node would connect over TCP instead.
     if (path === "") throw new Error("the path is empty");
-    // Node would connect to this machine.
-    if (typeof host !== "string") throw new Error("the host is no text");
-    // In the way of the drivers: a stream of the application may know no other.
+    // Without a host string, Node would connect to localhost.
+    if (typeof host !== "string") throw new Error("the host is not a string");
+    // Use the same `connect` signatures as the drivers, because a custom stream may support no others.
     if (path === undefined) socket.connect(port, host);
     else socket.connect(path);
   } catch (error) {
     socket.destroy();
     throw addressError({ host, port, path }, error);
   }
-  await event(socket, "connect");
+  await waitForEvent(socket, "connect");
   return socket;
 }
 
 /**
- * Returns the error for an address that Node refuses, which looks at it only now. It comes from the URL, from the environment or from the
- * settings of a knex of the application.
+ * Returns the error for an address that Node rejected. Node validates the address only when connecting, and it may have
+ * come from the URL, the environment or the application's knex settings.
  */
 function addressError({ host, port, path }: ServerAddress, error: unknown): LockConfigError {
   const refuse = (field: string, value: unknown, accepted: string) =>
     new LockConfigError(field, value, accepted, undefined, error);
   if (path !== undefined) return refuse("path", path, "the path of a Unix socket");
-  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return refuse("host", host, "the name of a host");
-  return refuse("port", port, "a port from 1 to 65535, in the URL, in PGPORT or where a lent knex has it");
+  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return refuse("host", host, "a host name");
+  return refuse("port", port, "a port from 1 to 65535, in the URL, in PGPORT or in your knex settings");
 }
 
 /**
- * Resolves when TLS is up on the socket and the certificate was found to be the host's. The socket has an error listener for its whole
- * life; an abort destroys it, then and later.
+ * Upgrades a socket to TLS, and resolves once the handshake has finished and the certificate has been verified for
+ * `host`. The TLS socket always has an error listener, and aborting `signal` destroys it even after the handshake.
  */
-export async function secure(
+export async function upgradeToTls(
   socket: Duplex,
   host: string,
   tls: ConnectionOptions,
@@ -67,14 +69,14 @@ export async function secure(
   const secured = connect({ socket, host, ...tlsOptionsFor(host, tls) });
   secured.on("error", () => {}).on("close", () => socket.destroy());
   onAbort(signal, () => secured.destroy());
-  await event(secured, "secureConnect");
+  await waitForEvent(secured, "secureConnect");
   return secured;
 }
 
-/** Resolves with the first event of this name. Rejects if the socket fails or closes before it. */
-export function event(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
+/** Waits for the named event. Rejects if the socket fails or closes first. */
+export function waitForEvent(socket: Socket, name: "connect" | "secureConnect" | "data"): Promise<unknown> {
   return new Promise((resolve, reject) => {
     socket.once(name, resolve).once("error", reject);
-    socket.once("close", () => reject(new Error("the server hung up before it let us in")));
+    socket.once("close", () => reject(new Error("the server closed the connection before the login")));
   });
 }

@@ -1,50 +1,50 @@
 import { LockConfigError } from "@dlock/core";
 import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
-/** Advice for people who have to mend a refusal, in the words of their driver. */
+/** Advice for TLS error messages, phrased in terms of one driver's settings. */
 export interface TlsAdvice {
-  /** For a server that has no TLS. */
-  readonly none: string;
-  /** To trust a private authority. */
+  /** What to do if the server does not support TLS. */
+  readonly noTls: string;
+  /** How to trust a private certificate authority. */
   readonly authority: string;
-  /** To show a certificate of one's own. */
+  /** How to present a client certificate. */
   readonly certificate: string;
-  /** To ask for no proof who the server is. */
-  readonly noProof: string;
+  /** How to skip verification of the server. */
+  readonly skipVerification: string;
 }
 
-/** The code of an error that says that the server has no TLS. */
+/** The error code for a server that does not support TLS. */
 export const noTls = "DLOCK_NO_TLS";
 
-const wanted: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => string) | undefined>> = {
+const adviceByKind: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => string) | undefined>> = {
   authority: (advice) =>
-    `a certificate of an authority that is known here: ${advice.authority}, names a private one; ${withoutProof(advice)}`,
+    `a certificate from a trusted authority. To trust a private authority, set ${advice.authority}. ${skipVerificationAdvice(advice)}`,
   host: (advice) =>
-    `a certificate for this host: connect by a name that is in it, or say tls: { servername }; ${withoutProof(advice)}`,
-  identity: () => "a certificate that tls.checkServerIdentity takes",
-  date: () => "a certificate that is valid now: renew the one of the server, or set the clock right",
-  purpose: () => "a certificate for servers, with the extended key usage serverAuth and a strong key",
-  client: ({ certificate }) => `a certificate of ours that the server takes: ${certificate}`,
-  version: () => "a version of TLS that both sides speak: tls: { minVersion }",
-  // The server had said in clear that it speaks TLS: it may do so the next time.
+    `a certificate for this host. Connect with a name that the certificate lists, or set tls: { servername }. ${skipVerificationAdvice(advice)}`,
+  identity: () => "a certificate that tls.checkServerIdentity accepts",
+  date: () => "a certificate that is valid now. Renew the server's certificate, or correct the system clock",
+  purpose: () => "a server certificate with the extended key usage serverAuth and a strong key",
+  client: ({ certificate }) => `a client certificate that the server accepts. Set ${certificate}`,
+  version: () => "a TLS version that both sides support. Set tls: { minVersion }",
+  // The server had just announced that it supports TLS, so a retry may succeed.
   plain: undefined,
 };
 
 /**
- * Returns the error for TLS that people have to mend, since waiting does not help; `undefined` for any other failure. `what` names the
- * server.
+ * Converts a TLS failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
+ * failure. `server` identifies the server in the message.
  */
-export function tlsRefusal(error: Error, what: string, advice: TlsAdvice): LockConfigError | undefined {
-  const refuse = (accepted: string, said: string) =>
-    new LockConfigError("tls", what, `${accepted} (${said})`, undefined, error);
+export function tlsConfigError(error: Error, server: string, advice: TlsAdvice): LockConfigError | undefined {
+  const refuse = (accepted: string, reason: string) =>
+    new LockConfigError("tls", server, `${accepted} (${reason})`, undefined, error);
   if ("code" in error && error.code === noTls) {
-    return refuse(`a server with TLS: it has none, or none for us; ${advice.none}`, error.message);
+    return refuse(`a server that supports TLS. ${advice.noTls}`, error.message);
   }
   const failure = tlsFailure(error);
-  const accepted = failure && wanted[failure.kind]?.(advice);
+  const accepted = failure && adviceByKind[failure.kind]?.(advice);
   return accepted === undefined ? undefined : refuse(accepted, failure?.said ?? "");
 }
 
-function withoutProof({ noProof }: TlsAdvice): string {
-  return `${noProof}, asks for no proof who the server is`;
+function skipVerificationAdvice({ skipVerification }: TlsAdvice): string {
+  return `To skip this check, set ${skipVerification}`;
 }

@@ -2,98 +2,110 @@ import { ProtocolError } from "../../transport/protocol-error.js";
 
 const headerLength = 4;
 const errorMarker = 0xff;
-/** The first byte of an answer with which the server asks for a file of this machine. */
-const fileMarker = 0xfb;
-/** The longest error, in bytes. */
-const longestError = 10_000;
+/** The first byte of a LOCAL INFILE request, with which the server requests a file from the client. */
+const localInfileMarker = 0xfb;
+const maxErrorBytes = 10_000;
 /**
- * Bytes of memory that an answer may need in the driver. Keys have up to 1 kB, and an answer is a few rows, for `inspect` a few thousand.
+ * Limits the memory that one reply may use in the driver. Real replies are far smaller: keys have up to 1 kB, and a
+ * reply has a few rows, or a few thousand for `inspect`.
  */
-const most = 256 * 2 ** 20;
-/** Bytes of memory that the driver needs for a packet. */
-const each = 200;
-/** Bytes of memory that it needs for each byte of a packet: one may be a column that is null, with its name in the row. */
-const eachByte = 40;
+const maxReplyMemoryBytes = 256 * 2 ** 20;
+/** The driver's estimated memory overhead for each packet. */
+const packetOverheadBytes = 200;
+/**
+ * The driver's worst-case memory use per packet byte: one byte can encode a NULL column, which becomes a named
+ * property.
+ */
+const memoryPerByte = 40;
 
 /**
- * Checks the packets of one connection before the driver gets them. The driver accepts packets that are out of order, and keeps as much of
- * an answer as the server likes to send.
+ * Validates a connection's packets before the driver sees them. On its own, the driver accepts packets that are out of
+ * sequence, and buffers a reply of any size.
  */
 export class MysqlReplyGuard {
   readonly #header = Buffer.alloc(headerLength);
-  #filled = 0;
-  /** Bytes until the next header. */
-  #body = 0;
-  #next = 0;
+  #headerBytes = 0;
+  /** The number of bytes left until the next header. */
+  #bodyRemaining = 0;
+  #nextSequenceId = 0;
   #mustBeError = false;
-  #begins = false;
-  #greeted = false;
-  #answered = false;
-  #first = true;
-  #kept = 0;
+  #isAtBodyStart = false;
+  #hasGreeting = false;
+  #hasSent = false;
+  #isFirstPacket = true;
+  #replyMemoryBytes = 0;
+  #isAbandoned = false;
 
   /**
-   * true: whatever the driver still sends ends the connection. It goes on by itself with the next step of what it was asked when an answer
-   * comes late.
+   * Makes any further write fail the connection. Otherwise, a late reply would cause the driver to send the next step
+   * of a call that has already been abandoned.
    */
-  isGivenUp = false;
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
 
-  /** To be called with whole packets that are sent. */
-  ask(packets: Buffer): void {
-    if (this.isGivenUp) throw new Error("the connection was given up");
-    // A command begins with packet 0; with others, the server could make the driver begin to count anew.
-    if (packets[3] === 0) this.#kept = 0;
-    this.#answered = true;
-    this.#first = true;
+  /** Records complete outgoing packets, to work out which sequence ID the reply must have. */
+  onSend(packets: Buffer): void {
+    if (this.#isAbandoned) throw new Error("the connection was abandoned");
+    // Reset the memory count only for a new command, which starts with sequence ID 0. The server can provoke other
+    // packets from the driver, and could use them to evade the limit.
+    if (packets[3] === 0) this.#replyMemoryBytes = 0;
+    this.#hasSent = true;
+    this.#isFirstPacket = true;
     for (let at = 0; at + headerLength <= packets.length; at += headerLength + packets.readUIntLE(at, 3)) {
-      this.#next = (packets.readUInt8(at + 3) + 1) & 0xff;
+      this.#nextSequenceId = (packets.readUInt8(at + 3) + 1) & 0xff;
     }
   }
 
-  /** Returns the data. Throws `ProtocolError` if it is not an answer: none of it may be used then. */
-  take(received: Buffer): Buffer {
+  /**
+   * Validates incoming data and returns it unchanged. Throws `ProtocolError` if any of it is invalid, in which case all
+   * of it must be discarded.
+   */
+  onReceive(received: Buffer): Buffer {
     for (let at = 0; at < received.length;) {
-      if (this.#body > 0) {
-        this.#begin(received[at]);
-        const passed = Math.min(this.#body, received.length - at);
-        this.#body -= passed;
-        at += passed;
+      if (this.#bodyRemaining > 0) {
+        this.#checkMarker(received[at]);
+        const consumed = Math.min(this.#bodyRemaining, received.length - at);
+        this.#bodyRemaining -= consumed;
+        at += consumed;
         continue;
       }
-      const copied = received.copy(this.#header, this.#filled, at);
-      this.#filled += copied;
+      const copied = received.copy(this.#header, this.#headerBytes, at);
+      this.#headerBytes += copied;
       at += copied;
-      if (this.#filled < headerLength) break;
-      this.#filled = 0;
-      this.#count(this.#header.readUIntLE(0, 3), this.#header.readUInt8(3));
+      if (this.#headerBytes < headerLength) break;
+      this.#headerBytes = 0;
+      this.#checkHeader(this.#header.readUIntLE(0, 3), this.#header.readUInt8(3));
     }
     return received;
   }
 
-  /** Checks the first byte of a packet, which says what it is. */
-  #begin(marker: number | undefined): void {
-    if (!this.#begins) return;
-    this.#begins = false;
-    if (this.#mustBeError && marker !== errorMarker) throw new ProtocolError("a packet came out of its order");
-    if (this.#first && marker === fileMarker) throw new ProtocolError("the server asks for a file of this machine");
-    this.#first = false;
+  /** Checks the first byte of a packet's body, which identifies the packet type. */
+  #checkMarker(marker: number | undefined): void {
+    if (!this.#isAtBodyStart) return;
+    this.#isAtBodyStart = false;
+    if (this.#mustBeError && marker !== errorMarker) throw new ProtocolError("a packet arrived out of sequence");
+    if (this.#isFirstPacket && marker === localInfileMarker) {
+      throw new ProtocolError("the server requested a local file");
+    }
+    this.#isFirstPacket = false;
   }
 
-  #count(length: number, sequence: number): void {
-    // Data that comes in clear behind the greeting would be taken for data that came over TLS.
-    if (this.#greeted && !this.#answered) {
-      throw new ProtocolError("the server did not wait for an answer to its greeting");
+  #checkHeader(length: number, sequence: number): void {
+    // Plaintext injected after the greeting would be mistaken for data that arrived over TLS.
+    if (this.#hasGreeting && !this.#hasSent) {
+      throw new ProtocolError("the server did not wait for a reply to its greeting");
     }
-    this.#greeted = true;
-    this.#body = length;
-    this.#kept += length * eachByte + each;
-    if (this.#kept > most) throw new ProtocolError("the answer is longer than any");
-    // The error with which a server ends a session may have any number.
-    this.#mustBeError = sequence !== this.#next;
-    if (this.#mustBeError && (length === 0 || length > longestError)) {
-      throw new ProtocolError("a packet came out of its order");
+    this.#hasGreeting = true;
+    this.#bodyRemaining = length;
+    this.#replyMemoryBytes += length * memoryPerByte + packetOverheadBytes;
+    if (this.#replyMemoryBytes > maxReplyMemoryBytes) throw new ProtocolError("the reply is too large");
+    // Only an error packet may be out of sequence: the error with which a server ends a session can have any ID.
+    this.#mustBeError = sequence !== this.#nextSequenceId;
+    if (this.#mustBeError && (length === 0 || length > maxErrorBytes)) {
+      throw new ProtocolError("a packet arrived out of sequence");
     }
-    this.#begins = length > 0;
-    this.#next = (sequence + 1) & 0xff;
+    this.#isAtBodyStart = length > 0;
+    this.#nextSequenceId = (sequence + 1) & 0xff;
   }
 }

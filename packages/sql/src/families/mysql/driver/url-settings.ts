@@ -4,15 +4,18 @@ import { checkFields } from "@dlock/core/adapter";
 import { currentTls, withSecureContext, tlsFields } from "@dlock/core/tls";
 import type { NamedServer } from "../../contract/driver/named-server.js";
 
-/** The option `ssl` of mysql2: options of `node:tls`, and `verifyIdentity`: the certificate has to be for the host. */
+/**
+ * mysql2's `ssl` option: the `node:tls` options plus `verifyIdentity`, which requires the certificate to match the
+ * host.
+ */
 export type MysqlSsl = ConnectionOptions & { readonly verifyIdentity?: boolean | undefined };
 
 const accepted =
-  "an object in JSON, percent-encoded, {} verifies the server, or the name of a profile of mysql2; leave ssl out to connect in clear";
+  "an object in JSON, percent-encoded ({} verifies the server), or the name of a mysql2 SSL profile. Omit ssl to connect without TLS";
 
 /**
- * Sends the password as it is, where a server asks for that: for the tokens of cloud services, which it cannot compare in another way. The driver does so
- * only where it is told to.
+ * Sends the password unhashed if the server requests it. Cloud services need this to validate authentication tokens.
+ * The driver does not do it by default.
  */
 const clearPassword = {
   authPlugins: {
@@ -23,39 +26,53 @@ const clearPassword = {
   },
 };
 
-/** Checks the URL, and returns a function that resolves with the settings of `mysql2` for the next connection. Throws `LockConfigError`. */
+/**
+ * Validates the URL and returns a function that builds the `mysql2` settings for each new connection. Throws
+ * `LockConfigError`.
+ */
 export function mysqlSettings({ url, tls, password }: NamedServer): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
   const parameters = new URLSearchParams(query);
-  const said = tlsOf(Object.fromEntries(parameters));
-  const retrieval = retrievalOf(parameters.get("allowPublicKeyRetrieval"));
+  const urlTls = parseTlsParameters(Object.fromEntries(parameters));
+  const retrieval = parseKeyRetrieval(parameters.get("allowPublicKeyRetrieval"));
   for (const name of [...tlsParameters, "allowPublicKeyRetrieval"]) parameters.delete(name);
   const uri = `${address}${parameters.size > 0 ? `?${parameters.toString()}` : ""}`.replace(/^mariadb:/i, "mysql:");
-  const wanted = tls ?? said;
-  const isProven =
-    typeof wanted === "string" ||
-    (wanted !== undefined &&
-      (wanted as MysqlSsl).rejectUnauthorized !== false &&
-      (wanted as MysqlSsl).verifyIdentity !== false);
-  // A copy each: the driver writes to it.
+  const effectiveTls = tls ?? urlTls;
+  const isVerified =
+    typeof effectiveTls === "string" ||
+    (effectiveTls !== undefined &&
+      (effectiveTls as MysqlSsl).rejectUnauthorized !== false &&
+      (effectiveTls as MysqlSsl).verifyIdentity !== false);
+  // Build a new object each time, because the driver mutates it.
   return async () => ({
     uri,
     ...(password === undefined ? {} : { password: await password() }),
-    ...(isProven ? clearPassword : {}),
+    ...(isVerified ? clearPassword : {}),
     ...retrieval,
-    ...(wanted === undefined ? {} : { ssl: typeof wanted === "string" ? wanted : { ...(await currentTls(wanted)) } }),
+    ...(effectiveTls === undefined
+      ? {}
+      : { ssl: typeof effectiveTls === "string" ? effectiveTls : { ...(await currentTls(effectiveTls)) } }),
   });
 }
 
-/** Returns the setting for `allowPublicKeyRetrieval`. Throws `LockConfigError` for anything but `true`: older drivers ask for the key in any case. */
-function retrievalOf(said: string | null): object {
-  if (said === null) return {};
-  if (said === "true") return { allowPublicKeyRetrieval: true };
-  throw new LockConfigError("allowPublicKeyRetrieval", said, "true, or the URL without it");
+/**
+ * Parses `allowPublicKeyRetrieval`. Any value but `true` throws `LockConfigError`, because older drivers would request
+ * the key anyway.
+ */
+function parseKeyRetrieval(value: string | null): object {
+  if (value === null) return {};
+  if (value === "true") return { allowPublicKeyRetrieval: true };
+  throw new LockConfigError("allowPublicKeyRetrieval", value, "true, or the URL without it");
+}
+
+/** Returns the error for two URL parameters that cannot be combined. */
+export function conflictError(parameter: string, other: string | undefined): LockConfigError {
+  const message = `The URL sets both ${other} and ${parameter}. Remove one of the two.`;
+  return new LockConfigError(parameter, `beside ${other}`, "one of the two", undefined, undefined, message);
 }
 
 const tlsParameters = ["ssl", "ssl-mode", "sslaccept"] as const;
-/** Modes of TLS in URLs that other tools print. Each one that asks for TLS verifies the server here. */
+/** Maps the TLS modes in other tools' URLs to whether they enable TLS. In dlock, all of them also verify the server. */
 const modes: Readonly<Record<string, boolean>> = {
   DISABLED: false,
   REQUIRED: true,
@@ -63,53 +80,53 @@ const modes: Readonly<Record<string, boolean>> = {
   VERIFY_IDENTITY: true,
   strict: true,
 };
-const ofPostgres: Readonly<Record<string, string>> = {
+const postgresModes: Readonly<Record<string, string>> = {
   DISABLE: "DISABLED",
   REQUIRE: "REQUIRED",
   VERIFY_FULL: "VERIFY_IDENTITY",
 };
 
 /**
- * Rewrites the mode of TLS in a query as MySQL itself has it: other tools write it in their own way, or in that of PostgreSQL. Throws
- * `LockConfigError` for two modes.
+ * Normalizes the TLS mode in `query`, in place, to MySQL's own `ssl-mode`. Other tools spell it differently or use
+ * PostgreSQL's values. Throws `LockConfigError` if the mode is set twice.
  */
-export function standardMode(query: Record<string, string>): Record<string, string> {
-  const [name, other] = Object.keys(query).filter((each) => /^ssl[-_]?mode$/i.test(each));
-  if (other !== undefined) throw new LockConfigError(other, `beside ${name}`, "one of the two");
+export function normalizeSslMode(query: Record<string, string>): Record<string, string> {
+  const [name, other] = Object.keys(query).filter((key) => /^ssl[-_]?mode$/i.test(key));
+  if (other !== undefined) throw conflictError(other, name);
   if (name === undefined) return query;
   const mode = query[name]?.toUpperCase().replace("-", "_") ?? "";
   delete query[name];
-  query["ssl-mode"] = ofPostgres[mode] ?? mode;
+  query["ssl-mode"] = postgresModes[mode] ?? mode;
   return query;
 }
 
 /**
- * Returns the TLS that a query asks for; `undefined`: none. Throws `LockConfigError` for two parameters, and for a value that could mean
- * that there is no TLS.
+ * Returns the query's TLS settings, or `undefined` if it does not enable TLS. Throws `LockConfigError` if two
+ * parameters configure TLS, or if a value could silently result in an unencrypted connection.
  */
-export function tlsOf(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
-  const given = tlsParameters.filter((name) => query[name] !== undefined);
-  const [name, other] = given;
-  if (other !== undefined) throw new LockConfigError(other, `beside ${name}`, "one of the two");
-  const said = name && query[name];
-  if (name === undefined || said === undefined) return undefined;
-  if (name === "ssl") return sslOf(said === "true" ? "{}" : said);
-  const fitting = Object.keys(modes).filter((mode) => (mode === "strict") === (name === "sslaccept"));
-  if (!fitting.includes(said)) {
+export function parseTlsParameters(query: Readonly<Record<string, string>>): MysqlSsl | string | undefined {
+  const present = tlsParameters.filter((name) => query[name] !== undefined);
+  const [name, other] = present;
+  if (other !== undefined) throw conflictError(other, name);
+  const value = name && query[name];
+  if (name === undefined || value === undefined) return undefined;
+  if (name === "ssl") return parseSsl(value === "true" ? "{}" : value);
+  const validModes = Object.keys(modes).filter((mode) => (mode === "strict") === (name === "sslaccept"));
+  if (!validModes.includes(value)) {
     throw new LockConfigError(
       name,
-      said,
-      `${fitting.join(", ")}; or ssl={"rejectUnauthorized":false}, percent-encoded`,
+      value,
+      `${validModes.join(", ")}; or ssl={"rejectUnauthorized":false}, percent-encoded`,
     );
   }
-  return modes[said] ? sslOf("{}") : undefined;
+  return modes[value] ? parseSsl("{}") : undefined;
 }
 
-/** Returns the value of `ssl=`, checked. Throws `LockConfigError` for one that could mean that there is no TLS. */
-function sslOf(text: string): MysqlSsl | string {
-  const parsed = parse(text);
+/** Parses the value of `ssl=`. Throws `LockConfigError` if it could silently result in an unencrypted connection. */
+function parseSsl(text: string): MysqlSsl | string {
+  const parsed = parseJson(text);
   if (parsed === undefined) {
-    // The name of a profile, and not of a mode.
+    // Treat it as the name of a mysql2 SSL profile, unless it looks like a TLS mode.
     if (/^(?!require|verify|prefer|disable)[a-z][\w .-]*$/i.test(text)) return text;
     throw new LockConfigError("ssl", text, accepted);
   }
@@ -125,8 +142,8 @@ function sslOf(text: string): MysqlSsl | string {
   return withSecureContext("ssl", parsed);
 }
 
-/** Returns the value of a text in JSON; `undefined` if it is none. */
-function parse(text: string): unknown {
+/** Parses JSON, and returns `undefined` if it is invalid. */
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -134,7 +151,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** Returns the options of `node:tls` for those of mysql2. `checksHost`: the default of `verifyIdentity`. */
+/** Converts mysql2's `ssl` option to `node:tls` options. `checksHost` is the default for `verifyIdentity`. */
 export function connectionOptions({ verifyIdentity, ...ssl }: MysqlSsl, checksHost: boolean): ConnectionOptions {
   return (verifyIdentity ?? checksHost) ? ssl : { ...ssl, checkServerIdentity: () => undefined };
 }

@@ -1,18 +1,18 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import type { ServerDriver } from "../../contract/driver/server-driver.js";
 import { PostgresDriverConnection } from "./driver-connection.js";
-import { postgresRefusal } from "./login-refusal.js";
+import { postgresLoginError } from "./login-refusal.js";
 import type { PgDriver } from "./pg.js";
 import { postgresSettings } from "./url-settings.js";
 
 const fixedSettings = { keepAlive: true, keepAliveInitialDelayMillis: tcpKeepAliveDelay, pipeline: false };
 
-/** PostgreSQL through the driver `pg`. */
+/** Connects to PostgreSQL with the `pg` driver. */
 export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,
   settingsOfText: (url) => ({ connectionString: url }),
   open: (module, settings, _, name) =>
     new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name),
-  refusalOf: postgresRefusal,
+  refusalOf: postgresLoginError,
 };

@@ -2,31 +2,31 @@ import { LockConfigError } from "@dlock/core";
 import { ProtocolError } from "../../transport/protocol-error.js";
 import { MessageReader } from "./message.js";
 
-/** The kinds of messages that may come. Nothing is copied, and no answer comes in pages. */
-const known = "123ACDEIKNRSTZnt";
-/** The kinds that may come at any time, without a question. */
-const unasked = "AENS";
-/** The kinds with which a statement ends: complete, failed, empty, suspended, closed. */
-const ends = "CEI3";
-/** The kinds that the driver keeps until the reply is complete. */
-const kept = "123CDEIRTnt";
-/** Bytes that the driver needs for a message beside those of the message. */
-const each = 200;
-/** Bytes that the driver needs for each column of a row. */
-const eachColumn = 50;
-/** The largest number of steps of a log-in. */
-const longestLogin = 10;
+/** The message types that the server may send. dlock uses neither COPY nor cursors, so their messages are excluded. */
+const allowedTypes = "123ACDEIKNRSTZnt";
+/** The message types that may arrive at any time, even with no request in flight. */
+const asyncTypes = "AENS";
+/** The message types that end a statement: CommandComplete, ErrorResponse, EmptyQueryResponse and CloseComplete. */
+const statementEndTypes = "CEI3";
+/** The message types that the driver buffers until the reply is complete. */
+const bufferedTypes = "123CDEIRTnt";
+/** The driver's estimated memory overhead for each message. */
+const messageOverheadBytes = 200;
+/** The driver's estimated memory overhead for each column of a row. */
+const columnOverheadBytes = 50;
+const maxLoginSteps = 10;
 const headerLength = 5;
-/** Bytes of a message, and of a reply, at most. Keys have up to 1 kB, and a reply is a few rows, for `inspect` a few thousand. */
-const longest = 16 * 2 ** 20;
-const most = 64 * 2 ** 20;
-const nothing = Buffer.alloc(0);
-/** The log-in that is bound to the certificate of the server. */
-const bound = "SCRAM-SHA-256-PLUS\0";
+// Real messages and replies are far smaller than these limits: keys have up to 1 kB, and a reply has a few rows, or a
+// few thousand for `inspect`.
+const maxMessageBytes = 16 * 2 ** 20;
+const maxReplyMemoryBytes = 64 * 2 ** 20;
+const emptyBuffer = Buffer.alloc(0);
+/** The SASL mechanism that uses channel binding, which ties the login to the server's certificate. */
+const channelBindingMechanism = "SCRAM-SHA-256-PLUS\0";
 
 /**
- * Checks the messages of one connection before the driver gets them. The driver believes every length, and takes any message for the answer
- * to its last question.
+ * Validates a connection's messages before the driver sees them. On its own, the driver trusts every length field, and
+ * treats any message as the reply to its latest request.
  */
 export class PostgresReplyGuard {
   readonly #reader = new MessageReader();
@@ -35,69 +35,83 @@ export class PostgresReplyGuard {
   #hasStarted = false;
   #parts: Buffer[] = [];
   #size = 0;
-  /** Bytes that the next message needs to be complete. */
-  #needed = headerLength;
-  /** The number of requests without an answer; the start-up message is the first. */
-  #asked = 1;
-  #ended = true;
-  #steps = 0;
-  #kept = 0;
-  /** The number of columns in the rows of the present statement. */
+  /** The number of bytes that must be buffered before parsing can continue. */
+  #neededBytes = headerLength;
+  /** The number of requests awaiting a reply. It starts at 1 for the startup message. */
+  #pendingRequests = 1;
+  #hasStatementEnded = true;
+  #loginSteps = 0;
+  #replyMemoryBytes = 0;
+  /** The number of columns in the current statement's rows. */
   #columns = 0;
+  #backendKey: Buffer | undefined;
 
-  /** The body of the message by which a session can be cancelled: its process id and its secret key. */
-  backendKey: Buffer | undefined;
-
-  /** `mustBind`: the log-in has to be bound to the certificate of the server. */
   constructor(mustBind = false) {
     this.#mustBind = mustBind;
   }
 
-  /** Throws `LockConfigError` if the log-in has to be bound and was not: a server may let a client in without asking for a log-in. */
+  /** The session's process ID and secret key, as needed for a cancel request. */
+  get backendKey(): Buffer | undefined {
+    return this.#backendKey;
+  }
+
+  /**
+   * Throws `LockConfigError` if channel binding is required but was not used. This must also be checked after
+   * connecting, because a server can accept a client without any authentication.
+   */
   checkBinding(): void {
     if (!this.#mustBind || this.#isBound) return;
     const accepted =
-      "a server that binds the log-in to its certificate (SCRAM-SHA-256 over TLS); channel_binding=prefer does without where there is none";
+      "a server that supports channel binding (SCRAM-SHA-256 over TLS). Set channel_binding=prefer to make it optional";
     throw new LockConfigError("channel_binding", "require", accepted);
   }
 
-  /** To be called with whole messages that are about to be sent. Throws as `checkBinding` does for a password, or a part of a log-in. */
-  ask(messages: Buffer): void {
-    // The start-up message has no kind.
-    if (!this.#hasStarted) return void (this.#hasStarted = true);
-    if (this.#mustBind && kindAt(messages, 0) === "p") {
-      // The first message of a log-in says which one it is.
-      this.#isBound ||= messages.toString("latin1", headerLength, headerLength + bound.length) === bound;
+  /**
+   * Records complete outgoing messages. Throws `LockConfigError` instead of letting credentials be sent without the
+   * required channel binding.
+   */
+  onSend(messages: Buffer): void {
+    // The startup message has no type byte, and is already counted.
+    if (!this.#hasStarted) {
+      this.#hasStarted = true;
+      return;
+    }
+    if (this.#mustBind && typeAt(messages, 0) === "p") {
+      // The first authentication message names the mechanism.
+      this.#isBound ||=
+        messages.toString("latin1", headerLength, headerLength + channelBindingMechanism.length) ===
+        channelBindingMechanism;
       this.checkBinding();
     }
     for (let at = 0; at + headerLength <= messages.length; at += 1 + Math.max(4, messages.readUInt32BE(at + 1))) {
-      if ("QS".includes(kindAt(messages, at))) this.#asked++;
+      if ("QS".includes(typeAt(messages, at))) this.#pendingRequests += 1;
     }
   }
 
   /**
-   * Returns the messages that are complete by now. Throws `ProtocolError` if one of them is not an answer: none of them may be used then.
+   * Buffers incoming data and returns the messages that are now complete. Throws `ProtocolError` if any of them is
+   * invalid, in which case all of them must be discarded.
    */
-  take(received: Buffer): Buffer {
+  onReceive(received: Buffer): Buffer {
     this.#parts.push(received);
     this.#size += received.length;
-    if (this.#size < this.#needed) return nothing;
+    if (this.#size < this.#neededBytes) return emptyBuffer;
     const all = this.#parts.length === 1 ? received : Buffer.concat(this.#parts);
     let at = 0;
-    this.#needed = headerLength;
+    this.#neededBytes = headerLength;
     while (all.length - at >= headerLength) {
-      const [kind, end] = [kindAt(all, at), at + 1 + all.readUInt32BE(at + 1)];
-      this.#begin(kind, end - at - 1);
+      const [type, end] = [typeAt(all, at), at + 1 + all.readUInt32BE(at + 1)];
+      this.#checkHeader(type, end - at - 1);
       if (end > all.length) {
-        this.#needed = end - at;
+        this.#neededBytes = end - at;
         break;
       }
-      if (!this.#reader.isMessage(kind, all, at + headerLength, end)) {
-        throw noAnswer(`a malformed message of the kind ${JSON.stringify(kind)}`);
+      if (!this.#reader.isWellFormed(type, all, at + headerLength, end)) {
+        throw invalidReply(`a malformed message of type ${JSON.stringify(type)}`);
       }
-      if (kind === "K") this.backendKey = Buffer.from(all.subarray(at + headerLength, end));
-      if ("DT".includes(kind)) this.#row(kind, all.readUInt16BE(at + headerLength));
-      this.#complete(kind, end - at);
+      if (type === "K") this.#backendKey = Buffer.from(all.subarray(at + headerLength, end));
+      if ("DT".includes(type)) this.#checkRow(type, all.readUInt16BE(at + headerLength));
+      this.#recordMessage(type, end - at);
       at = end;
     }
     this.#parts = [all.subarray(at)];
@@ -105,37 +119,44 @@ export class PostgresReplyGuard {
     return all.subarray(0, at);
   }
 
-  #begin(kind: string, length: number): void {
-    if (!known.includes(kind)) throw noAnswer(`a message of the kind ${JSON.stringify(kind)}`);
-    if (length < 4 || length > longest) throw noAnswer(`a message of ${length} bytes`);
-    if (this.#asked === 0 && !unasked.includes(kind)) throw new ProtocolError("an answer that nobody had asked for");
+  #checkHeader(type: string, length: number): void {
+    if (!allowedTypes.includes(type)) throw invalidReply(`a message of type ${JSON.stringify(type)}`);
+    if (length < 4 || length > maxMessageBytes) throw invalidReply(`a message of ${length} bytes`);
+    if (this.#pendingRequests === 0 && !asyncTypes.includes(type)) {
+      throw new ProtocolError("the server sent a reply without a request");
+    }
   }
 
-  /** The driver copies the names of all columns for each row, whatever is in it. */
-  #row(kind: string, columns: number): void {
-    if (kind === "T") this.#columns = columns;
-    else if (columns !== this.#columns) throw noAnswer(`a row of ${columns} columns, not ${this.#columns}`);
-    else this.#kept += columns * eachColumn;
+  /** Counts a row's memory by column, because the driver creates a property for each column even if it is empty. */
+  #checkRow(type: string, columns: number): void {
+    if (type === "T") this.#columns = columns;
+    else if (columns !== this.#columns) throw invalidReply(`a row of ${columns} columns, not ${this.#columns}`);
+    else this.#replyMemoryBytes += columns * columnOverheadBytes;
   }
 
-  #complete(kind: string, length: number): void {
-    if (kept.includes(kind)) this.#kept += length + each;
-    if (kind === "R" && ++this.#steps > longestLogin) throw noAnswer("a log-in without end");
-    if (this.#kept > most) throw new ProtocolError(`an answer of more than ${most} bytes`);
-    if (ends.includes(kind)) this.#ended = true;
-    if (kind !== "Z") return;
-    if (!this.#ended) throw new ProtocolError("the answer to a statement ended before the statement");
-    this.#asked--;
-    this.#kept = 0;
-    this.#steps = longestLogin;
-    this.#ended = false;
+  #recordMessage(type: string, length: number): void {
+    if (bufferedTypes.includes(type)) this.#replyMemoryBytes += length + messageOverheadBytes;
+    if (type === "R") {
+      this.#loginSteps += 1;
+      if (this.#loginSteps > maxLoginSteps) throw invalidReply("too many authentication steps");
+    }
+    if (this.#replyMemoryBytes > maxReplyMemoryBytes) {
+      throw new ProtocolError(`the reply is larger than ${maxReplyMemoryBytes} bytes`);
+    }
+    if (statementEndTypes.includes(type)) this.#hasStatementEnded = true;
+    if (type !== "Z") return;
+    if (!this.#hasStatementEnded) throw new ProtocolError("the reply ended before its statement completed");
+    this.#pendingRequests -= 1;
+    this.#replyMemoryBytes = 0;
+    this.#loginSteps = maxLoginSteps;
+    this.#hasStatementEnded = false;
   }
 }
 
-function noAnswer(what: string): ProtocolError {
-  return new ProtocolError(`not an answer of PostgreSQL: ${what}`);
+function invalidReply(reason: string): ProtocolError {
+  return new ProtocolError(`not a valid PostgreSQL reply: ${reason}`);
 }
 
-function kindAt(messages: Buffer, at: number): string {
+function typeAt(messages: Buffer, at: number): string {
   return String.fromCharCode(messages[at] ?? 0);
 }

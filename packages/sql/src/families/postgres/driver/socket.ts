@@ -1,48 +1,53 @@
 import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { ProtocolError } from "../../transport/protocol-error.js";
-import { dial, event, secure, type ServerAddress } from "../../transport/socket.js";
+import { dial, waitForEvent, upgradeToTls, type ServerAddress } from "../../transport/socket.js";
 import { noTls } from "../../transport/tls-refusal.js";
 
-/** The address of a PostgreSQL server, and how to speak TLS with it. */
+/** The address and TLS settings of a PostgreSQL server. */
 export interface PostgresAddress extends Omit<ServerAddress, "path"> {
-  /** Options of `node:tls`; `undefined`: no TLS. */
+  /** The `node:tls` options, or `undefined` for an unencrypted connection. */
   readonly tls: ConnectionOptions | undefined;
-  /** TLS from the first byte on, without asking whether the server has it. */
+  /** Whether to start the TLS handshake immediately, without sending an SSLRequest first. */
   readonly direct: boolean;
 }
 
 const sslRequest = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
 
 /**
- * Resolves when it may be written to, and TLS is up if it was asked for. An abort destroys it, then and later. Calls `heard` when the server has
- * answered about TLS.
+ * Opens a socket and negotiates TLS if it is configured. Calls `onTlsReply` when the server accepts the SSLRequest.
+ * Aborting `signal` destroys the socket even after it has connected.
  */
 export async function openSocket(
-  to: PostgresAddress,
+  address: PostgresAddress,
   signal: AbortSignal,
-  heard: () => void = () => {},
+  onTlsReply: () => void = () => {},
 ): Promise<Socket> {
-  // A host that starts with a slash is the folder of a Unix socket.
-  const path = to.host.startsWith("/") ? `${to.host}/.s.PGSQL.${to.port}` : undefined;
-  const socket = await dial({ ...to, path }, signal);
-  if (to.tls === undefined) return socket;
-  if (!to.direct) {
-    await askForTls(socket);
-    heard();
+  // A host that starts with a slash is the directory of a Unix socket.
+  const path = address.host.startsWith("/") ? `${address.host}/.s.PGSQL.${address.port}` : undefined;
+  const socket = await dial({ ...address, path }, signal);
+  if (address.tls === undefined) return socket;
+  if (!address.direct) {
+    await requestTls(socket);
+    onTlsReply();
   }
-  return secure(socket, to.host, { ...to.tls, ...(to.direct ? { ALPNProtocols: ["postgresql"] } : {}) }, signal);
+  return upgradeToTls(
+    socket,
+    address.host,
+    { ...address.tls, ...(address.direct ? { ALPNProtocols: ["postgresql"] } : {}) },
+    signal,
+  );
 }
 
-async function askForTls(socket: Socket): Promise<void> {
-  const answered = event(socket, "data");
+async function requestTls(socket: Socket): Promise<void> {
+  const received = waitForEvent(socket, "data");
   socket.write(sslRequest);
-  const answer = String(await answered);
-  if (answer === "S") return;
+  const reply = String(await received);
+  if (reply === "S") return;
   socket.destroy();
-  if (answer === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
-  // The server is out of processes or memory, which passes. The text is not used: nothing proves that it is the server's.
-  if (answer.startsWith("E")) throw new Error("the server could not answer whether it has TLS");
-  // More than one byte in clear would be taken for what the server said over TLS.
-  throw new ProtocolError("no answer of PostgreSQL to the question whether it has TLS");
+  if (reply === "N") throw Object.assign(new Error("the server does not support SSL"), { code: noTls });
+  // The server is temporarily out of processes or memory. Its message is not shown, because it is unauthenticated.
+  if (reply.startsWith("E")) throw new Error("the server replied to the TLS request with an error");
+  // The reply must be exactly one byte. Extra plaintext would be mistaken for data that arrived over TLS.
+  throw new ProtocolError("not a valid PostgreSQL reply to the TLS request");
 }

@@ -12,8 +12,9 @@ const bindings = ["require", "prefer", "disable"] as const;
 type Parameter = "ssl" | "sslmode" | "sslnegotiation" | "channel_binding" | "connect_timeout" | keyof typeof files;
 
 /**
- * Checks the URL, and returns a function that resolves with the settings of `pg` for the next connection. TLS or not is decided here, and
- * not by the driver; the environment decides only where the URL does not. Throws `LockConfigError`.
+ * Validates the URL and returns a function that builds the `pg` settings for each new connection. dlock, not the
+ * driver, decides whether to use TLS, and environment variables apply only if the URL leaves that open. Throws
+ * `LockConfigError`.
  */
 export function postgresSettings({ url, tls, password }: NamedServer): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
@@ -23,66 +24,70 @@ export function postgresSettings({ url, tls, password }: NamedServer): () => Pro
     parameters.delete(name);
     return value === undefined ? undefined : checkText(name, value);
   };
-  const wanted = tlsOfQuery(read, tls);
-  const negotiation = negotiationOf(read("sslnegotiation"), wanted !== undefined);
-  const binding = bindingOf(read("channel_binding"), wanted !== undefined);
+  const loadTls = tlsOfQuery(read, tls);
+  const negotiation = negotiationOf(read("sslnegotiation"), loadTls !== undefined);
+  const binding = bindingOf(read("channel_binding"), loadTls !== undefined);
   const connectionTimeoutMillis = timeoutOf(read("connect_timeout"));
   return async () => {
     const login = password === undefined ? address : withPassword(address, await password());
     const connectionString = parameters.size > 0 ? `${login}?${parameters.toString()}` : login;
-    const ssl = (await wanted?.()) ?? false;
+    const ssl = (await loadTls?.()) ?? false;
     const directTls = negotiation === "direct";
     return { connectionString, ssl, sslnegotiation: negotiation, directTls, connectionTimeoutMillis, ...binding };
   };
 }
 
 /**
- * Returns the address with the password behind its user. For the driver this place goes before a setting beside the URL even if it is
- * empty, and in early versions before a parameter too.
+ * Inserts the password into the URL's userinfo. The driver prefers the URL's password, even an empty one, to a separate
+ * `password` setting. Early versions also prefer it to a query parameter.
  */
 function withPassword(address: string, password: string): string {
   const login = /\/\/(?:([^:/]*)(?::[^/]*)?@)?/;
   return address.replace(login, (_, user: string = "") => `//${user}:${encodeURIComponent(password)}@`);
 }
 
-/** Returns a function that resolves with the TLS options for the next connection; `undefined`: no TLS. */
+/** Returns a function that builds the TLS options for each new connection, or `undefined` if TLS is off. */
 function tlsOfQuery(
   read: (name: Parameter) => string | undefined,
   tls: object | undefined,
 ): (() => Promise<ConnectionOptions>) | undefined {
   const mode = modeOf(read("sslmode"), read("ssl"));
-  const said = Object.keys(files).flatMap((name) => {
+  const fileParameters = Object.keys(files).flatMap((name) => {
     const path = read(name as keyof typeof files);
     return path === undefined ? [] : ([[name as keyof typeof files, path]] as const);
   });
   if (tls !== undefined) return () => currentTls(tls);
-  const [name] = said[0] ?? [];
-  // In libpq, "system" stands for the authorities that are known anyway.
-  const paths = said.filter((each) => each.join() !== "sslrootcert,system");
+  const [name] = fileParameters[0] ?? [];
+  // As in libpq, `sslrootcert=system` selects the default certificate authorities instead of a file.
+  const paths = fileParameters.filter((entry) => entry.join() !== "sslrootcert,system");
   if (mode !== undefined) checkMode("sslmode", mode);
   if (name !== undefined && (mode === "disable" || (mode === "no-verify" && name === "sslrootcert"))) {
     throw new LockConfigError("sslmode", mode, `verify-full with ${name}, or the URL without ${name}`);
   }
-  if (paths.some((path) => path[0] === "sslcert") !== paths.some((path) => path[0] === "sslkey")) {
-    throw new LockConfigError(name ?? "sslcert", "alone", "both sslcert and sslkey, or neither");
+  const hasCert = paths.some(([parameter]) => parameter === "sslcert");
+  const hasKey = paths.some(([parameter]) => parameter === "sslkey");
+  if (hasCert !== hasKey) {
+    const accepted = "both sslcert and sslkey, or neither";
+    const message = `The URL sets ${hasCert ? "sslcert without sslkey" : "sslkey without sslcert"}. Set ${accepted}.`;
+    throw new LockConfigError(name ?? "sslcert", "alone", accepted, undefined, undefined, message);
   }
-  const inherited = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
-  if (inherited === undefined || inherited === "disable") return undefined;
-  const verify = inherited === "no-verify" ? { rejectUnauthorized: false } : {};
-  // Read anew for each connection: certificates are renewed while a process runs.
+  const effectiveMode = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
+  if (effectiveMode === undefined || effectiveMode === "disable") return undefined;
+  const verify = effectiveMode === "no-verify" ? { rejectUnauthorized: false } : {};
+  // Reread the files for each connection, because certificates can be renewed while the process runs.
   return () =>
     readRenewable(paths, async () => {
       const found: Record<string, string> = {};
-      // One after the other: if several are missing, the error always names the first.
+      // Read them sequentially, so that the error always names the first of several missing files.
       for (const path of paths) {
-        const [kind, content] = await load(path);
+        const [kind, content] = await loadPem(path);
         found[kind] = content;
       }
       return withSecureContext(name ?? "sslmode", { ...verify, ...found }, paths.map(([, path]) => path).join(", "));
     });
 }
 
-/** Returns the mode that `sslmode` and `ssl` ask for. `ssl` says only whether there is TLS. */
+/** Combines `sslmode` and the boolean `ssl` parameter into one mode. */
 function modeOf(mode: string | undefined, ssl: string | undefined): string | undefined {
   if (ssl === undefined) return mode;
   checkOneOf("ssl", ssl, ["true", "false"]);
@@ -93,19 +98,19 @@ function modeOf(mode: string | undefined, ssl: string | undefined): string | und
 }
 
 /**
- * Returns the settings for `channel_binding`: a log-in that is bound to the certificate of the server cannot be passed on by somebody in
- * between.
+ * Returns the settings for `channel_binding`, which ties the login to the server's certificate so that a man in the
+ * middle cannot relay it.
  */
-function bindingOf(said: string | undefined, hasTls: boolean): object {
-  if (said === undefined) return {};
-  checkOneOf<string>("channel_binding", said, bindings);
-  if (said === "require" && !hasTls) {
-    throw new LockConfigError("channel_binding", said, "sslmode=verify-full beside it");
+function bindingOf(value: string | undefined, hasTls: boolean): object {
+  if (value === undefined) return {};
+  checkOneOf<string>("channel_binding", value, bindings);
+  if (value === "require" && !hasTls) {
+    throw new LockConfigError("channel_binding", value, "a TLS connection for this setting. Add sslmode=verify-full");
   }
-  return { enableChannelBinding: said !== "disable" && hasTls, mustBind: said === "require" };
+  return { enableChannelBinding: value !== "disable" && hasTls, mustBind: value === "require" };
 }
 
-/** Returns the timeout of a connection in ms; 0: only the timeouts of dlock, which are shorter than most. */
+/** Converts `connect_timeout` to milliseconds. 0 leaves only dlock's own timeouts, which are usually shorter anyway. */
 function timeoutOf(seconds: string | undefined): number {
   if (seconds === undefined) return 0;
   if (/^\d{1,6}$/.test(seconds)) return Number(seconds) * 1_000;
@@ -117,7 +122,7 @@ function checkMode(field: string, mode: string): string {
     throw new LockConfigError(
       field,
       mode,
-      "verify-full, require or no-verify: this one would do without TLS where there is none",
+      "verify-full, require or no-verify: this mode can fall back to an unencrypted connection",
     );
   }
   return checkOneOf<string>(field, mode, modes);
@@ -128,21 +133,23 @@ function modeOfEnvironment(): string | undefined {
   return mode === undefined || mode === "" ? undefined : checkMode("PGSSLMODE", mode);
 }
 
-function negotiationOf(said: string | undefined, hasTls: boolean): string {
+function negotiationOf(parameter: string | undefined, hasTls: boolean): string {
   const [field, value] =
-    said === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", said];
-  if (value === undefined || value === "" || (said === undefined && !hasTls)) return "postgres";
+    parameter === undefined ? ["PGSSLNEGOTIATION", process.env["PGSSLNEGOTIATION"]] : ["sslnegotiation", parameter];
+  if (value === undefined || value === "" || (parameter === undefined && !hasTls)) return "postgres";
   const negotiation = checkOneOf<string>(field, value, negotiations);
-  if (negotiation === "direct" && !hasTls) throw new LockConfigError(field, value, "sslmode=verify-full beside it");
+  if (negotiation === "direct" && !hasTls) {
+    throw new LockConfigError(field, value, "a TLS connection for this setting. Add sslmode=verify-full");
+  }
   return negotiation;
 }
 
-async function load([name, path]: readonly [keyof typeof files, string]): Promise<readonly [string, string]> {
+async function loadPem([name, path]: readonly [keyof typeof files, string]): Promise<readonly [string, string]> {
   let content: string;
   try {
     content = await readFile(path, "utf8");
   } catch (error) {
-    // Out of descriptors: it passes.
+    // Running out of file descriptors is temporary, so it is not a configuration error.
     if (["EMFILE", "ENFILE", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     throw new LockConfigError(name, path, `a file that can be read: ${(error as Error).message}`, undefined, error);
   }

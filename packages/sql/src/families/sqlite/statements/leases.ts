@@ -1,28 +1,29 @@
 import type { LeaseStatements } from "../../contract/statements/leases.js";
-import { corruptColumn, countable } from "../../tables/corrupt-row.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 
 const layout = 1;
 
-/** The clock, in Unix ms. */
+/** The current time in Unix ms. */
 export const now: string = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)";
-/** ms in a day. */
-export const day: number = 24 * 60 * 60 * 1000;
+export const dayMs: number = 24 * 60 * 60 * 1000;
 
-/** Returns a statement that finds a row, with these columns, if the table is there. */
+/** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM ${inSchema}sqlite_schema WHERE type = 'table' AND name = '${name}' COLLATE NOCASE`;
 
 /**
- * The leases on SQLite. Times are Unix ms, versions Unix µs or the version before plus one, whichever is larger.
+ * The lease statements for SQLite. Times are Unix ms. A new version is the current time in Unix µs or the previous
+ * version plus one, whichever is larger.
  *
- * A free row is deleted a day after its last acquisition: from then on the clock alone keeps tokens growing, and it would have to go back
- * by more than a day, which no mistaken time zone does.
+ * A free row is deleted a day after its last acquisition. From then on, only the clock keeps tokens increasing. It
+ * would have to go back by more than a day to repeat a token, which a wrong time zone cannot cause.
  */
 export function sqliteLeases(name: string): LeaseStatements {
   const table = `${inSchema}"${name}"`;
-  // A repeat while the lease lasts keeps the version. A lease that ended was a hold that ended, even if nobody else
-  // came: what the claim takes then is another hold, and its token has to fence off what the first one left running.
+  // A retry during the lease keeps the version. Once the lease has expired, the hold is over even if no other claim
+  // acquired it. Acquiring it again starts a new hold, whose token must fence off any work that the old hold left
+  // running.
   const take = `INSERT INTO ${table} AS lease (key, claim, owner, version, expires)
 VALUES (:key, :claim, :owner, ${now} * 1000, ${now} + CAST(:ttl AS INTEGER))
 ON CONFLICT (key) DO UPDATE SET
@@ -31,11 +32,11 @@ ON CONFLICT (key) DO UPDATE SET
   version = CASE WHEN lease.claim = excluded.claim AND lease.expires > ${now} THEN lease.version
     ELSE max(lease.version + 1, excluded.version) END,
   expires = excluded.expires
-WHERE lease.claim = excluded.claim AND lease.expires > ${now} OR lease.expires <= ${now} AND ${countable("lease.version")}
+WHERE lease.claim = excluded.claim AND lease.expires > ${now} OR lease.expires <= ${now} AND ${canIncrement("lease.version")}
 RETURNING CAST(version AS TEXT) AS token`;
-  const mark = `INSERT INTO ${table} (key, claim, owner, version, expires)
+  const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}) ON CONFLICT DO NOTHING`;
-  const look = `SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1)} AS odd
+  const readLease = `SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1)} AS odd
 FROM ${table} WHERE key = :key`;
   return {
     layout,
@@ -49,16 +50,16 @@ FROM ${table} WHERE key = :key`;
   expires INTEGER NOT NULL                      -- when the lease ends, in Unix ms
 ) STRICT, WITHOUT ROWID`,
       `CREATE INDEX IF NOT EXISTS ${inSchema}"${name}_version" ON "${name}" (version)`,
-      mark,
+      insertLayout,
     ],
-    mark,
+    mark: insertLayout,
     exists: tableExists(name),
     look: `SELECT version AS layout FROM ${table} WHERE key = ''`,
-    // Statements run within the call: none of them can be late.
+    // No deadline is bound, because SQLite runs statements synchronously and they cannot arrive late.
     async take(run, { key, claim, owner, ttl }) {
       const [lease] = (await run(take, { key, claim, owner, ttl })).rows;
       if (lease) return { token: BigInt(String(lease["token"])) };
-      const [row] = (await run(look, { key })).rows;
+      const [row] = (await run(readLease, { key })).rows;
       const [holder, column] = [row?.["holder"], row?.["odd"] as "version" | "expires" | null | undefined];
       return { holder: typeof holder === "string" ? holder : undefined, corrupt: column ?? undefined };
     },
@@ -73,7 +74,7 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
   expires = max(CASE WHEN claim = :claim THEN expires ELSE 0 END, ${now} + CAST(:ttl AS INTEGER)),
   owner = CASE WHEN claim = :claim THEN owner ELSE :owner END,
   claim = :claim
-WHERE key = :key AND expires > ${now} AND (claim = :claim OR claim = :source AND ${countable("version")})`,
+WHERE key = :key AND expires > ${now} AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
     giveUp: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim = :claim`,
     remaining: `SELECT key, expires - ${now} AS remaining FROM ${table}
 WHERE key IN (SELECT value FROM json_each(:keys))`,
@@ -85,8 +86,8 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND 
     revoke: `UPDATE ${table} SET claim = :revoked
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
-WHERE version >= 0 AND version < (${now} - ${day}) * 1000 AND expires < ${now} - ${day} ORDER BY version LIMIT 128)`,
-    // If nobody else is writing.
+WHERE version >= 0 AND version < (${now} - ${dayMs}) * 1000 AND expires < ${now} - ${dayMs} ORDER BY version LIMIT 128)`,
+    // The timeout is so short that the sweep runs only if no other connection is writing.
     sweepFor: 1,
   };
 }
