@@ -9,10 +9,10 @@ import {
   takePassword,
 } from "@dlock/core/adapter";
 import { urlSource } from "./client/server-source.js";
-import { optionFields, type SqlOptions } from "./config/options.js";
+import { urlOptionNames, type SqlOptions } from "./config/options.js";
 import type { SqlProvider } from "./lock/strategy/sql-provider.js";
 import { openServer, sqliteProvider } from "./lock/sql-provider.js";
-import { tlsBeside } from "./config/tls-option.js";
+import { checkTlsOption } from "./config/tls-option.js";
 import { parseUrl } from "./config/url.js";
 
 /**
@@ -24,7 +24,7 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   const { url: rawUrl, tls, password: secret, passwordFile, ...entryOptions } = entry;
   const { url, password } = takePassword(rawUrl, { password: secret, passwordFile } as Password);
   const parsed = parseUrl(url);
-  const fields = "filename" in parsed ? ["strategy", "table", "driver", "schema"] : optionFields;
+  const fields = "filename" in parsed ? ["strategy", "table", "driver", "schema"] : urlOptionNames;
   checkFields("url", parsed.query, fields);
   checkFields("entry", entryOptions, "filename" in parsed ? fields : [...fields, "tls", ...passwordFields]);
   if ("filename" in parsed && tls !== undefined) {
@@ -37,7 +37,7 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   const { driver, ...options } = mergeOptions(parsed.query, entryOptions) as SqlOptions & { readonly driver?: never };
   const emit: ProviderContext["emit"] = (notice) => context.emit(notice);
   if ("filename" in parsed) return sqliteProvider("url", { filename: parsed.filename, driver }, { ...options, emit });
-  return openServer(urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, tls), password }), {
+  return openServer(urlSource({ url: parsed.url, tls: checkTlsOption(parsed.url, tls), password }), {
     ...options,
     emit,
   });

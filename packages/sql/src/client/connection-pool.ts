@@ -52,19 +52,19 @@ export class ConnectionPool {
   }
 
   /** Resolves with a connection that the caller must release. Rejects with a dlock error that has `noEffect`. */
-  async take({ deadline, signal, atOnce = false, slowFrom }: CallLimits): Promise<OpenConnection> {
-    const urgent = slowFrom !== undefined;
+  async acquire({ deadline, signal, failFast = false, slowAt }: CallLimits): Promise<OpenConnection> {
+    const urgent = slowAt !== undefined;
     const since = monotonicNow();
-    const reserveFrom = urgent ? Math.min(slowFrom, since + (atOnce ? 0 : reserveAfterMs)) : Number.POSITIVE_INFINITY;
+    const reserveFrom = urgent ? Math.min(slowAt, since + (failFast ? 0 : reserveAfterMs)) : Number.POSITIVE_INFINITY;
     for (let hasTriedToOpen = false; ;) {
       if (signal?.aborted) throw noConnectionError("the call was aborted");
       const idle = urgent || !this.#isOnlyReserveLeft ? this.#idle.pop() : undefined;
-      if (idle !== undefined) return this.#checkOut(idle.opened, slowFrom);
+      if (idle !== undefined) return this.#checkOut(idle.opened, slowAt);
       const mayUseReserve = monotonicNow() >= reserveFrom;
       // The backoff after a refused connection can outlast a lease, so a renewal ignores it for one attempt.
       const mayOpen = !this.#isAtServerLimit || (mayUseReserve && !hasTriedToOpen && this.#openingCount === 0);
       const hasRoom = this.#count - this.#slow.size < this.#size + Number(mayUseReserve) && mayOpen;
-      if (atOnce) {
+      if (failFast) {
         if (hasRoom) this.#addWhenOpen(this.#open(deadline));
         throw noConnectionError("no connection is available right now");
       }
@@ -72,8 +72,8 @@ export class ConnectionPool {
         hasTriedToOpen = mayUseReserve;
         const opened = await this.#openAnother(urgent, deadline, signal);
         if (opened === undefined) continue;
-        if (urgent || !this.#isOnlyReserveLeft) return this.#checkOut(opened, slowFrom);
-        this.give(opened);
+        if (urgent || !this.#isOnlyReserveLeft) return this.#checkOut(opened, slowAt);
+        this.release(opened);
       } else {
         if (monotonicNow() >= deadline) {
           throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
@@ -85,7 +85,7 @@ export class ConnectionPool {
   }
 
   /** Returns a connection to the pool. It must have no open transaction, lock or changed setting. */
-  give(opened: OpenConnection): void {
+  release(opened: OpenConnection): void {
     const now = monotonicNow();
     const { since = now, timer } = this.#inUse.get(opened) ?? {};
     timer?.clear();
@@ -122,11 +122,11 @@ export class ConnectionPool {
     return this.#hasWorkingConnection && this.#queue.isBackingOff;
   }
 
-  #checkOut(opened: OpenConnection, slowFrom: number | undefined): OpenConnection {
+  #checkOut(opened: OpenConnection, slowAt: number | undefined): OpenConnection {
     let timer: DeadlineTimer | undefined;
-    if (slowFrom !== undefined) {
+    if (slowAt !== undefined) {
       timer = new DeadlineTimer(() => this.#markSlow(opened), { background: true });
-      timer.set(slowFrom);
+      timer.set(slowAt);
     }
     this.#inUse.set(opened, { since: monotonicNow(), timer });
     return opened;
@@ -164,7 +164,7 @@ export class ConnectionPool {
     const keep = async (opened: OpenConnection) => {
       // The connection cannot run another statement until its warm-up has finished.
       await this.#warmUps.get(opened);
-      this.give(opened);
+      this.release(opened);
     };
     opening.then(keep, () => {});
   }

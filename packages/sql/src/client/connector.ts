@@ -81,7 +81,7 @@ export class Connector {
   }
 
   /** Terminates a session. Resolves when the server confirms that the session is gone, and with it all its locks. */
-  end(id: SessionId): Promise<void> {
+  terminateSession(id: SessionId): Promise<void> {
     return this.#terminator.end(id);
   }
 
@@ -164,7 +164,7 @@ export class Connector {
       return { connection, driver };
     } catch (error) {
       if (!isError(error) || error instanceof LockError) throw error;
-      throw family.driver.refusalOf(error, label) ?? error;
+      throw family.driver.toLoginError(error, label) ?? error;
     }
   }
 
@@ -177,22 +177,22 @@ export class Connector {
   ): Promise<OpenConnection> {
     // Skip the queries behind a known pooler. Each would wait for a pooled session, as the caller's statement already
     // does.
-    if (this.#pooledInfo !== undefined && settings.alone !== true) return { connection, ...this.#pooledInfo };
+    if (this.#pooledInfo !== undefined && settings.needsOwnSession !== true) return { connection, ...this.#pooledInfo };
     const { session } = this.source.family;
     const identity = await session.identify((sql) => connection.queryRows(sql));
     const { id, dialect, version } = identity;
     const server = { dialect, version };
     const isDirect = await this.#isDirect(identity, connection, driver, settings, failed);
-    if (identity.isShared) driver.sendAsText?.();
+    if (identity.isShared) driver.enableInlineValues?.();
     // PGlite has one session, in which the application has already applied the same settings. Its search path
     // determines where the table is.
-    const isPrepared = isDirect || !session.isLentByPoolers || identity.isShared === true;
+    const isPrepared = isDirect || !session.isSharedByPoolers || identity.isShared === true;
     if (isPrepared) await this.source.prepare?.(driver.raw);
     if (isDirect) {
-      driver.cancelBy?.(() => this.end(id));
-      driver.prepareByName?.();
+      driver.setTerminator?.(() => this.terminateSession(id));
+      driver.enableNamedStatements?.();
       await connection.queryRows(session.set(settings, server));
-      for (const sql of session.attempt(server)) {
+      for (const sql of session.optionalSettings(server)) {
         // These statements are optional, because some platforms do not support them.
         await connection.queryRows(sql).catch((error: unknown) => {
           if (connection.lost.aborted) throw error;
@@ -211,7 +211,7 @@ export class Connector {
     { id, client, isShared }: SessionIdentity,
     connection: Connection,
     driver: DriverConnection,
-    { alone, holdsLocks }: SessionSettings,
+    { needsOwnSession: alone, holdsLocks }: SessionSettings,
     failed: AbortSignal,
   ): Promise<boolean> {
     if (isShared) return false;
@@ -222,12 +222,14 @@ export class Connector {
       this.#hasHiddenPooler ??= await session.hasHiddenPooler?.((sql) => connection.queryRows(sql));
       if (this.#hasHiddenPooler) return false;
     }
-    return id.backend === String(driver.backend) || (alone === true && (await this.#checkDedicatedSessions(failed)));
+    return (
+      id.backend === String(driver.connectionId) || (alone === true && (await this.#checkDedicatedSessions(failed)))
+    );
   }
 
   /** Checks, once, whether each connection has a dedicated session even though the session IDs suggest a pooler. */
   async #checkDedicatedSessions(failed: AbortSignal): Promise<boolean> {
-    const { nameAtStart } = this.source.family.session;
+    const { initialName: nameAtStart } = this.source.family.session;
     if (nameAtStart === undefined) return false;
     const connect = async (name: string) => (await this.#dial(failed, name)).connection;
     this.#hasDedicatedSessions ??= await hasDedicatedSessions(connect, nameAtStart);

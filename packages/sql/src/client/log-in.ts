@@ -19,7 +19,7 @@ export async function logIn(driver: DriverConnection, shouldProbe: boolean, fail
   const probeThenConnect = async () => {
     const wrongService = address && shouldProbe ? await detectWrongService(address, done.signal) : undefined;
     // Some poolers also serve HTTP on the same port, so trust the probe only if the driver has received nothing.
-    if (wrongService && !driver.heard) throw wrongService;
+    if (wrongService && !driver.hasReceivedData) throw wrongService;
     return connected;
   };
   await Promise.race([connected, probeThenConnect()]).finally(() => done.abort());

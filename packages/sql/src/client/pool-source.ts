@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { connectingSettings, type MysqlPool } from "../families/mysql/driver/mysql2.js";
+import { pickConnectionSettings, type MysqlPool } from "../families/mysql/driver/mysql2.js";
 import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
 import { applicationSource, loadServerDriver, withRetryableFailure, type ServerSource } from "./server-source.js";
@@ -65,6 +65,6 @@ function mysqlSource(pool: MysqlPool): ServerSource {
     ...applicationSource(families.mysql, connectionConfig),
     driver: loadServerDriver(families.mysql.driver.name),
     // Read the settings for each connection, because applications rotate the password in that object.
-    settings: async () => connectingSettings(connectionConfig),
+    settings: async () => pickConnectionSettings(connectionConfig),
   };
 }

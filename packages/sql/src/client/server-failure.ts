@@ -1,8 +1,8 @@
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { FailureCodes } from "../families/contract/failure-codes.js";
-import { rowRights } from "../families/tables/row-rights.js";
-import { codeOf, textOf } from "../families/transport/error-code.js";
+import { rowPrivileges } from "../families/tables/row-rights.js";
+import { codeOf, truncatedMessage } from "../families/transport/error-code.js";
 import { ProtocolError } from "../families/transport/protocol-error.js";
 import { families } from "./families.js";
 
@@ -21,7 +21,9 @@ interface DriverErrorFields {
  */
 export function toServerError(error: unknown, server: string, isConnecting = false): LockError {
   if (error instanceof LockError) return error;
-  const serverMessage = isError(error) ? textOf(error) || String((error as DriverErrorFields).code) : String(error);
+  const serverMessage = isError(error)
+    ? truncatedMessage(error) || String((error as DriverErrorFields).code)
+    : String(error);
   if (isServerErrorOfKind("misconfigured", error)) {
     return new LockConfigError(
       "database",
@@ -32,11 +34,11 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
     );
   }
   if (isServerErrorOfKind("forbidden", error)) {
-    return new LockConfigError("database", server, missingRight(serverMessage), undefined, error);
+    return new LockConfigError("database", server, missingPermissionAdvice(serverMessage), undefined, error);
   }
   return new LockBackendError(`${server} ${isReadOnly(error) ? "takes no writes" : "failed"}: ${serverMessage}`, {
     cause: error,
-    retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("passing", error)),
+    retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("transient", error)),
     noEffect: isConnecting || (isServerReply(error) && !endedSession(error)),
   });
 }
@@ -72,7 +74,8 @@ export function endsConnection(error: unknown): boolean {
 /** Whether the server rejected a write because it is read-only. */
 export function isReadOnly(error: unknown): boolean {
   // MySQL and MariaDB use one code for every option that forbids a statement. Only the message names the option.
-  const isOtherOption = isError(error) && codeOf(error) === forbiddenByOption && !/read.only/i.test(textOf(error));
+  const isOtherOption =
+    isError(error) && codeOf(error) === forbiddenByOption && !/read.only/i.test(truncatedMessage(error));
   return isServerErrorOfKind("readOnly", error) && !isOtherOption;
 }
 
@@ -107,7 +110,7 @@ function hasCodeOfKind(kind: keyof FailureCodes, error: unknown): boolean {
  * Describes the `GRANT` that would fix a permission error, based on the server's message. If the message is not in
  * English, the advice is generic, but the quoted message still names the table.
  */
-export function missingRight(serverMessage: string): string {
+export function missingPermissionAdvice(serverMessage: string): string {
   const [grant] = Object.values(families).flatMap((family) => family.missingGrant(serverMessage) ?? []);
-  return `a role that has the required permissions (${grant ?? `GRANT ${rowRights} ON each table of these locks TO …`}): ${serverMessage}`;
+  return `a role that has the required permissions (${grant ?? `GRANT ${rowPrivileges} ON each table of these locks TO …`}): ${serverMessage}`;
 }

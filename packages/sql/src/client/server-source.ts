@@ -1,6 +1,6 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { driverModules } from "../families/contract/driver/driver-modules.js";
-import type { NamedServer } from "../families/contract/driver/named-server.js";
+import type { ServerConfig } from "../families/contract/driver/named-server.js";
 import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } from "../families/contract/knex-client.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import { families, serverFamilyOf } from "./families.js";
@@ -44,7 +44,7 @@ export interface ServerSource {
 }
 
 /** Describes the server in a URL and loads its driver. Throws `LockConfigError` if the driver is not installed. */
-export function urlSource(server: NamedServer): ServerSource {
+export function urlSource(server: ServerConfig): ServerSource {
   const { url } = server;
   const [scheme = ""] = /^[^:]*/.exec(url.toLowerCase()) ?? [];
   const family = Object.values(families).find(({ urls }) => urls.schemes.includes(scheme)) ?? families.mysql;
@@ -82,7 +82,7 @@ export function knexSource(knex: KnexLike): ServerSource {
       typeof connection === "function"
         ? await (withRetryableFailure(connection) as () => Promise<unknown>)()
         : (client.connectionSettings ?? connection);
-    if (typeof resolved === "string") return family.driver.settingsOfText(resolved);
+    if (typeof resolved === "string") return family.driver.settingsFromUrl(resolved);
     // knex makes the password non-enumerable. `expirationChecker` is a knex option that mysql2 would warn about.
     const { password, expirationChecker: _, ...rest } = resolved as Readonly<Record<string, unknown>>;
     return { ...rest, ...(password === undefined ? {} : { password: withRetryableFailure(password) }) };

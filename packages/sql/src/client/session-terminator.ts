@@ -60,15 +60,15 @@ export class SessionTerminator {
    */
   async #terminate(connection: Connection, id: SessionId, requestedAt: number): Promise<number> {
     const deadline = requestedAt + timeoutMs;
-    const [countSql, killSql] = this.#statements.end(id);
+    const [countSql, killSql] = this.#statements.terminate(id);
     let remaining: number;
     try {
       remaining = Number((await connection.queryRows(countSql, deadline))[0]?.["left_over"]);
     } catch (error) {
-      if (hasCode(error, this.#statements.unlisted)) return 1;
+      if (hasCode(error, this.#statements.processListUnavailable)) return 1;
       throw error;
     }
-    if (remaining > 0 && monotonicNow() >= requestedAt + this.#statements.endsWithin) {
+    if (remaining > 0 && monotonicNow() >= requestedAt + this.#statements.terminateAfterMs) {
       // The address may lead to a pooler now, even though it did not when the session was opened.
       if (await this.#statements.hasHiddenPooler?.((sql) => connection.queryRows(sql, deadline))) {
         const message = "a session that may hold a lock has not ended, and cannot be terminated through a pooler";

@@ -57,14 +57,14 @@ export interface Settings {
 /** The default name of the lease table. */
 export const defaultTable = "dlock_leases";
 /** The options that can also be set in a URL's query string. */
-export const optionFields: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
+export const urlOptionNames: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
 
 const emitProcessWarning: ProviderContext["emit"] = (notice) =>
   warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
 
 /** Validates the options and applies defaults. Throws `LockConfigError` if an option is invalid. */
-export function settingsOf(options: SqlOptions): Settings {
-  checkFields("options", options, [...optionFields, "emit"]);
+export function resolveSettings(options: SqlOptions): Settings {
+  checkFields("options", options, [...urlOptionNames, "emit"]);
   const { strategy = "version", table = defaultTable, schema, connections, emit = emitProcessWarning } = options;
   const { notify = false, queue = true } = options;
   checkOneOf("strategy", strategy, strategyNames);

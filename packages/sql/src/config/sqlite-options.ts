@@ -1,10 +1,10 @@
 import { LockConfigError } from "@dlock/core";
-import { type Settings, settingsOf, type SqlOptions } from "./options.js";
+import { type Settings, resolveSettings, type SqlOptions } from "./options.js";
 import { checkSqliteSchema } from "../families/sqlite/schema-name.js";
 
 /** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */
-export function sqliteSettingsOf(options: SqlOptions): Settings {
-  const settings = settingsOf(options);
+export function resolveSqliteSettings(options: SqlOptions): Settings {
+  const settings = resolveSettings(options);
   if (settings.strategy !== "version") {
     throw new LockConfigError("strategy", settings.strategy, '"version", the only strategy on SQLite');
   }

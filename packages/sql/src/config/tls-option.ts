@@ -14,7 +14,7 @@ const enableOnlyValues: Readonly<Record<string, string>> = { ssl: "true", sslmod
  * Validates the `tls` option and checks that the URL does not configure TLS too. Throws a `LockConfigError`, which
  * never includes a private key.
  */
-export function tlsBeside(url: string, tls: unknown): Tls | undefined {
+export function checkTlsOption(url: string, tls: unknown): Tls | undefined {
   if (tls === undefined) return undefined;
   const checked = checkTls(tls);
   const conflict = [...new URL(url).searchParams].find(

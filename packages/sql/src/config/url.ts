@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, refuseUrl, splitUrl } from "@dlock/core/adapter";
 import type { UrlRules } from "../families/contract/driver/url-rules.js";
-import { optionFields } from "./options.js";
+import { urlOptionNames } from "./options.js";
 import { families } from "../client/families.js";
 
 /** A parsed URL: an SQLite file name or a URL for the driver, plus dlock's own options in `query`. */
@@ -70,7 +70,7 @@ function parseServerUrl(url: string, { parameters, normalize }: UrlRules): Parse
     if (name in query) throw new LockConfigError("url", name, advice);
   }
   normalize(query);
-  checkFields("url", query, [...optionFields, ...parameters]);
+  checkFields("url", query, [...urlOptionNames, ...parameters]);
   const driverParameters = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
   const options = Object.entries(query).filter(([name]) => !parameters.includes(name));
   return {

@@ -6,7 +6,7 @@ import type { StrategyParts } from "./strategy/strategy-parts.js";
 export async function diagnoseServer({ connector, location, strategy }: StrategyParts): Promise<readonly Finding[]> {
   const deadline = monotonicNow() + defaultBackendTimeout;
   const holdsLocks = strategy !== "version";
-  const opened = await connector.open(deadline, { alone: holdsLocks, holdsLocks });
+  const opened = await connector.open(deadline, { needsOwnSession: holdsLocks, holdsLocks });
   try {
     const { table } = location;
     const schema = await location.find(opened, deadline);

@@ -11,7 +11,7 @@ import {
   takePassword,
 } from "@dlock/core/adapter";
 import type { KnexLike } from "../families/contract/knex-client.js";
-import { optionFields, type Settings, settingsOf, type SqlOptions } from "../config/options.js";
+import { urlOptionNames, type Settings, resolveSettings, type SqlOptions } from "../config/options.js";
 import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
@@ -20,12 +20,12 @@ import { type Mysql2Pool, type PgPool, poolSource } from "../client/pool-source.
 import { knexSource, type ServerSource, urlSource } from "../client/server-source.js";
 import { type Driver, drivers, loadDriver } from "../families/sqlite/driver.js";
 import { fileSource, type FileSource, knexFileSource } from "../families/sqlite/file-source.js";
-import { sqliteSettingsOf } from "../config/sqlite-options.js";
+import { resolveSqliteSettings } from "../config/sqlite-options.js";
 import { openFile } from "./version/file-strategy.js";
 import { diagnoseServer } from "./diagnose-server.js";
 import { openAdvisory, openForUpdate } from "./connection-locks/connection-provider.js";
 import { openVersion } from "./version/version-strategy.js";
-import { tlsBeside } from "../config/tls-option.js";
+import { checkTlsOption } from "../config/tls-option.js";
 import { parseUrl } from "../config/url.js";
 
 /** An SQLite file for dlock to open. It is created if it does not exist. */
@@ -113,8 +113,8 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
       const accepted = "a URL without dlock options. Pass them in the second argument: sqlProvider({ url }, { table })";
       throw new LockConfigError("url", unsupportedOption, accepted);
     }
-    checkFields("options", options, [...optionFields, "emit"]);
-    const source = urlSource({ url: parsed.url, tls: tlsBeside(parsed.url, where.tls), password });
+    checkFields("options", options, [...urlOptionNames, "emit"]);
+    const source = urlSource({ url: parsed.url, tls: checkTlsOption(parsed.url, where.tls), password });
     return openServer(source, mergeOptions(parsed.query, options));
   }
   checkFile(where);
@@ -123,13 +123,13 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
 
 /** Creates the provider for an SQLite file. `field` is the option that errors blame for a bad path. */
 export function sqliteProvider(field: string, file: SqliteFile, options: SqlOptions): SqlProvider {
-  sqliteSettingsOf(options);
+  resolveSqliteSettings(options);
   return openFile(sourceOfFile(field, file), options);
 }
 
 /** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
-  const settings = settingsOf(options);
+  const settings = resolveSettings(options);
   const location = new TableLocation(source, settings);
   const connector = new Connector(source, settings.emit, settings.strategy);
   const parts = { ...settings, connector, location };

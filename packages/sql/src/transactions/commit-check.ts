@@ -1,7 +1,7 @@
 import { LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import { isExecutor } from "../families/contract/sql-executor.js";
-import type { DoubtfulTransaction } from "../families/contract/transaction-family.js";
+import type { UncertainTransaction } from "../families/contract/transaction-family.js";
 import { type KyselyLike, kyselyExecutor } from "./executors/kysely.js";
 import { type PrismaLike, prismaExecutor, serverErrorOf } from "./executors/prisma.js";
 import { keepsSavepoints } from "../families/mysql/open-check.js";
@@ -81,7 +81,7 @@ export function endedEarlyError(key: string): LockBackendError {
  * Adapts any supported library's transaction so that statements can be run on it. Returns `undefined` for an unknown
  * library.
  */
-function statementsIn(trx: object): DoubtfulTransaction | undefined {
+function statementsIn(trx: object): UncertainTransaction | undefined {
   if (isExecutor(trx)) return trx;
   // The dialect argument is arbitrary, because this check never reads it.
   if ("executeQuery" in trx) return kyselyExecutor(trx as KyselyLike, "mysql");

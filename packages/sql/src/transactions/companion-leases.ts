@@ -1,4 +1,4 @@
-import { settingsOf } from "../config/options.js";
+import { resolveSettings } from "../config/options.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import { knexFileSource } from "../families/sqlite/file-source.js";
@@ -36,7 +36,7 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait):
     return { provider, locate: async () => sqliteSchema, close: () => provider.close() };
   }
   const { source, locks } = trx;
-  const settings = settingsOf({ table, schema });
+  const settings = resolveSettings({ table, schema });
   const location = locks?.location ?? new TableLocation(source, settings);
   const callerProvider = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
   const provider = callerProvider ?? openVersion({ ...settings, connector: new Connector(source), location });

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import { delay, type LeaseClaim } from "@dlock/core/adapter";
-import { inTransaction } from "../families/contract/statements/queue.js";
+import { transactionOwnerSuffix } from "../families/contract/statements/queue.js";
 import { clusterNodeCondition } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, createBackoff, type TransactionWait } from "./lock-attempts.js";
@@ -51,7 +51,7 @@ export class LeasePinning {
     this.#wait = wait;
     this.#leases = leases;
     this.#pin = pin;
-    const owner = `${hostname()}:${process.pid} ${inTransaction}`;
+    const owner = `${hostname()}:${process.pid} ${transactionOwnerSuffix}`;
     const request = { key: wait.key, id: this.#id, owner, ttl: pinTtlMs, limit: 1, join: true };
     this.#claim = leases.provider.claimOutsideQueue({ ...request, mode: "exclusive" });
     this.#rowWait = new RowWait(trx, wait);
@@ -128,7 +128,7 @@ export class LeasePinning {
   async #pinLease(token: FencingToken, schema: string, deadline: number): Promise<boolean> {
     if (mustStop(this.#wait, deadline)) return false;
     const pinning = this.#pinOnce(schema, deadline);
-    const isPinned = await (this.#trx.family.soleWriter === undefined
+    const isPinned = await (this.#trx.family.singleWriter === undefined
       ? this.#renewWhilePinning(pinning, deadline)
       : pinning);
     if (isPinned) return true;
@@ -192,7 +192,7 @@ export class LeasePinning {
     const { key, table } = this.#wait;
     this.#pin.claim = rowWaitPrefix + this.#id;
     const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
-WHERE ${family.quote("key")} = ? AND ${family.rowWait?.hasEnded}`;
+WHERE ${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
     const count = await this.#rowWait.run(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
     if (count === 1) return true;
     this.#pin.claim = undefined;

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
-import type { OwnLock } from "../families/contract/statements/own-lock.js";
+import type { InTransactionLock } from "../families/contract/statements/own-lock.js";
 import { isReaderGroup } from "../lock/leases/holder-group.js";
 import { corruptRow } from "../families/tables/corrupt-row.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
@@ -23,17 +23,17 @@ const firstWaitMs = 200;
 export async function tryLockDirectly(
   trx: TransactionRunner,
   wait: TransactionWait,
-  find: (deadline: number) => Promise<OwnLock | undefined>,
+  find: (deadline: number) => Promise<InTransactionLock | undefined>,
 ): Promise<boolean> {
   const { key, table, waitTimeout, signal } = wait;
-  let lock: OwnLock | undefined;
+  let lock: InTransactionLock | undefined;
   let isPossible = true;
   let waitSliceMs = firstWaitMs;
   const attempt = async (deadline: number) => {
     lock ??= await find(deadline);
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
-    const { take, names, prepare, wait: waiting } = lock;
+    const { take, values: names, prepare, wait: waiting } = lock;
     // Send nothing after an abort, because the connection may already be in another transaction.
     const tryAcquire = async () => !signal?.aborted && (await trx.count(take, names)) > 0;
     if (await tryAcquire()) return true;
@@ -61,9 +61,9 @@ export async function tryLockDirectly(
 export async function lockDirectly(
   trx: TransactionRunner,
   wait: TransactionWait,
-  find: (deadline: number) => Promise<OwnLock>,
+  find: (deadline: number) => Promise<InTransactionLock>,
 ): Promise<void> {
-  let lock: OwnLock | undefined;
+  let lock: InTransactionLock | undefined;
   const check = async (deadline: number) => {
     const level = await trx.strictIsolation();
     if (level !== undefined) {
@@ -79,7 +79,7 @@ export async function lockDirectly(
   if (await tryLockDirectly(trx, wait, check)) return;
   await retryUntilAcquired(
     wait,
-    async () => lock !== undefined && (await trx.count(lock.take, lock.names)) > 0,
+    async () => lock !== undefined && (await trx.count(lock.take, lock.values)) > 0,
     createBackoff(),
   );
 }
@@ -89,9 +89,9 @@ export async function lockDirectly(
  * transaction scope.
  */
 export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
-  const { own } = trx.family;
+  const { inTransactionLocks: own } = trx.family;
   const id = trx.server?.advisoryLocks.idOf(wait.table, wait.key);
-  if (own !== undefined && id !== undefined) return lockDirectly(trx, wait, async () => own.number(id));
+  if (own !== undefined && id !== undefined) return lockDirectly(trx, wait, async () => own.advisory(id));
   const accepted =
     "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
   throw new LockConfigError("strategy", "advisory", accepted, wait.key);

@@ -90,11 +90,11 @@ export class TransactionPin {
     if (pinnedClaim === undefined) return false;
     // Some libraries use the same object for consecutive transactions, so the lease may have a new holder by now. Check
     // from outside first, because InnoDB would lock that holder's row even if it does not match.
-    const isKnown = family.soleWriter !== undefined || pinnedClaim.startsWith(rowWaitPrefix);
+    const isKnown = family.singleWriter !== undefined || pinnedClaim.startsWith(rowWaitPrefix);
     if (!isKnown && (await this.#leases.provider.lastAcquisition(key, deadline))?.claim !== pinnedClaim) return false;
     if (mustStop(this.#wait, deadline)) return false;
     await this.#trx.checkPermissions(schema, table, key);
-    if (family.soleWriter !== undefined) return this.pin(schema, pinnedClaim);
+    if (family.singleWriter !== undefined) return this.pin(schema, pinnedClaim);
     // Use SKIP LOCKED, because an UPDATE would block if another transaction has the row.
     const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)} WHERE ${this.#pinCondition} FOR UPDATE SKIP LOCKED`;
     const isOurs = await this.#matchesLease(sql, [family.stored(key), pinnedClaim, pinnedClaim]);
@@ -110,7 +110,11 @@ export class TransactionPin {
   async pin(schema: string, claim: string): Promise<boolean> {
     const trx = this.#trx;
     const table = trx.tableIn(schema, this.#wait.table);
-    await trx.family.soleWriter?.become(await trx.client.acquireConnection(), table, monotonicNow() + pinTtlMs / 2);
+    await trx.family.singleWriter?.takeWriteLock(
+      await trx.client.acquireConnection(),
+      table,
+      monotonicNow() + pinTtlMs / 2,
+    );
     const sql = `UPDATE ${table} SET claim = ${trx.family.empty}, owner = ?, expires = 0
 WHERE ${this.#pinCondition}`;
     const pinned = await this.#matchesLease(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);

@@ -44,7 +44,7 @@ export class RowWait {
     try {
       return await this.#trx.count(sql, bindings);
     } catch (error) {
-      if (!hasCode(error, rowWait.over)) throw error;
+      if (!hasCode(error, rowWait.timeoutCodes)) throw error;
       return undefined;
     } finally {
       await this.#trx.count(rowWait.end).catch(() => {});

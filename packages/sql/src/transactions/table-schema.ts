@@ -1,8 +1,8 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
 import { delay } from "@dlock/core/adapter";
 import { bindStatement } from "../client/database/bound-statement.js";
-import { settingsOf } from "../config/options.js";
-import type { Ask } from "../families/contract/table-place.js";
+import { resolveSettings } from "../config/options.js";
+import type { QueryRows } from "../families/contract/table-place.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
 import { mustStop, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";
@@ -98,7 +98,7 @@ async function findUniqueSchema(
   table: string,
 ): Promise<string | undefined> {
   const { family } = trx;
-  const rows = await trx.rows(family.own?.tables ?? "", [table]);
+  const rows = await trx.rows(family.inTransactionLocks?.tables ?? "", [table]);
   const names = rows.map(({ name }) => String(name)).filter((name) => [name, undefined].includes(wait.schema));
   const [only] = names;
   const leases = trx.server?.leases(wait.table);
@@ -107,7 +107,7 @@ async function findUniqueSchema(
   const mayRead = trx.checkPermissions(only, wait.table, wait.key).then(() => true);
   if (!(await mayRead.catch(() => false))) return undefined;
   if (!(await isFoundByProvider(trx, wait, only))) return undefined;
-  const [layoutRow] = await trx.rows(putSchema(leases.look, family.quote(only)), []);
+  const [layoutRow] = await trx.rows(putSchema(leases.readLayout, family.quote(only)), []);
   return Number(layoutRow?.["layout"]) === leases.layout ? only : undefined;
 }
 
@@ -117,19 +117,27 @@ async function findUniqueSchema(
  */
 async function isFoundByProvider(trx: TransactionRunner, wait: TransactionWait, schema: string): Promise<boolean> {
   const { family, searchPath, prepare } = trx.source;
-  const ask: Ask = (sql, bindings) => {
+  const query: QueryRows = (sql, bindings) => {
     const { text, values } = bindStatement(family, sql, bindings, "");
     return trx.rows(text, values);
   };
-  const { emit } = trx.locks?.settings ?? settingsOf({});
-  const search = { table: wait.table, named: wait.schema, known: undefined, searchPath, isBorrowed: true, emit, ask };
-  const leadsThere = async (hasOwnPath: boolean) =>
+  const { emit } = trx.locks?.settings ?? resolveSettings({});
+  const search = {
+    table: wait.table,
+    configuredSchema: wait.schema,
+    knownSchema: undefined,
+    searchPath,
+    isBorrowed: true,
+    emit,
+    query,
+  };
+  const findsSchema = async (hasOwnPath: boolean) =>
     (await family.locate({ ...search, hasOwnPath, run: (sql) => trx.count(sql) })).schema === schema;
-  if (prepare === undefined) return leadsThere(false);
+  if (prepare === undefined) return findsSchema(false);
   // The provider uses the path that `prepare` sets, except behind a pooler. If the two paths disagree, leave the
   // decision to the provider.
   try {
-    return (await leadsThere(false)) && (await leadsThere(true));
+    return (await findsSchema(false)) && (await findsSchema(true));
   } catch (error) {
     if (error instanceof LockConfigError) return false;
     throw error;

@@ -1,6 +1,6 @@
 // Avoid the global function, which an application's tests may have replaced with a fake timer.
 import { setTimeout } from "node:timers";
-import type { DoubtfulTransaction } from "../families/contract/transaction-family.js";
+import type { UncertainTransaction } from "../families/contract/transaction-family.js";
 import { firstRow } from "../families/transport/first-row.js";
 
 /**
@@ -43,7 +43,7 @@ export class TransactionAge {
    * Call this only after the task. An earlier query would fix the snapshot and make the task's own SET TRANSACTION
    * fail.
    */
-  async isOlder(trx: DoubtfulTransaction): Promise<boolean> {
+  async isOlder(trx: UncertainTransaction): Promise<boolean> {
     for (let probes = 0; probes < maxProbes; probes++) {
       const sentAt = realNow();
       const row: { readonly ms?: unknown } = firstRow(await trx.run(age, [])) ?? {};

@@ -14,7 +14,7 @@ import type { TransactionRunner } from "./transaction-runner.js";
  */
 export async function lockLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { family } = trx;
-  const { own } = family;
+  const { inTransactionLocks: own } = family;
   const find = async (deadline: number) => {
     if (own === undefined || (await trx.strictIsolation()) !== undefined) return undefined;
     const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
@@ -26,7 +26,7 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
 
 async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { key, table } = wait;
-  const { soleWriter } = trx.family;
+  const { singleWriter: soleWriter } = trx.family;
   const { value: leases, release } = shareLeases(trx, wait);
   const pin = new TransactionPin(trx, wait, leases);
   // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
@@ -35,7 +35,7 @@ async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<
     const isFree = async (deadline: number) => {
       if (await pin.isHeld(deadline)) return true;
       const schema = await leases.locate(deadline);
-      await soleWriter.become(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
+      await soleWriter.takeWriteLock(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
       return (await trx.count(soleWriter.findHolder(table), [key])) === 0;
     };
     await retryUntilAcquired(wait, isFree, createBackoff()).finally(release);

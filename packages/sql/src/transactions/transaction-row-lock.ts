@@ -1,5 +1,5 @@
 import { monotonicNow, withDeadline } from "@dlock/core/adapter";
-import { settingsOf } from "../config/options.js";
+import { resolveSettings } from "../config/options.js";
 import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
 import type { LockRowStatements } from "../families/contract/statements/lock-rows.js";
 import { TableLocation } from "../client/database/table-location.js";
@@ -24,7 +24,7 @@ const lockedRows = new WeakMap<object, Set<string>>();
 /** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
 export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { source, family } = trx;
-  const { own } = family;
+  const { inTransactionLocks: own } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
   if (own === undefined) return lockByPolling(trx, wait, sql, share());
@@ -94,7 +94,7 @@ class CompanionRows {
   readonly #ensuring = new Map<string, Promise<void>>();
 
   constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
-    this.#location = new TableLocation(source, settingsOf({ table, schema }));
+    this.#location = new TableLocation(source, resolveSettings({ table, schema }));
     this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
     this.#sql = sql;
   }
@@ -135,9 +135,9 @@ class CompanionRows {
 
   async #insert(key: string, deadline: number): Promise<void> {
     const bindings = { key: storedKey(key) };
-    if ((await this.#tokens.query(this.#sql.look, bindings, deadline)).rows.length > 0) return;
+    if ((await this.#tokens.query(this.#sql.find, bindings, deadline)).rows.length > 0) return;
     await this.#tokens.query(this.#sql.insert, bindings, deadline).catch((error: unknown) => {
-      if (!hasCode(error, this.#sql.inserted)) throw error;
+      if (!hasCode(error, this.#sql.insertConflicts)) throw error;
     });
   }
 

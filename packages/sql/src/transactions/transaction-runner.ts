@@ -8,7 +8,7 @@ import { familyOfDialect, serverFamilyOf } from "../client/families.js";
 import { knexSource, type ServerSource, type TransactionPool } from "../client/server-source.js";
 import { toServerError } from "../client/server-failure.js";
 import { sqliteTransactions } from "../families/sqlite/transaction.js";
-import { numbered } from "../families/tables/placeholders.js";
+import { numberPlaceholders } from "../families/tables/placeholders.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { type ApplicationTransaction, knexExecutor, noOpenTransactionError } from "./executors/knex.js";
 
@@ -110,7 +110,7 @@ export class TransactionRunner {
    * because a permission error could abort the transaction.
    */
   async checkPermissions(schema: string, table: string, key: string): Promise<void> {
-    await this.family.checkRights?.((sql, bindings) => this.#run(sql, bindings), schema, table, key);
+    await this.family.checkPrivileges?.((sql, bindings) => this.#run(sql, bindings), schema, table, key);
   }
 
   /**
@@ -169,7 +169,10 @@ export class TransactionRunner {
   }
 
   async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
-    const reply = await this.#executor.run(this.server?.numbersPlaceholders ? numbered(sql) : sql, bindings);
+    const reply = await this.#executor.run(
+      this.server?.hasNumberedPlaceholders ? numberPlaceholders(sql) : sql,
+      bindings,
+    );
     // Some libraries learn only from this reply that there is no transaction. A lock taken outside one is already free
     // again.
     if (this.#executor.transaction !== this.outermost) throw noOpenTransactionError();

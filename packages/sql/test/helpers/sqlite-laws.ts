@@ -7,7 +7,7 @@ import { afterAll, test } from "vitest";
 import { connect, type Driver } from "./store.js";
 
 /** Runs the conformance tests on files that this driver opens. */
-export function sqliteLaws(driver: Driver): void {
+export function sqliteConformance(driver: Driver): void {
   // Use a RAM disk if possible. A checkpoint blocks this thread, and all tests with it, and the stall monitor cannot
   // see that.
   const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));

@@ -28,7 +28,7 @@ function tables(meanwhile: { before: string; does(): Promise<unknown> } | undefi
         await due?.does();
         return database.query(statement, bindings, limits);
       },
-      place: "a test",
+      location: "a test",
       isMissingTable: (error) => database.isMissingTable(error),
       isForeignTable: (error) => database.isForeignTable(error),
       close: () => database.close(),
@@ -48,7 +48,7 @@ const soon = () => ({ deadline: now() + 5_000 });
 test("a reader that comes between the exit of the last one and the end of the lease keeps the lease", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
-  const comes = { before: putGroupColumn(sql.settle), does: () => other.acquire(request("second"), soon()) };
+  const comes = { before: putGroupColumn(sql.syncLease), does: () => other.acquire(request("second"), soon()) };
   const { leases, holders } = tables(comes, filename);
   await holders.acquire(request("first"), soon());
   await holders.release(request("first"), soon());
@@ -90,7 +90,7 @@ test("no permit operation scans all holders, and operations on known claims read
   const side = foreign(filename);
   const planOf = (statement: string) =>
     JSON.stringify(side.prepare(`EXPLAIN QUERY PLAN ${putSchema(putGroupColumn(statement), "main")}`).all({}));
-  for (const statement of [sql.look, sql.settle]) {
+  for (const statement of [sql.readOccupancy, sql.syncLease]) {
     expect(planOf(statement)).toContain("COVERING INDEX dlock_leases_holders_expires");
     expect(planOf(statement)).not.toMatch(/(holders|mine) USING PRIMARY KEY \(key=\?\)/);
   }

@@ -26,15 +26,15 @@ async function handOver() {
   let answer = () => {};
   const answered = new Promise<void>((resolve) => (answer = resolve));
   const database: Database = {
-    place: "a test",
+    location: "a test",
     isMissingTable: () => false,
     isForeignTable: () => false,
     close: async () => {},
     query: async (sql, bindings) => {
       if ("claim" in bindings) {
-        sent.push(`${sql === statements.giveUp ? "release" : "take"} ${String(bindings["claim"])}`);
+        sent.push(`${sql === statements.release ? "release" : "take"} ${String(bindings["claim"])}`);
       }
-      if (sql === statements.giveUp) await answered;
+      if (sql === statements.release) await answered;
       return { rows: [{ layout: "1", token: "7", clock: String(now() * 1_000) }], affected: 1 };
     },
   };

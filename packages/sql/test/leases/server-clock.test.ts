@@ -12,7 +12,7 @@ function server(): { ahead: number; readonly attempts: number[]; readonly table:
   const attempts: number[] = [];
   const one = (row: Reply["rows"][number]): Reply => ({ rows: [row], affected: 1 });
   const database: Database = {
-    place: "a test",
+    location: "a test",
     isMissingTable: () => false,
     isForeignTable: () => false,
     close: async () => {},

@@ -23,8 +23,8 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   };
   const soon = (ms = 5_000) => now() + ms;
   const runOn = async (pool: ConnectionPool, sql: string) => {
-    const opened = await pool.take({ deadline: soon() });
-    return opened.connection.run(sql, [], soon()).finally(() => pool.give(opened));
+    const opened = await pool.acquire({ deadline: soon() });
+    return opened.connection.run(sql, [], soon()).finally(() => pool.release(opened));
   };
   const slow = postgres ? "SELECT pg_sleep(20)" : "SELECT SLEEP(20)";
   const running = async () => (await database.sessions()).filter(({ statement }) => statement === slow);
@@ -34,7 +34,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     "a statement that is interrupted by its %s settles then, stops on the server, and closes its connection",
     async (how) => {
       const pool = new ConnectionPool(connectorOf(), 1);
-      const opened = await pool.take({ deadline: soon() });
+      const opened = await pool.acquire({ deadline: soon() });
       const { connection } = opened;
       const aborter = new AbortController();
       const watch = new Stopwatch();
@@ -44,7 +44,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       expect(await watch.elapsed()).toBeLessThan(1_000);
       expect(connection.lost.aborted).toBe(true);
       await until(async () => !(await isBusy()), 2_000);
-      pool.give(opened);
+      pool.release(opened);
       expect((await runOn(pool, "SELECT 1 AS one")).rows).toHaveLength(1);
       await expect(connection.run("SELECT 1", [], soon())).rejects.toMatchObject({ noEffect: true });
     },
@@ -75,11 +75,11 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       await connector.open(soon()),
       await connector.open(soon()),
     ];
-    await connector.end(one.id);
+    await connector.terminateSession(one.id);
     await until(() => one.connection.lost.aborted);
     // Terminating a session that has already ended is not an error.
-    await connector.end(one.id);
-    await connector.end({ ...other.id, fingerprint: "1" });
+    await connector.terminateSession(one.id);
+    await connector.terminateSession({ ...other.id, fingerprint: "1" });
     for (const { connection } of [other, third]) await connection.run("SELECT 1", [], soon());
   });
 
@@ -105,9 +105,9 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const before = (await database.sessions()).map(({ id }) => id);
     const pool = new ConnectionPool(connectorOf(), 1);
     await runOn(pool, "SELECT 1");
-    const opened = await pool.take({ deadline: soon() });
+    const opened = await pool.acquire({ deadline: soon() });
     const { connection } = opened;
-    pool.give(opened);
+    pool.release(opened);
     for (const { id } of await database.sessions()) if (!before.includes(id)) await database.terminate(id);
     await until(() => connection.lost.aborted);
     expect((await runOn(pool, "SELECT 1")).rows).toHaveLength(1);
@@ -115,42 +115,42 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
 
   test("an extra connection is reserved for renewals, and a slow renewal does not block the next", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
-    const taken = await pool.take({ deadline: soon() });
-    const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
-    await expect(pool.take({ deadline: soon(400), slowFrom: soon() })).rejects.toMatchObject({ noEffect: true });
-    pool.give(reserved);
-    await expect(pool.take({ deadline: soon(50) })).rejects.toMatchObject({ noEffect: true });
-    expect(await pool.take({ deadline: soon(), slowFrom: soon(50) })).toBe(reserved);
-    expect([taken, reserved]).not.toContain(await pool.take({ deadline: soon(), slowFrom: soon() }));
+    const taken = await pool.acquire({ deadline: soon() });
+    const reserved = await pool.acquire({ deadline: soon(), slowAt: soon() });
+    await expect(pool.acquire({ deadline: soon(400), slowAt: soon() })).rejects.toMatchObject({ noEffect: true });
+    pool.release(reserved);
+    await expect(pool.acquire({ deadline: soon(50) })).rejects.toMatchObject({ noEffect: true });
+    expect(await pool.acquire({ deadline: soon(), slowAt: soon(50) })).toBe(reserved);
+    expect([taken, reserved]).not.toContain(await pool.acquire({ deadline: soon(), slowAt: soon() }));
   });
 
   test("after the server refuses a connection, only a renewal tries to open another, and only once", async () => {
     const connector = connectorOf();
     const pool = new ConnectionPool(connector, 2);
-    await pool.take({ deadline: soon() });
+    await pool.acquire({ deadline: soon() });
     const refusal = new LockBackendError("refused", { retryable: true, noEffect: true });
     const open = vi.spyOn(connector, "open").mockRejectedValue(refusal);
-    for (const limits of [{}, {}, { slowFrom: now() }]) {
-      await expect(pool.take({ deadline: soon(100), ...limits })).rejects.toMatchObject({ noEffect: true });
+    for (const limits of [{}, {}, { slowAt: now() }]) {
+      await expect(pool.acquire({ deadline: soon(100), ...limits })).rejects.toMatchObject({ noEffect: true });
     }
     expect(open).toHaveBeenCalledTimes(2);
     open.mockRestore();
-    await pool.take({ deadline: soon(), slowFrom: now() });
+    await pool.acquire({ deadline: soon(), slowAt: now() });
   });
 
   test("a statement keeps its position in the queue when the reserved connection is returned", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
-    const taken = await pool.take({ deadline: soon() });
-    const reserved = await pool.take({ deadline: soon(), slowFrom: soon() });
+    const taken = await pool.acquire({ deadline: soon() });
+    const reserved = await pool.acquire({ deadline: soon(), slowAt: soon() });
     const served: string[] = [];
     const waits = ["first", "second"].map(async (place) => {
-      const opened = await pool.take({ deadline: soon() });
+      const opened = await pool.acquire({ deadline: soon() });
       served.push(place);
-      pool.give(opened);
+      pool.release(opened);
     });
-    pool.give(reserved);
+    pool.release(reserved);
     await sleep(1);
-    pool.give(taken);
+    pool.release(taken);
     await Promise.all(waits);
     expect(served).toEqual(["first", "second"]);
   });
@@ -185,7 +185,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   });
 
   test("the server ends an idle session after its idle timeout, and not before", async () => {
-    const { connection } = await connectorOf().open(soon(), { idle: 1_000 });
+    const { connection } = await connectorOf().open(soon(), { idleTimeoutMs: 1_000 });
     await sleep(700);
     const since = now();
     await connection.run("SELECT 1", [], soon());
@@ -195,7 +195,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   });
 
   test.runIf(postgres)("the kernel times out a dead link only after the holder considers its lock lost", async () => {
-    const { connection } = await connectorOf().open(soon(), { idle: 60_000 });
+    const { connection } = await connectorOf().open(soon(), { idleTimeoutMs: 60_000 });
     const told = async (setting: string) => (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
     expect(Number(await told("tcp_keepalives_idle"))).toBeGreaterThan(60);
     expect(Number(await told("tcp_user_timeout"))).toBeGreaterThan(60_000);
@@ -206,9 +206,9 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   test("an unused session is closed before the server would end it", async () => {
     const connector = connectorOf();
     const before = (await database.sessions()).map(({ id }) => id);
-    const session = new LockSession(connector.open(soon(), { idle: 3_000 }), 3_000, connector, () => {});
+    const session = new LockSession(connector.open(soon(), { idleTimeoutMs: 3_000 }), 3_000, connector, () => {});
     await session.opened(soon());
-    session.release();
+    session.markUnused();
     await until(async () => (await database.sessions()).every(({ id }) => before.includes(id)), 2_000);
   });
 

@@ -3,7 +3,7 @@ import { createLocks, type LockConfigError, type Locks } from "@dlock/core";
 import { lockInTransaction, type SqlOptions, sqlProvider, type Strategy } from "@dlock/sql";
 import createKnex from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { missingRight } from "../../src/client/server-failure.js";
+import { missingPermissionAdvice } from "../../src/client/server-failure.js";
 import { as, freshDatabase, inside, locksOf, newName, newRole, opened } from "../helpers/fresh-database.js";
 import { application, newTable, openServers, type Server } from "../helpers/server.js";
 import { ask, claim, directory, foreign, open } from "../helpers/store.js";
@@ -226,7 +226,7 @@ test.each([
     "GRANT SELECT, INSERT, UPDATE, DELETE ON each table of these locks in `db` TO …",
   ],
 ])("%s: %s", (said, grant) => {
-  expect(missingRight(said)).toBe(`a role that has the required permissions (${grant}): ${said}`);
+  expect(missingPermissionAdvice(said)).toBe(`a role that has the required permissions (${grant}): ${said}`);
 });
 
 test("on SQLite, locks keep working after each table is emptied or dropped", async () => {

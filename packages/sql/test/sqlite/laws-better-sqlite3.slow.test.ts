@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { describe } from "vitest";
-import { sqliteLaws } from "../helpers/sqlite-laws.js";
+import { sqliteConformance } from "../helpers/sqlite-laws.js";
 
 function isInstalled(): boolean {
   try {
@@ -13,5 +13,5 @@ function isInstalled(): boolean {
 
 // It may have to be compiled, so only `pnpm --filter scripts test:drivers` installs it.
 describe.runIf(isInstalled())("on better-sqlite3", () => {
-  sqliteLaws("better-sqlite3");
+  sqliteConformance("better-sqlite3");
 });

@@ -1,3 +1,3 @@
-import { sqliteLaws } from "../helpers/sqlite-laws.js";
+import { sqliteConformance } from "../helpers/sqlite-laws.js";
 
-sqliteLaws("libsql");
+sqliteConformance("libsql");

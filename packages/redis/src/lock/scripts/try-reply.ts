@@ -33,7 +33,7 @@ export interface TryRefusal {
 }
 
 /** The flag bits of a refusal, shared by the script and `decodeTry`. */
-export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8, rejoined: 16, elsewhere: 32 };
+export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8, rejoined: 16, redirect: 32 };
 
 /** How far a proposed token may be from the server's clock. */
 export const maxProposalSkewMicros = 1_000_000;
@@ -62,7 +62,7 @@ export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigi
     otherLayout: has(flagBits.otherLayout),
     unconfirmed: has(flagBits.unconfirmed),
     polling: has(flagBits.polling),
-    isRedirect: has(flagBits.elsewhere),
+    isRedirect: has(flagBits.redirect),
     publishFailure: String(items[5] ?? ""),
     rejoined: has(flagBits.rejoined),
   };

@@ -112,7 +112,7 @@ if isElsewhere() then
   local first = waiterAt(0)
   -- Wake the next waiter, which must move there too.
   if redis.call('ZREM', KEYS[2], claim, claim .. '~') > 0 and claimOf(first) == claim then notifyWatcher(0) end
-  return {now, redis.call('PTTL', KEYS[1]), -1, tonumber(ticket) or 0, ${flagBits.elsewhere}, ''}
+  return {now, redis.call('PTTL', KEYS[1]), -1, tonumber(ticket) or 0, ${flagBits.redirect}, ''}
 end
 
 -- Reject a hold without a plausible expiry, because the claim would wait for it forever.

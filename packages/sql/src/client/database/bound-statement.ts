@@ -12,7 +12,7 @@ export function bindStatement(
   callerBindings: Bindings,
   schema: string,
 ): BoundStatement & { readonly names: readonly string[] } {
-  const isNumbered = family.numbersPlaceholders;
+  const isNumbered = family.hasNumberedPlaceholders;
   const bindings: Bindings = { ...callerBindings, schema };
   const values: string[] = [];
   const names: string[] = [];

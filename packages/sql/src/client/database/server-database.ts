@@ -40,7 +40,7 @@ export class ServerDatabase implements Database {
     this.#warmUpStatements = this.#family.preparesStatements ? warmUpStatements : [];
   }
 
-  get place(): string {
+  get location(): string {
     return this.#connector.source.label;
   }
 
@@ -68,7 +68,7 @@ export class ServerDatabase implements Database {
   async create(statements: readonly string[], limits: CallLimits): Promise<void> {
     let cause: unknown;
     const timeoutError = () =>
-      new LockBackendError(`${this.place}: its tables were not created in time`, {
+      new LockBackendError(`${this.location}: its tables were not created in time`, {
         retryable: true,
         noEffect: true,
         cause,
@@ -115,14 +115,14 @@ export class ServerDatabase implements Database {
     work: (opened: OpenConnection) => Promise<Value>,
   ): Promise<Value> {
     for (let retries = 0; ; retries++) {
-      const opened = await this.#pool.take(limits);
+      const opened = await this.#pool.acquire(limits);
       try {
         this.#checkVersion(opened);
         return await work(opened);
       } catch (error) {
         if (!hasCode(error, codes) || monotonicNow() >= limits.deadline) throw error;
       } finally {
-        this.#pool.give(opened);
+        this.#pool.release(opened);
       }
       await delay(Math.random() * Math.min(2 ** retries, 64), { background: false });
     }
@@ -135,7 +135,7 @@ export class ServerDatabase implements Database {
   }
 
   #checkVersion({ dialect, version }: OpenConnection): void {
-    const oldest = this.#family.session.oldest[dialect]?.leases;
+    const oldest = this.#family.session.minVersions[dialect]?.leases;
     if (oldest === undefined || version >= oldest.version) return;
     throw new LockConfigError("database", `${dialect} ${version}`, `${dialect} ${oldest.name} or later`);
   }

@@ -24,12 +24,12 @@ export class StallWarnings {
   /**
    * Passes on the outcome of the statement, and warns if it stalls. Only renewals set a slow threshold in their limits.
    */
-  watch<Value>(statement: Promise<Value>, { isDirect }: OpenConnection, { slowFrom }: CallLimits): Promise<Value> {
-    if (slowFrom !== undefined) statement.catch((error: unknown) => this.onRenewalError(error));
+  watch<Value>(statement: Promise<Value>, { isDirect }: OpenConnection, { slowAt }: CallLimits): Promise<Value> {
+    if (slowAt !== undefined) statement.catch((error: unknown) => this.onRenewalError(error));
     if (isDirect) return statement;
     const timer = new DeadlineTimer(() => this.#warnSlowPooler(), { background: true });
     const now = monotonicNow();
-    timer.set(Math.min(now + maxPoolerWaitMs, Math.max(slowFrom ?? Number.POSITIVE_INFINITY, now + minPoolerWaitMs)));
+    timer.set(Math.min(now + maxPoolerWaitMs, Math.max(slowAt ?? Number.POSITIVE_INFINITY, now + minPoolerWaitMs)));
     return statement.finally(() => timer.clear());
   }
 

@@ -1,6 +1,6 @@
 import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement } from "../../families/contract/database.js";
-import type { Ask, TableSearch } from "../../families/contract/table-place.js";
+import type { QueryRows, TableSearch } from "../../families/contract/table-place.js";
 import type { OpenConnection } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
 import { bindStatement } from "./bound-statement.js";
@@ -92,18 +92,18 @@ export class TableLocation {
     const { prepare, searchPath } = this.#source;
     return {
       table: this.table,
-      named: this.#configuredSchema,
-      known: this.#knownSchema,
+      configuredSchema: this.#configuredSchema,
+      knownSchema: this.#knownSchema,
       searchPath,
       hasOwnPath: prepare !== undefined && opened.isPrepared,
       emit: this.#emit,
-      ask: this.queryOn(opened, deadline),
+      query: this.queryOn(opened, deadline),
       run: (sql) => opened.connection.queryRows(sql, deadline),
     };
   }
 
   /** Returns a query function for statements that do not refer to dlock's tables. */
-  queryOn({ connection, isDirect, dialect }: OpenConnection, deadline: number): Ask {
+  queryOn({ connection, isDirect, dialect }: OpenConnection, deadline: number): QueryRows {
     const { family } = this.#source;
     return async (sql, bindings) => {
       const { text, values } = bindStatement(family, sql, bindings, "");

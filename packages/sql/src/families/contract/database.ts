@@ -31,9 +31,9 @@ export interface CallLimits {
    * Set only for renewals, which have priority over all other calls. If the renewal is still running at this monotonic
    * time, its connection stops counting toward the pool size, so that it does not block other calls.
    */
-  readonly slowFrom?: number | undefined;
+  readonly slowAt?: number | undefined;
   /** If no connection is free, rejects immediately and opens one for the next call. Default: `false`. */
-  readonly atOnce?: boolean | undefined;
+  readonly failFast?: boolean | undefined;
   /** Aborts the call if the statement has not been sent yet. */
   readonly signal?: Signal | undefined;
 }
@@ -41,7 +41,7 @@ export interface CallLimits {
 /** A database that dlock accesses through its own connections. */
 export interface Database {
   /** Identifies the database in error messages. */
-  readonly place: string;
+  readonly location: string;
   /**
    * Runs one statement in autocommit mode. On PostgreSQL and SQLite, `sql` may also hold several statements separated
    * by a semicolon and a newline. They run in one transaction, and the reply is that of the last statement.
@@ -55,7 +55,7 @@ export interface Database {
    * Finishes setting up the database. Call it after verifying that the tables belong to dlock, and before any other
    * write. Omitted if there is nothing to set up.
    */
-  settle?(limits: CallLimits): Promise<void>;
+  finishSetup?(limits: CallLimits): Promise<void>;
   /** Returns true if the statement failed, without any effect, because a table does not exist. */
   isMissingTable(error: unknown): boolean;
   /** Returns true if the statement failed because a table does not have dlock's columns. */

@@ -7,7 +7,7 @@ export interface FailureCodes {
    * Retrying the statement or the connection may succeed. This covers deadlocks, lock timeouts, shutdowns, overload,
    * and missing tables, which dlock creates on demand.
    */
-  readonly passing: Codes;
+  readonly transient: Codes;
   /** The user, password or database name is wrong, so the configuration must be fixed. */
   readonly misconfigured: Codes;
   /** The user lacks a privilege on a database, table or column. */

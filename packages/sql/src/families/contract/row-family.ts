@@ -5,12 +5,12 @@ export interface NamedTable {
   /** The table name as the application passed it. */
   readonly table: string;
   /** The table name as it appears in SQL. */
-  readonly written: string;
+  readonly quotedName: string;
   /**
    * Runs a statement with `?` placeholders through the application's client. Resolves with `undefined` if the
    * application post-processes results, so that the rows cannot be read.
    */
-  readonly ask: (sql: string, values: readonly unknown[]) => Promise<readonly unknown[] | undefined>;
+  readonly query: (sql: string, values: readonly unknown[]) => Promise<readonly unknown[] | undefined>;
 }
 
 /** Everything that dlock needs to know about a database family to update the application's rows. */

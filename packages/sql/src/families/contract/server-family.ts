@@ -11,7 +11,7 @@ import type { ServerLeaseStatements } from "./statements/leases.js";
 import type { LockRowStatements } from "./statements/lock-rows.js";
 import type { QueueStatements } from "./statements/queue.js";
 import type { ReaderStatements } from "./statements/readers.js";
-import type { Ask, LocatedTable, TableSearch } from "./table-place.js";
+import type { QueryRows, LocatedTable, TableSearch } from "./table-place.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
 interface NotifyOption {
@@ -45,11 +45,11 @@ export interface ServerFamily {
    */
   checkSchema(schema: unknown): string;
   /** Whether placeholders are numbered (`$1`, `$2`, …) and can be reused. Otherwise, each placeholder is a `?`. */
-  readonly numbersPlaceholders: boolean;
+  readonly hasNumberedPlaceholders: boolean;
   /** Whether the driver prepares each statement the first time a connection runs it, which costs a round trip. */
   readonly preparesStatements: boolean;
   /** Whether the server supports NOTIFY. */
-  readonly notifies: boolean;
+  readonly supportsNotify: boolean;
 
   /** Finds the table's schema. Rejects with `LockConfigError` if another process could resolve a different schema. */
   locate(search: TableSearch): Promise<LocatedTable>;
@@ -68,7 +68,7 @@ export interface ServerFamily {
   readonly advisoryLocks: AdvisoryLockStatements;
 
   /** Checks the server settings that affect locks. `schema` is the schema of the lease table. */
-  diagnose(query: Ask, schema: string, table: string): Promise<readonly Finding[]>;
+  diagnose(query: QueryRows, schema: string, table: string): Promise<readonly Finding[]>;
   /** Resolves with a warning if this kind of server, such as a multi-primary cluster, is unsafe for the strategy. */
   inspect?(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

@@ -8,7 +8,7 @@ export type ServerDialect = "postgres" | "mysql" | "mariadb";
  * How long a blocking wait for a lock lasts before it is restarted. A dead connection goes unnoticed during a wait, so
  * this bounds the time to detect it.
  */
-export const waitSlice = 5_000;
+export const waitSliceMs = 5_000;
 
 /** Runs a statement without bindings on a newly opened connection, and resolves with its rows. */
 export type QuerySession = (sql: string) => Promise<readonly Row[]>;
@@ -16,11 +16,11 @@ export type QuerySession = (sql: string) => Promise<readonly Row[]>;
 /** The settings to apply to a new session. */
 export interface SessionSettings {
   /** The server ends the session, and so frees its locks, after it has been idle this long. Default: no timeout. */
-  readonly idle?: number | undefined;
+  readonly idleTimeoutMs?: number | undefined;
   /** How long a statement may wait for a lock on the server. Default: 1,000. */
-  readonly lockWait?: number | undefined;
+  readonly lockTimeoutMs?: number | undefined;
   /** Whether the caller needs a session that no other client shares. */
-  readonly alone?: boolean | undefined;
+  readonly needsOwnSession?: boolean | undefined;
   /** Whether the session will hold locks, in which case another connection may have to terminate it. */
   readonly holdsLocks?: boolean | undefined;
 }
@@ -66,34 +66,34 @@ export interface SessionStatements {
   /**
    * Selects the `name` that the session started with. Omitted if session IDs are enough to identify a session's client.
    */
-  readonly nameAtStart?: string | undefined;
+  readonly initialName?: string | undefined;
   /**
    * Returns two statements to run on another connection. The first counts matching sessions as `left_over`, and the
    * second terminates the session.
    */
-  end(id: SessionId): readonly [string, string];
+  terminate(id: SessionId): readonly [string, string];
   /**
    * How long to let an abandoned session end on its own. Terminating it sooner would put an error in the server's log.
    */
-  readonly endsWithin: number;
+  readonly terminateAfterMs: number;
   /**
    * Checks that the session is alive. The column `writes` is 1 if the server accepts writes now, and `wrote` is 1 if it
    * did when the session began.
    */
   readonly heartbeat: string;
   /** The codes with which `terminate` fails when the process list is temporarily unreadable. */
-  readonly unlisted: Codes;
+  readonly processListUnavailable: Codes;
   /** The codes with which `terminate` fails when the session no longer exists. */
   readonly unknownSession: Codes;
   /** Returns a single SQL string that applies all the settings. */
   set(settings: SessionSettings, server: ServerVersion): string;
   /** Returns further setup statements, which the server may reject without harm. */
-  attempt(server: ServerVersion): readonly string[];
+  optionalSettings(server: ServerVersion): readonly string[];
   /**
    * Whether poolers share a session among clients. If so, settings made by the application's connection hooks would
    * leak to other clients.
    */
-  readonly isLentByPoolers: boolean;
+  readonly isSharedByPoolers: boolean;
   /** The statements to run instead of `set` when the session is behind a proxy or pooler. */
   readonly proxied: readonly string[];
   /** Whether the server's idle timeout has a resolution of whole seconds. */
@@ -104,7 +104,7 @@ export interface SessionStatements {
    * The minimum server versions for leases and for session-based locks. Session-based locks need a server that can end
    * the session of a stalled holder.
    */
-  readonly oldest: Readonly<Partial<Record<ServerDialect, Readonly<Record<"leases" | "sessions", MinVersion>>>>>;
+  readonly minVersions: Readonly<Partial<Record<ServerDialect, Readonly<Record<"leases" | "sessions", MinVersion>>>>>;
 }
 
 /** A version number in the format of `ServerVersion`, with its name for error messages. */

@@ -12,9 +12,9 @@ export interface LocatedTable {
 export interface TableSearch {
   readonly table: string;
   /** The schema that the user configured. */
-  readonly named: string | undefined;
+  readonly configuredSchema: string | undefined;
   /** The schema in which an earlier search found the table. */
-  readonly known: string | undefined;
+  readonly knownSchema: string | undefined;
   /** The `searchPath` option of the application's knex instance. */
   readonly searchPath: readonly string[] | undefined;
   /**
@@ -25,10 +25,10 @@ export interface TableSearch {
   /** Whether the search runs inside an application transaction, which may have switched to another role. */
   readonly isBorrowed?: boolean | undefined;
   readonly emit: ProviderContext["emit"];
-  readonly ask: Ask;
+  readonly query: QueryRows;
   /** Runs SQL verbatim, without bindings. */
   readonly run: (sql: string) => Promise<unknown>;
 }
 
 /** Runs a statement and resolves with its rows. */
-export type Ask = (sql: string, bindings: Bindings) => Promise<readonly Row[]>;
+export type QueryRows = (sql: string, bindings: Bindings) => Promise<readonly Row[]>;

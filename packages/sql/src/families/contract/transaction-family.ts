@@ -1,10 +1,10 @@
 import type { Strategy } from "./strategy.js";
 import type { Codes } from "./failure-codes.js";
 import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
-import type { OwnLock } from "./statements/own-lock.js";
+import type { InTransactionLock } from "./statements/own-lock.js";
 
 /** A minimal view of a transaction that may already have ended. */
-export interface DoubtfulTransaction {
+export interface UncertainTransaction {
   run(sql: string, values: readonly unknown[]): PromiseLike<unknown>;
   /** An object that identifies the transaction. Default: this object. */
   readonly transaction?: object | undefined;
@@ -19,7 +19,7 @@ interface SingleWriter {
    * write lock until the monotonic `deadline`. Rejects with `LockConfigError` if the transaction has read an outdated
    * snapshot and can therefore no longer write.
    */
-  become(connection: unknown, table: string, deadline: number): Promise<void>;
+  takeWriteLock(connection: unknown, table: string, deadline: number): Promise<void>;
   /** Returns a statement that selects the holder of a lease. Its only placeholder is the key. */
   findHolder(table: string): string;
 }
@@ -32,11 +32,11 @@ interface InTransactionLocks {
   /** Selects the `name` of each schema that contains a given table. Its only placeholder is the table name. */
   readonly tables: string;
   /** Returns the lock for the `version` strategy: a row lock on a free lease. */
-  lease(table: string, key: string): OwnLock;
+  lease(table: string, key: string): InTransactionLock;
   /** Returns the lock for the `for-update` strategy. `gate` is the ID of the advisory lock that guards the row. */
-  row(table: string, key: string, gate: string): OwnLock;
+  row(table: string, key: string, gate: string): InTransactionLock;
   /** Returns the lock for the `advisory` strategy. */
-  number(advisory: string): OwnLock;
+  advisory(advisory: string): InTransactionLock;
 }
 
 /** Support for multi-primary clusters, in which each node knows only the row locks of its own transactions. */
@@ -56,9 +56,9 @@ interface RowWaitStatements {
   /** Restores the session's previous lock wait timeout. */
   readonly end: string;
   /** The codes of a lock wait timeout. */
-  readonly over: Codes;
+  readonly timeoutCodes: Codes;
   /** An SQL condition that is true for an expired lease. */
-  readonly hasEnded: string;
+  readonly isExpired: string;
 }
 
 /** Everything that dlock needs to know about a database family to acquire a lock in an application transaction. */
@@ -74,7 +74,7 @@ export interface TransactionFamily {
   /** Quotes an identifier. */
   quote(name: string): string;
   /** Converts the driver's raw response to an `SqlAnswer`. */
-  answerOf(response: unknown): SqlAnswer;
+  parseResponse(response: unknown): SqlAnswer;
   /** A no-op statement that keeps the transaction from being idle. Omitted if idle transactions never time out. */
   readonly heartbeat?: string;
   /**
@@ -82,7 +82,7 @@ export interface TransactionFamily {
    * no error, and the statement simply does not find the row.
    */
   isBehindSnapshot(error: unknown): boolean;
-  readonly soleWriter?: SingleWriter;
+  readonly singleWriter?: SingleWriter;
   /** A statement that notifies waiters when the transaction commits. Its placeholders are the table and the key. */
   readonly notify?: string;
   /**
@@ -92,18 +92,18 @@ export interface TransactionFamily {
    */
   readonly mark?: { readonly set: string; readonly find: string };
   /** Resolves with false if the server has ended the transaction. Omitted if only the client can end a transaction. */
-  isOpen?(trx: DoubtfulTransaction): Promise<boolean>;
+  isOpen?(trx: UncertainTransaction): Promise<boolean>;
   /**
    * Rejects with `LockConfigError` if the transaction is read-only, if its role may not lock the table's rows, or if
    * its session would encode the key differently from other sessions. Only servers on which a failed statement aborts
    * the whole transaction need this check. `run` uses `?` placeholders.
    */
-  checkRights?(run: SqlExecutor["run"], schema: string, table: string, key: string): Promise<void>;
+  checkPrivileges?(run: SqlExecutor["run"], schema: string, table: string, key: string): Promise<void>;
   /**
    * Omitted if the database cannot support these locks. That is the case if a transaction keeps every row lock until it
    * ends, even on a lease that turns out to be held, and if reading the row first would pin its snapshot.
    */
-  readonly own?: InTransactionLocks;
+  readonly inTransactionLocks?: InTransactionLocks;
   readonly nodes?: ClusterStatements;
   /** Omitted if the family waits through `inTransactionLocks` instead. */
   readonly rowWait?: RowWaitStatements;

@@ -6,7 +6,7 @@ export const mysqlCodes: FailureCodes = {
   // offline mode; killed and idle sessions; lock wait, NOWAIT and statement timeouts; deadlocks, including those of
   // GET_LOCK; read-only mode; a missing table; a Galera node that is not ready; and a member leaving its replication
   // group. Proxies report 2003, 9001 and 9002 when they cannot reach their server.
-  passing: [
+  transient: [
     1021, 1037, 1038, 1040, 1041, 1047, 1053, 1114, 1129, 1135, 1146, 1203, 1205, 1213, 1226, 1290, 1317, 1461, 1792,
     1836, 1927, 1969, 2003, 2006, 2013, 3024, 3032, 3058, 3100, 3101, 3168, 3169, 3572, 3989, 4031, 9001, 9002,
   ],

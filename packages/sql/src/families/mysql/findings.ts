@@ -1,11 +1,11 @@
 import type { Finding } from "@dlock/core";
-import type { Ask } from "../contract/table-place.js";
+import type { QueryRows } from "../contract/table-place.js";
 
 const settings = `SELECT VERSION() AS version, @@innodb_flush_log_at_trx_commit AS flushes,
   CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS frozen`;
 
 /** Checks the MySQL or MariaDB server settings that affect locks. */
-export async function diagnoseMysql(query: Ask): Promise<readonly Finding[]> {
+export async function diagnoseMysql(query: QueryRows): Promise<readonly Finding[]> {
   const [{ version, flushes, frozen } = {}] = await query(settings, {});
   const durabilityWarning = "a crash may lose locks: set innodb_flush_log_at_trx_commit = 1";
   return [

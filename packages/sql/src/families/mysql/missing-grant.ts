@@ -1,4 +1,4 @@
-import { rowRights } from "../tables/row-rights.js";
+import { rowPrivileges } from "../tables/row-rights.js";
 
 const migrationAdvice = 'or have an administrator create the tables with the SQL from schema("mysql", …)';
 
@@ -9,8 +9,10 @@ const migrationAdvice = 'or have an administrator create the tables with the SQL
 export function mysqlGrant(message: string): string | undefined {
   const [, command, table] =
     /([A-Z]+(?:, [A-Z]+)*) command denied to user .* for (?:table|column .* in table) (\S+)/.exec(message) ?? [];
-  if (command === "CREATE") return `GRANT CREATE, ${rowRights} ON ${table} TO …; ${migrationAdvice}`;
-  if (table !== undefined) return `GRANT ${rowRights} ON ${table.replace(/^'(.*)'$/, "`$1`")} TO …`;
+  if (command === "CREATE") return `GRANT CREATE, ${rowPrivileges} ON ${table} TO …; ${migrationAdvice}`;
+  if (table !== undefined) return `GRANT ${rowPrivileges} ON ${table.replace(/^'(.*)'$/, "`$1`")} TO …`;
   const [, database] = /Access denied for user .* to database '(.*)'/.exec(message) ?? [];
-  return database === undefined ? undefined : `GRANT ${rowRights} ON each table of these locks in \`${database}\` TO …`;
+  return database === undefined
+    ? undefined
+    : `GRANT ${rowPrivileges} ON each table of these locks in \`${database}\` TO …`;
 }

@@ -1,4 +1,4 @@
-import type { DoubtfulTransaction } from "../contract/transaction-family.js";
+import type { UncertainTransaction } from "../contract/transaction-family.js";
 import { firstRow } from "../transport/first-row.js";
 import { codeOf, driverErrorOf } from "../transport/error-code.js";
 
@@ -17,7 +17,7 @@ const savepointNotFound = 1305;
 const checks = new WeakMap<object, Promise<unknown>>();
 
 /** Resolves with false if a MySQL or MariaDB connection has no open transaction. */
-export async function isInTransaction(trx: DoubtfulTransaction): Promise<boolean> {
+export async function isInTransaction(trx: UncertainTransaction): Promise<boolean> {
   const row = firstRow(await trx.run(transactionProbe, []));
   return row !== undefined && (!("is_mysql" in row) || keepsSavepoints(trx));
 }
@@ -26,7 +26,7 @@ export async function isInTransaction(trx: DoubtfulTransaction): Promise<boolean
  * Uses a savepoint to detect whether a MySQL connection has an open transaction. Also resolves with true if the check
  * is inconclusive: some libraries prepare every statement, and MySQL cannot prepare savepoint statements.
  */
-export function keepsSavepoints(trx: DoubtfulTransaction): Promise<boolean> {
+export function keepsSavepoints(trx: UncertainTransaction): Promise<boolean> {
   const check = async () => {
     try {
       if (trx.savepoint !== undefined) {

@@ -37,13 +37,13 @@ export const mysqlSession: SessionStatements = {
     return { ...server, id: { backend, ...(await findInProcessList(lists, query)) } };
   },
   // Match the client address too, because a restarted server reuses connection IDs.
-  end: ({ backend, fingerprint, processList }) => [
+  terminate: ({ backend, fingerprint, processList }) => [
     `SELECT COUNT(*) AS left_over FROM ${processList} WHERE id = ${backend} AND HEX(host) = '${fingerprint}'`,
     `KILL ${backend}`,
   ],
   // Terminate immediately, because nothing else cancels the session's running statement.
-  endsWithin: 0,
-  set({ idle = 0, lockWait = 1_000 }, { dialect }) {
+  terminateAfterMs: 0,
+  set({ idleTimeoutMs = 0, lockTimeoutMs = 1_000 }, { dialect }) {
     const settings: Record<string, string | number> = {
       // The driver encodes keys in the session's character set. If that differed between two processes, they would
       // store the same key as different bytes, and both would get the lock.
@@ -54,9 +54,9 @@ export const mysqlSession: SessionStatements = {
       autocommit: 1,
       completion_type: 0,
       time_zone: `'${utc}'`,
-      innodb_lock_wait_timeout: toSeconds(lockWait),
-      lock_wait_timeout: toSeconds(lockWait),
-      wait_timeout: idle === 0 ? 28_800 : toSeconds(idle),
+      innodb_lock_wait_timeout: toSeconds(lockTimeoutMs),
+      lock_wait_timeout: toSeconds(lockTimeoutMs),
+      wait_timeout: idleTimeoutMs === 0 ? 28_800 : toSeconds(idleTimeoutMs),
       ...(dialect === "mariadb"
         ? {
             max_statement_time: 0,
@@ -69,7 +69,7 @@ export const mysqlSession: SessionStatements = {
     const assignments = Object.entries(settings).map(([name, value]) => `SESSION ${name} = ${value}`);
     return `SET ${[...assignments, `${initialRole} = ${role}`].join(", ")}`;
   },
-  attempt({ dialect }) {
+  optionalSettings({ dialect }) {
     const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
     return [
       "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
@@ -83,14 +83,14 @@ export const mysqlSession: SessionStatements = {
   },
   // Some servers report `read_only` as OFF or ON instead of 0 or 1.
   heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${isSessionReadOnly} AS writes, CONCAT(${initialRole}) IN ('0', 'OFF') AS wrote`,
-  unlisted: [processListUnavailable],
+  processListUnavailable: [processListUnavailable],
   unknownSession: [1094],
-  isLentByPoolers: false,
+  isSharedByPoolers: false,
   // These match what `set` does on a direct connection. Proxies recognize both statements and track them per client.
   proxied: ["SET NAMES utf8mb4", "SET autocommit = 1"],
   countsSeconds: true,
   standalone: inUtc,
-  oldest: {
+  minVersions: {
     mysql: { leases: { version: 80_001, name: "8.0" }, sessions: { version: 80_001, name: "MySQL 8.0.1" } },
     mariadb: { leases: { version: 100_600, name: "10.6" }, sessions: { version: 100_600, name: "MariaDB 10.6" } },
   },

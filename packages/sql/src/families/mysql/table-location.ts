@@ -14,16 +14,21 @@ FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(COALESCE(NULLI
  * Resolves with the database named by the `schema` option, or else the connection's database. Rejects with
  * `LockConfigError` if there is no such database.
  */
-export async function locateInMysql({ table, named, known, ask }: TableSearch): Promise<LocatedTable> {
-  const rows = await ask(databases, { named: named ?? known ?? "", table });
+export async function locateInMysql({
+  table,
+  configuredSchema,
+  knownSchema,
+  query,
+}: TableSearch): Promise<LocatedTable> {
+  const rows = await query(databases, { named: configuredSchema ?? knownSchema ?? "", table });
   const row = rows.find(({ name, wanted }) => name === wanted) ?? rows.find(({ folds }) => Number(folds) > 0);
   if (row !== undefined) return { schema: checkMysqlSchema(row["name"]), exists: Number(row["has"]) > 0 };
-  if (named === undefined) {
+  if (configuredSchema === undefined) {
     const accepted = "the database for the lock table: the connection has none";
     const message = "The connection has no default database. Set the schema option to the database for the lock table.";
     throw new LockConfigError("schema", "not given", accepted, undefined, undefined, message);
   }
-  throw new LockConfigError("schema", named, "a database that exists and that this user can access");
+  throw new LockConfigError("schema", configuredSchema, "a database that exists and that this user can access");
 }
 
 /** Creates the tables and resolves with their database. MySQL commits each DDL statement separately. */

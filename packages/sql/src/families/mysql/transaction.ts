@@ -8,7 +8,7 @@ import { isInTransaction } from "./open-check.js";
 import { now } from "./statements/leases.js";
 
 /** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */
-export const inTransaction = 1;
+export const inTransactionFlag = 1;
 
 /** The server's reply to a statement that returns no rows. */
 interface OkPacket {
@@ -30,7 +30,7 @@ export const mysqlTransactions: TransactionFamily = {
   // In the EMPTY_STRING_IS_NULL mode, MariaDB treats '' as NULL.
   empty: "X''",
   quote: quoteWithBackticks,
-  answerOf(response) {
+  parseResponse(response) {
     const [result] = response as readonly [readonly unknown[] | OkPacket];
     if (!("affectedRows" in result)) return { rows: result, affected: result.length };
     const { affectedRows, info = "", serverStatus } = result;
@@ -39,7 +39,7 @@ export const mysqlTransactions: TransactionFamily = {
     return {
       rows: [],
       affected,
-      isOpen: serverStatus === undefined ? undefined : (serverStatus & inTransaction) !== 0,
+      isOpen: serverStatus === undefined ? undefined : (serverStatus & inTransactionFlag) !== 0,
     };
   },
   // This must return rows. A reply without rows would set `isOpen` from the status flag, which is unreliable until the
@@ -55,8 +55,8 @@ export const mysqlTransactions: TransactionFamily = {
     isHarmless: "SELECT 1 AS harmless FROM DUAL WHERE @@GLOBAL.innodb_rollback_on_timeout = 0",
     begin: "SET @dlock_wait = @@SESSION.innodb_lock_wait_timeout, SESSION innodb_lock_wait_timeout = 2",
     end: "SET SESSION innodb_lock_wait_timeout = @dlock_wait",
-    over: [1205],
-    hasEnded: `expires <= ${now}`,
+    timeoutCodes: [1205],
+    isExpired: `expires <= ${now}`,
   },
   deadlock: [1213],
 };

@@ -2,7 +2,7 @@ import type { FailureCodes } from "../contract/failure-codes.js";
 
 /** The SQLSTATEs and SQLSTATE classes of PostgreSQL. Some poolers report XX000 when they are full. */
 export const postgresCodes: FailureCodes = {
-  passing: ["08", "40", "53", "55P03", "57", "58", "25006", "25P", "42P01", "XX000"],
+  transient: ["08", "40", "53", "55P03", "57", "58", "25006", "25P", "42P01", "XX000"],
   misconfigured: ["28", "3D000"],
   forbidden: ["42501"],
   full: ["53300"],

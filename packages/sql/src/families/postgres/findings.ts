@@ -1,5 +1,5 @@
 import type { Finding } from "@dlock/core";
-import type { Ask } from "../contract/table-place.js";
+import type { QueryRows } from "../contract/table-place.js";
 import { openTableWarning } from "./table-creation.js";
 
 const settings = `SELECT pg_catalog.current_setting('server_version') AS version, pg_catalog.current_setting('fsync') AS fsync,
@@ -7,7 +7,7 @@ const settings = `SELECT pg_catalog.current_setting('server_version') AS version
   pg_catalog.current_setting('default_transaction_read_only') AS frozen`;
 
 /** Checks the PostgreSQL server settings that affect locks. */
-export async function diagnosePostgres(query: Ask, schema: string, table: string): Promise<readonly Finding[]> {
+export async function diagnosePostgres(query: QueryRows, schema: string, table: string): Promise<readonly Finding[]> {
   const [{ version, fsync, commits, standby, frozen } = {}] = await query(settings, {});
   const disabledSetting = Object.entries({ fsync, synchronous_commit: commits }).find(
     ([, value]) => value === "off",

@@ -1,4 +1,4 @@
-import { rowRights } from "../tables/row-rights.js";
+import { rowPrivileges } from "../tables/row-rights.js";
 
 /**
  * Suggests the GRANT or policy that would fix a PostgreSQL permission error. Returns `undefined` if it does not
@@ -9,7 +9,7 @@ export function postgresGrant(message: string): string | undefined {
   if (secured !== undefined) return policyFor(quoteIfNeeded(secured));
   const [, kind, name] = /permission denied for (table|relation|schema) (.+)/.exec(message) ?? [];
   if (kind === "schema") return `GRANT USAGE ON SCHEMA ${quoteIfNeeded(name)} TO …`;
-  return name === undefined ? undefined : `GRANT ${rowRights} ON ${quoteIfNeeded(name)} TO …`;
+  return name === undefined ? undefined : `GRANT ${rowPrivileges} ON ${quoteIfNeeded(name)} TO …`;
 }
 
 /** Suggests a policy that gives a role access to a table with row-level security. `table` is inserted verbatim. */

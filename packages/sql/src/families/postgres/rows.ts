@@ -16,13 +16,13 @@ const visible = "pg_catalog.pg_table_is_visible(class.oid)";
 const inNamedSchema = "space.nspname = ? AND pg_catalog.has_schema_privilege(space.oid, 'USAGE')";
 
 /** Rejects with `LockConfigError` if the transaction cannot find the table or lacks privileges on it. */
-async function checkTable({ table, written, ask }: NamedTable): Promise<void> {
-  const [, schema, name] = /^(?:"((?:[^"]|"")*)"\.)?"((?:[^"]|"")*)"$/.exec(written) ?? [];
+async function checkTable({ table, quotedName, query }: NamedTable): Promise<void> {
+  const [, schema, name] = /^(?:"((?:[^"]|"")*)"\.)?"((?:[^"]|"")*)"$/.exec(quotedName) ?? [];
   // knex produced something other than a plain or schema-qualified name, which cannot be checked.
   if (name === undefined) return;
   const found = await (schema === undefined
-    ? ask(privilegesQuery + visible, [unescapeQuotes(name)])
-    : ask(privilegesQuery + inNamedSchema, [unescapeQuotes(name), unescapeQuotes(schema)]));
+    ? query(privilegesQuery + visible, [unescapeQuotes(name)])
+    : query(privilegesQuery + inNamedSchema, [unescapeQuotes(name), unescapeQuotes(schema)]));
   // The result is unreadable, so leave it to the update to report any problem.
   if (found === undefined) return;
   const [privileges] = found as readonly Privileges[];

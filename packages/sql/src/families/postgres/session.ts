@@ -56,50 +56,50 @@ export const postgresSession: SessionStatements = {
   },
   // Match the start time too, because process IDs are reused. The start time is hidden if the session belongs to
   // another login. Such a session cannot be identified, so it counts as left over but is not terminated.
-  end: ({ backend, fingerprint }) => [
+  terminate: ({ backend, fingerprint }) => [
     `SELECT pg_catalog.count(*) AS left_over FROM ${sessionOf(backend)} WHERE COALESCE(extract(epoch FROM session.backend_start) = ${fingerprint}, true)`,
     `SELECT pg_catalog.pg_terminate_backend(session.pid, 2000) FROM ${sessionOf(backend)} WHERE extract(epoch FROM session.backend_start) = ${fingerprint}`,
   ],
   // The session's statement was canceled and its client has disconnected, so it normally ends on its own.
-  endsWithin: 500,
+  terminateAfterMs: 500,
   // A pooler changes the session's current `application_name`, but not its `reset_val`.
-  nameAtStart: "SELECT reset_val AS name FROM pg_catalog.pg_settings WHERE name = 'application_name'",
-  set({ idle = 0, lockWait = 1_000 }, { version }) {
+  initialName: "SELECT reset_val AS name FROM pg_catalog.pg_settings WHERE name = 'application_name'",
+  set({ idleTimeoutMs = 0, lockTimeoutMs = 1_000 }, { version }) {
     const settings: Record<string, string | number> = {
       // The driver always sends UTF-8. If the session assumed another encoding, two processes could store the same key
       // as different bytes, and both would get the lock.
       client_encoding: "UTF8",
       default_transaction_isolation: "read committed",
       default_transaction_deferrable: "off",
-      lock_timeout: lockWait,
-      statement_timeout: lockWait + maxLingerMs,
-      idle_in_transaction_session_timeout: idle || maxLingerMs,
+      lock_timeout: lockTimeoutMs,
+      statement_timeout: lockTimeoutMs + maxLingerMs,
+      idle_in_transaction_session_timeout: idleTimeoutMs || maxLingerMs,
       // This must exceed the idle timeout. Otherwise, a dead connection would free locks sooner than their holder
       // expects.
-      tcp_keepalives_idle: Math.ceil(idle / 1_000) + 10,
+      tcp_keepalives_idle: Math.ceil(idleTimeoutMs / 1_000) + 10,
       tcp_keepalives_interval: 5,
       tcp_keepalives_count: 3,
-      ...(version >= 120_000 ? { tcp_user_timeout: Math.min(idle + 25_000, 2 ** 31 - 1) } : {}),
-      ...(version >= 140_000 ? { idle_session_timeout: idle } : {}),
+      ...(version >= 120_000 ? { tcp_user_timeout: Math.min(idleTimeoutMs + 25_000, 2 ** 31 - 1) } : {}),
+      ...(version >= 140_000 ? { idle_session_timeout: idleTimeoutMs } : {}),
       ...(version >= 170_000 ? { transaction_timeout: 0 } : {}),
     };
     const assignments = Object.entries(settings).map(([name, value]) => `SET ${name} = '${value}'`);
     return [...assignments, enableWrites].join("; ");
   },
   // Without this, the server does not notice that a client has died while its statement is waiting for a lock.
-  attempt: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
+  optionalSettings: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
   // `wrote` is constant because a demoted primary closes its sessions. A server that is set to read-only keeps them
   // open, so `writes` must be checked.
   heartbeat: `SELECT CASE WHEN pg_catalog.current_setting('default_transaction_read_only') = 'off' AND NOT pg_catalog.pg_is_in_recovery()
   THEN 1 ELSE 0 END AS writes, 1 AS wrote`,
-  unlisted: [],
+  processListUnavailable: [],
   unknownSession: [],
-  isLentByPoolers: true,
+  isSharedByPoolers: true,
   proxied: [],
   countsSeconds: false,
   standalone: (_, statement) => statement,
   // Older servers lack features that dlock needs: SKIP LOCKED for leases, and `idle_session_timeout` for sessions.
-  oldest: {
+  minVersions: {
     postgres: {
       leases: { version: 90_600, name: "9.6" },
       sessions: { version: 140_000, name: "PostgreSQL 14" },

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import type { Ask, TableSearch } from "../contract/table-place.js";
+import type { QueryRows, TableSearch } from "../contract/table-place.js";
 import { codeOf } from "../transport/error-code.js";
 import { advisoryLockId } from "./statements/advisory-locks.js";
 import { locateInPostgres } from "./table-location.js";
@@ -24,8 +24,8 @@ export async function createInPostgres(
   search: TableSearch,
   statementsIn: (schema: string) => readonly string[],
 ): Promise<string> {
-  const { table, named, known, emit, ask, run } = search;
-  let schema = named ?? known ?? "";
+  const { table, configuredSchema, knownSchema, emit, query, run } = search;
+  let schema = configuredSchema ?? knownSchema ?? "";
   let alreadyExisted = false;
   try {
     await run(begin(table));
@@ -35,14 +35,14 @@ export async function createInPostgres(
     throw codeOf(error) === insufficientPrivilege ? createDeniedError(schema, error) : error;
   }
   // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
-  const message = alreadyExisted ? undefined : await openTableWarning(schema, table, ask);
+  const message = alreadyExisted ? undefined : await openTableWarning(schema, table, query);
   if (message !== undefined) emit({ code: "TABLE_OPEN", message });
   return schema;
 }
 
 /** Resolves with a warning if roles other than the owner can modify the table. */
-export async function openTableWarning(schema: string, table: string, ask: Ask): Promise<string | undefined> {
-  const names = (await ask(writers, { space: schema, table })).map(({ name }) => name);
+export async function openTableWarning(schema: string, table: string, query: QueryRows): Promise<string | undefined> {
+  const names = (await query(writers, { space: schema, table })).map(({ name }) => name);
   if (names.length === 0) return undefined;
   const roles = names.join(", ");
   return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: any client with such a role, including your hosting provider's API, can break locks. Choose another schema with ?schema=, or run REVOKE ALL ON the lock tables FROM ${roles}`;

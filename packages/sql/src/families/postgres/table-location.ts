@@ -19,29 +19,32 @@ WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
  * process could resolve a different schema.
  */
 export async function locateInPostgres(search: TableSearch): Promise<LocatedTable> {
-  const { table, named, known, searchPath, hasOwnPath, isBorrowed, emit, ask } = search;
-  const [session = {}] = await ask(sessionQuery, {});
+  const { table, configuredSchema, knownSchema, searchPath, hasOwnPath, isBorrowed, emit, query } = search;
+  const [session = {}] = await query(sessionQuery, {});
   const path = hasOwnPath ? session["path"] : session["start"];
   const defaultPath = searchPath ?? parseSearchPath(String(path));
-  const candidates = known === undefined ? defaultPath : [known];
+  const candidates = knownSchema === undefined ? defaultPath : [knownSchema];
   const roles = (isBorrowed ? [session["login"]] : [session["role"], session["login"]]).map(String);
-  const rows = await ask(schemasQuery, { names: [...(named === undefined ? candidates : [named]), ...roles], table });
+  const rows = await query(schemasQuery, {
+    names: [...(configuredSchema === undefined ? candidates : [configuredSchema]), ...roles],
+    table,
+  });
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "yes" }]));
   const otherSchemasWithTable = (schema: string) =>
     [...found].filter(([name, { hasTable }]) => hasTable && name !== schema && !isSystem(name)).map(([name]) => name);
-  if (named !== undefined) {
-    const entry = found.get(named);
+  if (configuredSchema !== undefined) {
+    const entry = found.get(configuredSchema);
     if (entry === undefined) {
       throw new LockConfigError(
         "schema",
-        named,
+        configuredSchema,
         `an existing schema. dlock does not create schemas, so run CREATE SCHEMA first`,
       );
     }
     // Warn only about tables on the search path. The others, such as one table per tenant, are separate on purpose.
-    const duplicates = otherSchemasWithTable(named).filter((name) => isOnPath(name, defaultPath, roles));
-    if (duplicates.length > 0) emit(tableElsewhere(table, named, duplicates));
-    return { schema: named, exists: entry.hasTable };
+    const duplicates = otherSchemasWithTable(configuredSchema).filter((name) => isOnPath(name, defaultPath, roles));
+    if (duplicates.length > 0) emit(tableElsewhere(table, configuredSchema, duplicates));
+    return { schema: configuredSchema, exists: entry.hasTable };
   }
   const { schema, exists, isRoleSchema } = chooseSchema({ table, path: candidates, roles, found });
   if (isRoleSchema) {

@@ -45,7 +45,7 @@ export const postgresTransactions: TransactionFamily = {
   stored: storedKey,
   empty: "''",
   quote: quoteWithDoubleQuotes,
-  answerOf(response) {
+  parseResponse(response) {
     if (Array.isArray(response)) return { rows: response, affected: (response as Rows).count ?? response.length };
     const { rows, rowCount, affectedRows } = response as Result;
     return { rows, affected: rowCount ?? (rows.length > 0 ? rows.length : (affectedRows ?? 0)) };
@@ -60,7 +60,7 @@ export const postgresTransactions: TransactionFamily = {
   },
   // Call the function in FROM, because Prisma cannot read a column of type void.
   notify: "SELECT 1 FROM pg_catalog.pg_notify(?, ?)",
-  async checkRights(run, schema, table, key) {
+  async checkPrivileges(run, schema, table, key) {
     const sql = `SELECT CAST(current_user AS pg_catalog.text) AS role, pg_catalog.current_setting('transaction_read_only') AS reads,
   pg_catalog.has_schema_privilege(space.oid, 'USAGE') AND pg_catalog.has_table_privilege(class.oid, 'SELECT')
     AND pg_catalog.has_table_privilege(class.oid, 'UPDATE') AS may,
@@ -99,13 +99,13 @@ WHERE space.nspname = ? AND class.relname = ?`;
       accepted,
     );
   },
-  own: {
+  inTransactionLocks: {
     tables: `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class
 JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(space.nspname, 3) <> 'pg_'`,
     lease: leaseLockInTransaction,
     row: rowLockInTransaction,
-    number: advisoryLockInTransaction,
+    advisory: advisoryLockInTransaction,
   },
   mark: {
     set: "SET LOCAL dlock.open = 'yes'",

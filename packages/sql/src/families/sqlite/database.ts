@@ -51,7 +51,7 @@ export class SqliteDatabase implements Database {
     this.#file = source.value;
   }
 
-  get place(): string {
+  get location(): string {
     return this.#file;
   }
 
@@ -67,7 +67,7 @@ export class SqliteDatabase implements Database {
     });
   }
 
-  async settle(limits: CallLimits): Promise<void> {
+  async finishSetup(limits: CallLimits): Promise<void> {
     await this.#use(limits, (open) => this.#enterWal(open));
   }
 

@@ -11,6 +11,6 @@ export async function diagnoseSqlite(database: Database, table: string): Promise
   const state = Number(found) === 1 ? "is" : "is missing: the first lock creates";
   return [
     { check: "version", level: "ok", message: `SQLite ${String(version)}` },
-    { check: "schema", level: "ok", message: `the table of locks ${state} ${table} in ${database.place}` },
+    { check: "schema", level: "ok", message: `the table of locks ${state} ${table} in ${database.location}` },
   ];
 }

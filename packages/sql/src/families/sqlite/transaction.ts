@@ -12,14 +12,14 @@ export const sqliteTransactions: TransactionFamily = {
   stored: (key) => key,
   empty: "''",
   quote: (name) => `"${name.replaceAll('"', '""')}"`,
-  answerOf(response) {
+  parseResponse(response) {
     if (Array.isArray(response)) return { rows: response, affected: response.length };
     return { rows: [], affected: (response as { readonly changes: number }).changes };
   },
   isBehindSnapshot: () => false,
   deadlock: [],
-  soleWriter: {
-    become: (connection, table, end) => takeWriteLock(connection as Connection, table, end),
+  singleWriter: {
+    takeWriteLock: (connection, table, end) => takeWriteLock(connection as Connection, table, end),
     findHolder: (table) => putSchema(sqliteLeases(table).holder, sqliteSchema).replace(":key", "?"),
   },
 };

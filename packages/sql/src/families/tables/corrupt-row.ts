@@ -19,7 +19,7 @@ export function corruptColumn(now: string, unitsPerMs: number): string {
 }
 
 /** Returns true if a lease or hold expires so far in the future that its row must be corrupt. */
-export function isTooLate(expires: bigint, clock: bigint, unitsPerMs: bigint): boolean {
+export function isCorruptExpiry(expires: bigint, clock: bigint, unitsPerMs: bigint): boolean {
   return expires > clock + BigInt(maxLeaseMs) * unitsPerMs;
 }
 
@@ -56,7 +56,7 @@ const corruptions: Readonly<Record<CorruptField, { readonly what: string; readon
 };
 
 /** Parses a stored fencing token. Throws `LockBackendError` if the value is not a valid token. */
-export function tokenIn(text: string, table: string, key: string, damage: CorruptField = "version"): FencingToken {
+export function parseToken(text: string, table: string, key: string, damage: CorruptField = "version"): FencingToken {
   const token = /^\d{1,19}$/.test(text) ? BigInt(text) : -1n;
   if (token >= (damage === "version" ? 0n : 1n) && token <= largestToken) return token;
   throw corruptRow(table, key, damage);

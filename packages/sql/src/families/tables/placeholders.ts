@@ -1,5 +1,5 @@
 /** Replaces each `?` in a statement with a numbered placeholder: `$1`, `$2`, and so on. */
-export function numbered(sql: string): string {
+export function numberPlaceholders(sql: string): string {
   let count = 0;
   return sql.replaceAll("?", () => {
     count += 1;

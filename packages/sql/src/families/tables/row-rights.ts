@@ -1,2 +1,2 @@
 /** The privileges that dlock needs on its tables. */
-export const rowRights = "SELECT, INSERT, UPDATE, DELETE";
+export const rowPrivileges = "SELECT, INSERT, UPDATE, DELETE";

@@ -24,7 +24,7 @@ export function storedKey(key: string): string {
  * Returns a stand-in name for a truncated key, whose original cannot be recovered. `storedKey` maps that name back to
  * `stored`. Returns `undefined` if the key was not truncated.
  */
-export function nameOfCut(stored: string): string | undefined {
+export function nameOfTruncated(stored: string): string | undefined {
   return Buffer.byteLength(stored) === storedKeyLength ? stored + truncatedMarker : undefined;
 }
 

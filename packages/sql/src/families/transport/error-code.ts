@@ -24,7 +24,7 @@ const maxMessageLength = 1_000;
  * that are matched against it take quadratic time. The cut falls between words, because secret masking would not
  * recognize half of a secret.
  */
-export function textOf({ message }: Error): string {
+export function truncatedMessage({ message }: Error): string {
   return message.length <= maxMessageLength
     ? message
     : `${message.slice(0, message.lastIndexOf(" ", maxMessageLength) + 1)}…`;

@@ -117,7 +117,7 @@ export class AdvisoryLock implements LockPrimitive {
 
   /** Returns the session's batch, or `undefined` if this lock cannot be batched. */
   #batchFor({ session, target: { mode } }: LockStep): AdvisoryBatch | undefined {
-    const { together } = this.#statements;
+    const { batch: together } = this.#statements;
     if (together === undefined || mode === "shared") return undefined;
     let batch = this.#batches.get(session);
     if (batch === undefined) {

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
-import { waitSlice } from "../../families/contract/session.js";
+import { waitSliceMs } from "../../families/contract/session.js";
 import { noConnectionError } from "../../client/connection-queue.js";
 import { isConnectionLimit } from "../../client/server-failure.js";
 import type { LockPrimitive, AcquiredLock, LockTarget } from "./lock-primitive.js";
@@ -98,7 +98,7 @@ export class ClaimSessions {
     for (let queueFirst = false; ; queueFirst = true) {
       // Waiting needs a dedicated session, but held locks may occupy all of them. `tryAcquire` only needs to share one,
       // so return to it from time to time.
-      const sliceDeadline = primitive.sharesSessions ? monotonicNow() + waitSlice : Number.POSITIVE_INFINITY;
+      const sliceDeadline = primitive.sharesSessions ? monotonicNow() + waitSliceMs : Number.POSITIVE_INFINITY;
       const session = await pool.wait(find, sliceDeadline, signal, queueFirst);
       if (session === undefined) return undefined;
       if (await this.#waitOn(session, signal)) return session;
@@ -170,7 +170,7 @@ export class ClaimSessions {
    */
   async #waitOn(session: LockSession, signal: Signal): Promise<boolean> {
     const { pool, primitive, tokens } = this.#context;
-    const mayYieldAt = monotonicNow() + waitSlice / 2;
+    const mayYieldAt = monotonicNow() + waitSliceMs / 2;
     try {
       while (!(await this.#waitOnce(session, signal))) {
         if (monotonicNow() < mayYieldAt || !pool.hasWaiters) continue;
@@ -191,8 +191,8 @@ export class ClaimSessions {
   }
 
   async #waitOnce(session: LockSession, signal: Signal): Promise<boolean> {
-    this.#replyDueAt = monotonicNow() + waitSlice + serverTimeoutSlackMs;
-    const deadline = monotonicNow() + 2 * waitSlice;
+    this.#replyDueAt = monotonicNow() + waitSliceMs + serverTimeoutSlackMs;
+    const deadline = monotonicNow() + 2 * waitSliceMs;
     try {
       return await this.#context.primitive.wait({ session, target: this.target, deadline, signal });
     } finally {

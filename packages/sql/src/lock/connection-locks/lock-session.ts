@@ -46,7 +46,7 @@ export class LockSession {
           void connection.destroy().then(onClosed);
         });
         this.#scheduleHeartbeat();
-        if (this.isEmpty && !this.isDedicated) this.release();
+        if (this.isEmpty && !this.isDedicated) this.markUnused();
       },
       (error: unknown) => {
         this.#end(error);
@@ -101,7 +101,7 @@ export class LockSession {
   /**
    * Marks the session as unused. It is closed before the server's idle timeout, which would log an error on the server.
    */
-  release(): void {
+  markUnused(): void {
     this.isDedicated = false;
     clearTimeout(this.#timer);
     if (this.#hasEnded || this.#opened === undefined) return;
@@ -193,7 +193,7 @@ export class LockSession {
   /** Ends the session, and resolves when the server confirms that the session and its locks are gone. */
   async confirmEnd(): Promise<void> {
     this.destroy();
-    if (this.#opened !== undefined) await this.#connector.end(this.#opened.id);
+    if (this.#opened !== undefined) await this.#connector.terminateSession(this.#opened.id);
   }
 
   /** Closes the session gracefully. It must hold no locks. */

@@ -1,7 +1,7 @@
 import { type FencingToken, type HolderStatus } from "@dlock/core";
 import { monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { ReaderStatements } from "../../families/contract/statements/readers.js";
-import { tokenIn } from "../../families/tables/corrupt-row.js";
+import { parseToken } from "../../families/tables/corrupt-row.js";
 import { storedKey } from "../../families/tables/stored-key.js";
 import type { LockTarget } from "./lock-primitive.js";
 import { bindingsOf, type TokenTable } from "./token-table.js";
@@ -45,7 +45,7 @@ export class ReaderTable {
   async list(sql: string, key: string, id: string, deadline: number): Promise<readonly HolderStatus[]> {
     const { rows } = await this.#tokens.query(sql, { key: storedKey(key), id }, deadline);
     return rows.map(({ owner, token }) => {
-      const fencingToken = tokenIn(String(token), this.statements.name, key, "holderToken");
+      const fencingToken = parseToken(String(token), this.statements.name, key, "holderToken");
       return { owner: String(owner), mode: "shared", fencingToken, since: tokenTime(fencingToken) };
     });
   }

@@ -36,7 +36,7 @@ export class RowLock implements LockPrimitive {
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
-    const { look, free } = this.#rows;
+    const { find: look, free } = this.#rows;
     for (let tries = 1; ; tries++) {
       const { isLocked, token } = await this.#tryLockRow(step);
       if (isLocked) return { token };
@@ -63,7 +63,7 @@ export class RowLock implements LockPrimitive {
       await this.#insert(step);
     } catch (error) {
       // After a failure the session may still hold the lock that serializes inserts, so it has to be ended.
-      if (this.#rows.alone !== undefined || !this.#tokens.isLockTimeout(error)) throw error;
+      if (this.#rows.insertMutex !== undefined || !this.#tokens.isLockTimeout(error)) throw error;
     }
     return false;
   }
@@ -80,7 +80,7 @@ export class RowLock implements LockPrimitive {
     } else {
       await this.readerTable.add(target, token, deadline);
       // The lock on its own row shows other sessions that this reader is alive.
-      await this.#tokens.runAllOn(step, [this.readerTable.statements.lock, ...this.#rows.forget]);
+      await this.#tokens.runAllOn(step, [this.readerTable.statements.lock, ...this.#rows.releaseSnapshot]);
     }
     return token;
   }
@@ -102,7 +102,7 @@ export class RowLock implements LockPrimitive {
    * A token in the result therefore means that the session has the gate.
    */
   async #tryLockRow(step: LockStep): Promise<AcquiredLock & { readonly isLocked: boolean }> {
-    const { begin, takeGate, take, forget, free } = this.#rows;
+    const { begin, takeGate, take, releaseSnapshot: forget, free } = this.#rows;
     if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
     // The token must be committed before the holder uses it.
     const statements = [begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
@@ -127,7 +127,7 @@ export class RowLock implements LockPrimitive {
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
   async #insert(step: LockStep): Promise<void> {
-    const { insert, inserted, alone, look } = this.#rows;
+    const { insert, insertConflicts: inserted, insertMutex: alone, find: look } = this.#rows;
     if (alone === undefined) {
       await this.#tokens.runOn(step, insert);
       return;

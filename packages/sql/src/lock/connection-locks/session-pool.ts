@@ -1,6 +1,6 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
-import { waitSlice } from "../../families/contract/session.js";
+import { waitSliceMs } from "../../families/contract/session.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
@@ -92,7 +92,7 @@ export class SessionPool {
 
   /** Returns a session to the pool and wakes the next queued claim. */
   release(session: LockSession): void {
-    if (session.isEmpty) session.release();
+    if (session.isEmpty) session.markUnused();
     this.#queue.wakeNext();
   }
 
@@ -128,13 +128,13 @@ export class SessionPool {
 
   async #open(idleTimeoutMs: number, deadline: number): Promise<OpenConnection> {
     const opened = await this.#connector.open(deadline, {
-      idle: idleTimeoutMs,
-      lockWait: waitSlice,
-      alone: true,
+      idleTimeoutMs,
+      lockTimeoutMs: waitSliceMs,
+      needsOwnSession: true,
       holdsLocks: true,
     });
     const { connection, dialect, version, isDirect } = opened;
-    const oldest = this.#connector.source.family.session.oldest[dialect]?.sessions;
+    const oldest = this.#connector.source.family.session.minVersions[dialect]?.sessions;
     if (isDirect && (oldest === undefined || version >= oldest.version)) return opened;
     await connection.close();
     if (isDirect) throw new LockConfigError("database", version, `${oldest?.name} or later`);

@@ -3,7 +3,7 @@ import { defaultBackendTimeout, monotonicNow, tokenTime } from "@dlock/core/adap
 import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { RunStatement, ServerLeaseStatements } from "../../families/contract/statements/leases.js";
-import type { OwnTable } from "../../families/contract/statements/own-table.js";
+import type { AuxiliaryTable } from "../../families/contract/statements/own-table.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { TableLocation } from "../../client/database/table-location.js";
 import { textOf } from "../leases/column-text.js";
@@ -25,11 +25,11 @@ export class TokenTable {
   readonly #location: TableLocation;
   readonly #database: ServerDatabase;
   readonly statements: ServerLeaseStatements;
-  readonly #extraTables: readonly OwnTable[];
+  readonly #extraTables: readonly AuxiliaryTable[];
   #isReady = false;
 
   /** `extraTables` are the tables that the strategy needs in addition to the lease table. */
-  constructor(connector: Connector, location: TableLocation, extraTables: readonly OwnTable[] = []) {
+  constructor(connector: Connector, location: TableLocation, extraTables: readonly AuxiliaryTable[] = []) {
     const { table } = location;
     this.family = connector.source.family;
     this.#location = location;

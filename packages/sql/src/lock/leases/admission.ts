@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { groupGone } from "../../families/contract/statements/holders.js";
+import { emptyGroupExpiry } from "../../families/contract/statements/holders.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
 import { checkLimit, newGroupName, isGroup, isReaderGroup, type SharingOptions } from "./holder-group.js";
 import type { Occupancy } from "./occupancy.js";
@@ -23,7 +23,7 @@ export function decideAdmission(
   const isHeld = isGroup(claim) ? memberCount > 0 : expires > clock;
   if (isHeld) checkLimit(options, claim);
   const isReader = options.mode === "shared";
-  const readersWereLast = isReaderGroup(claim) || (claim === "" && expires === groupGone);
+  const readersWereLast = isReaderGroup(claim) || (claim === "" && expires === emptyGroupExpiry);
   if (isReader && readersWereLast && writerWaitsUntil > clock) return { until: writerWaitsUntil };
   if (!isHeld) return { join: newGroupName(options) };
   if (!isGroup(claim) || isReaderGroup(claim) !== isReader) return { until: expires };

@@ -2,14 +2,14 @@ import type { FencingToken, HolderStatus, LockMode } from "@dlock/core";
 import { type ClaimRequest, monotonicNow, ServerClock, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import {
-  type EnteringClaim,
+  type JoiningClaim,
   groupColumnOf,
   type HolderStatements,
   holderTable,
   putGroupColumn,
 } from "../../families/contract/statements/holders.js";
 import type { RunStatement } from "../../families/contract/statements/leases.js";
-import { tokenIn } from "../../families/tables/corrupt-row.js";
+import { parseToken } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
@@ -41,7 +41,7 @@ export class HolderRows {
 
   /** The number of database time units in a millisecond. */
   get perMs(): bigint {
-    return this.#statements.perMs;
+    return this.#statements.unitsPerMs;
   }
 
   /** Creates the table if it is missing. */
@@ -92,8 +92,8 @@ export class HolderRows {
     limits: CallLimits,
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
-    const { textInJson = String } = this.#statements;
-    const entering = requests.map(({ id, owner }, place): EnteringClaim => ({
+    const { encodeForJson: textInJson = String } = this.#statements;
+    const entering = requests.map(({ id, owner }, place): JoiningClaim => ({
       claim: id,
       owner: textInJson(owner),
       place,
@@ -122,7 +122,7 @@ export class HolderRows {
 
   /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
   async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
-    const { renew, renewedBesides } = this.#statements;
+    const { renew, extraRenewedRows: renewedBesides } = this.#statements;
     const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
     return affected === claims.length + renewedBesides;
   }
@@ -145,7 +145,7 @@ export class HolderRows {
 
   /** Registers a waiting writer. For `ttl` milliseconds, new readers let it go first. */
   async addWaitingWriter(claim: ClaimKey, ttl: number, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.wait, { ...this.#bindings(claim), ttl }, limits);
+    await this.#query(this.#statements.addWaitingWriter, { ...this.#bindings(claim), ttl }, limits);
   }
 
   /** Deletes the claims' rows without changing the lease. */
@@ -155,7 +155,7 @@ export class HolderRows {
 
   /** Sets the lease to expire when the last member of its group expires. */
   async syncLeaseExpiry(key: string, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.settle, { key: this.#leases.storedKey(key) }, limits);
+    await this.#query(this.#statements.syncLease, { key: this.#leases.storedKey(key) }, limits);
   }
 
   /** Deletes old rows. Never rejects. */
@@ -204,7 +204,7 @@ export class HolderRows {
   }
 
   async #readRows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {
-    const { rows } = await this.#query(this.#statements.look, { keys, claims }, limits);
+    const { rows } = await this.#query(this.#statements.readOccupancy, { keys, claims }, limits);
     const stale = rows.filter((row) => Number(row["stale"]) > 0).map((row) => textOf(row["key"]));
     // The query has already ignored the stale rows. If this delete fails, the next read tries again.
     if (stale.length > 0) await this.#query(this.#statements.deleteStale, { keys: stale }, limits).catch(() => {});
@@ -216,7 +216,7 @@ export class HolderRows {
   }
 
   #tokenIn(row: Row, key: string): FencingToken {
-    return tokenIn(textOf(row["token"]), this.#name, key, "holderToken");
+    return parseToken(textOf(row["token"]), this.#name, key, "holderToken");
   }
 
   #bindings({ key, id }: ClaimKey): { readonly key: string; readonly claim: string } {

@@ -62,7 +62,7 @@ export class LeaseBatch<Item, Result> {
     const groups = new Map<string, Call<Item, Result>[]>();
     for (const call of calls) {
       const { item, limits } = call;
-      const groupKey = `${this.#operation.groupKey?.(item) ?? 0} ${limits.atOnce} ${Math.floor(limits.deadline / deadlineBucketMs)}`;
+      const groupKey = `${this.#operation.groupKey?.(item) ?? 0} ${limits.failFast} ${Math.floor(limits.deadline / deadlineBucketMs)}`;
       const existing = groups.get(groupKey);
       if (existing) existing.push(call);
       else groups.set(groupKey, [call]);
@@ -76,9 +76,9 @@ export class LeaseBatch<Item, Result> {
     const { runAll } = this.#operation;
     if (calls.length === 1 || runAll === undefined) return calls.forEach((call) => call.resolve(runAlone(call)));
     const deadline = Math.min(...calls.map(({ limits }) => limits.deadline));
-    const { slowFrom, atOnce } = first.limits;
+    const { slowAt, failFast } = first.limits;
     const items = calls.map(({ item }) => item);
-    await runAll(items, { deadline, slowFrom, atOnce }).then(
+    await runAll(items, { deadline, slowAt, failFast }).then(
       (results) => calls.forEach((call, index) => call.resolve(results[index] ?? runAlone(call))),
       // After a permanent error, run each item separately, so that one bad lease does not fail the others. After a
       // retryable error, core retries all of them together.

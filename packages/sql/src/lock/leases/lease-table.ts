@@ -2,8 +2,8 @@ import { type FencingToken, type HolderStatus, type LockBackendError } from "@dl
 import { type ClaimRequest, delay, keepProcessAlive, monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database } from "../../families/contract/database.js";
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
-import { corruptRow, remainingOf, tokenIn } from "../../families/tables/corrupt-row.js";
-import { nameOfCut } from "../../families/tables/stored-key.js";
+import { corruptRow, remainingOf, parseToken } from "../../families/tables/corrupt-row.js";
+import { nameOfTruncated } from "../../families/tables/stored-key.js";
 import { textOf } from "./column-text.js";
 import { isGroup } from "./holder-group.js";
 import { LeaseBatch } from "./lease-batch.js";
@@ -43,7 +43,7 @@ export class LeaseTable implements HoldTable {
   #acquisitionsSinceSweep = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string) {
-    const { renew, renewAll, giveUp, giveUpAll } = statements;
+    const { renew, renewAll, release: giveUp, releaseAll: giveUpAll } = statements;
     this.table = new PreparedTable(database, statements, name);
     this.#statements = statements;
     this.#acquisitions = new LeaseBatch(acquireOperation(this.table));
@@ -84,7 +84,7 @@ export class LeaseTable implements HoldTable {
     };
     const settled: Promise<unknown> = releasing.then(forget, forget);
     this.#releasing.set(key, settled);
-    if (!(await releasing)) await this.#updateOne(this.#statements.giveUp, { ...lease, claim: revokedId(id) }, limits);
+    if (!(await releasing)) await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
     await this.recordRelease();
   }
 
@@ -168,7 +168,7 @@ export class LeaseTable implements HoldTable {
       // returned forever.
       if (next === after) return;
       const found = rows.map((row) => textOf(row["key"]));
-      yield found.filter((key) => this.storedKey(key) === key || (!includeFree && nameOfCut(key) !== undefined));
+      yield found.filter((key) => this.storedKey(key) === key || (!includeFree && nameOfTruncated(key) !== undefined));
       after = next;
     }
   }
@@ -206,7 +206,7 @@ export class LeaseTable implements HoldTable {
 
   /** Parses a token column. Throws `LockBackendError` if the value is not a valid token. */
   tokenIn(value: unknown, key: string): FencingToken {
-    return tokenIn(textOf(value), this.table.name, key);
+    return parseToken(textOf(value), this.table.name, key);
   }
 
   /** Creates the error for a column value that dlock cannot have written. */

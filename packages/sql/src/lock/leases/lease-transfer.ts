@@ -1,7 +1,7 @@
 import { type FencingToken, LockBackendError } from "@dlock/core";
 import { type ClaimRequest, messageOf, monotonicNow, type Transfer } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
-import { corruptRow, tokenIn } from "../../families/tables/corrupt-row.js";
+import { corruptRow, parseToken } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 import type { PreparedTable } from "./prepared-table.js";
 
@@ -31,10 +31,10 @@ export function transferLease(
       const [lease] = rows;
       const holder = textOf(lease?.["claim"] ?? "");
       if (holder !== source && holder !== target) return undefined;
-      if (affected === 1 && holder === target) return tokenIn(textOf(lease?.["token"]), table.name, key);
+      if (affected === 1 && holder === target) return parseToken(textOf(lease?.["token"]), table.name, key);
       // The lease is still there, but the update skipped it: the statement was late, or the version cannot grow.
       const sentAt = monotonicNow();
-      const [row] = (await run(statements.look, {})).rows;
+      const [row] = (await run(statements.readLayout, {})).rows;
       const serverTime = Number(row?.["clock"]);
       if (!(serverTime >= bindings.deadline)) throw corruptRow(table.name, key, "version");
       clock.learn(serverTime, sentAt);

@@ -1,6 +1,6 @@
 import { largestToken } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
-import { corruptRow, isTooLate } from "../../families/tables/corrupt-row.js";
+import { corruptRow, isCorruptExpiry } from "../../families/tables/corrupt-row.js";
 import { textOf } from "./column-text.js";
 
 /** A snapshot of a lease and its holder group. Times are in the database's own unit. */
@@ -58,7 +58,7 @@ export function checkOccupancy(
 ): void {
   const isVersionValid = version >= 0n && (version < largestToken || presentCount > 0);
   if (!isVersionValid) throw corruptRow(leases, key, "version");
-  const isCorrupt = (time: bigint) => isTooLate(time, clock, perMs);
+  const isCorrupt = (time: bigint) => isCorruptExpiry(time, clock, perMs);
   // Check the holders first: the lease's expiry is derived from theirs, so a damaged holder row is the root cause.
   if (isCorrupt(lastExpiry) || isCorrupt(writerWaitsUntil)) throw corruptRow(holders, key, "holderExpires");
   if (isCorrupt(expires)) throw corruptRow(leases, key, "expires");

@@ -33,7 +33,7 @@ export class PreparedTable {
     this.#existsRow = await this.#ensure(this.statements, limits);
     if (await this.#hasLayout(limits)) return;
     // The layout row is missing, so the table must have been emptied. Insert the row again.
-    await this.#queryUnprepared(this.statements.mark, limits);
+    await this.#queryUnprepared(this.statements.insertLayout, limits);
     await this.#hasLayout(limits);
   }
 
@@ -47,7 +47,7 @@ export class PreparedTable {
   async prepare(limits: CallLimits): Promise<void> {
     if (this.#isReady) return;
     await this.create(limits);
-    await this.#database.settle?.(limits);
+    await this.#database.finishSetup?.(limits);
     await this.sweep();
     this.#isReady = true;
   }
@@ -88,7 +88,7 @@ export class PreparedTable {
   /** Translates an error about unexpected columns to a `LockConfigError`. Other errors are returned unchanged. */
   translateError(error: unknown): unknown {
     if (!this.#database.isForeignTable(error)) return error;
-    const accepted = `a table with the columns that schema() creates, or a name that is not yet used in ${this.#database.place}`;
+    const accepted = `a table with the columns that schema() creates, or a name that is not yet used in ${this.#database.location}`;
     return new LockConfigError("table", this.name, accepted, undefined, error);
   }
 
@@ -98,7 +98,7 @@ export class PreparedTable {
 
   /** Deletes old rows. This is only housekeeping, so it never rejects. */
   async sweep(): Promise<void> {
-    const deadline = monotonicNow() + this.statements.sweepFor;
+    const deadline = monotonicNow() + this.statements.sweepTimeoutMs;
     await this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
   }
 
@@ -124,12 +124,12 @@ export class PreparedTable {
    */
   async #hasLayout(limits: CallLimits): Promise<boolean> {
     const sentAt = monotonicNow();
-    const [row] = (await this.#queryUnprepared(this.statements.look, limits)).rows;
+    const [row] = (await this.#queryUnprepared(this.statements.readLayout, limits)).rows;
     if (row === undefined) return false;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
     const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
     if (storedLayout === layout) return true;
-    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${storedLayout}, which the table has in ${this.#database.place}`;
+    const accepted = `a table of layout ${layout}, or a release of @dlock/sql that supports layout ${storedLayout}, which the table has in ${this.#database.location}`;
     throw new LockConfigError("table", this.name, accepted);
   }
 

@@ -1,6 +1,6 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import { type Turn, turns } from "../../families/contract/statements/leases.js";
-import { type EnteringPlace, placeTtl } from "../../families/contract/statements/queue.js";
+import { type NewQueueEntry, queueEntryTtlMs } from "../../families/contract/statements/queue.js";
 import { isReaderGroup } from "../leases/holder-group.js";
 import type { QueueSnapshot } from "./queue-rows.js";
 
@@ -32,7 +32,7 @@ const overtakeAfterMs = (ahead: number): number => (ahead === 0 ? 0 : Math.min(2
  * One claim's entry in the wait queue of a lease. It decides when the claim polls next, and when it may acquire the
  * lease.
  */
-export class QueueEntry implements EnteringPlace {
+export class QueueEntry implements NewQueueEntry {
   /** The key in its stored form. */
   readonly key: string;
   readonly claim: string;
@@ -93,7 +93,7 @@ export class QueueEntry implements EnteringPlace {
   /** Records a statement that writes the row, and schedules the next refresh. */
   recordWrite(statement: Promise<unknown>): void {
     this.lastWrite = statement.catch(() => {});
-    this.#refreshAt = monotonicNow() + placeTtl / 3;
+    this.#refreshAt = monotonicNow() + queueEntryTtlMs / 3;
   }
 
   /**

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { LockBackendError } from "@dlock/core";
 import type { Bindings, CallLimits, Reply } from "../../families/contract/database.js";
 import { groupColumnOf, putGroupColumn } from "../../families/contract/statements/holders.js";
-import type { EnteringPlace, QueueStatements } from "../../families/contract/statements/queue.js";
+import type { NewQueueEntry, QueueStatements } from "../../families/contract/statements/queue.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
 import { textOf } from "../leases/column-text.js";
 import { LeaseBatch } from "../leases/lease-batch.js";
@@ -42,7 +42,7 @@ export class QueueRows {
   readonly #sweep: string;
   /** Distinguishes this provider's entries from those of other providers. */
   readonly #providerId = randomUUID();
-  readonly #departures = new LeaseBatch<EnteringPlace, true>({
+  readonly #departures = new LeaseBatch<NewQueueEntry, true>({
     runOne: (entry, limits) => this.#delete([entry], limits).then(() => true),
     runAll: (entries, limits) => this.#delete(entries, limits).then(() => entries.map(() => true)),
   });
@@ -56,15 +56,15 @@ export class QueueRows {
   }
 
   /** Inserts the entries, or renews them if they exist. */
-  async upsert(entries: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
-    const { enter, textInJson = String } = this.#statements;
+  async upsert(entries: readonly NewQueueEntry[], limits: CallLimits): Promise<void> {
+    const { enqueue: enter, encodeForJson: textInJson = String } = this.#statements;
     const json = JSON.stringify(entries.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
     await this.#query(enter, { places: json, process: this.#providerId }, limits);
   }
 
   /** Resolves with a snapshot for each key that has a lease row. */
   async read(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
-    const { rows } = await this.#query(this.#statements.look, { keys, process: this.#providerId }, limits);
+    const { rows } = await this.#query(this.#statements.read, { keys, process: this.#providerId }, limits);
     const snapshots = new Map<string, QueueSnapshot>();
     for (const row of rows) {
       const key = textOf(row["key"]);
@@ -94,11 +94,11 @@ export class QueueRows {
    * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same ticket, and so
    * keeps its position.
    */
-  async deleteAhead({ key, ticket }: EnteringPlace, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.pass, { key, ticket }, limits);
+  async deleteAhead({ key, ticket }: NewQueueEntry, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.deleteAhead, { key, ticket }, limits);
   }
 
-  async leave(entry: EnteringPlace, limits: CallLimits): Promise<void> {
+  async leave(entry: NewQueueEntry, limits: CallLimits): Promise<void> {
     // `add` defers the delete to the next turn of the event loop, so a claim that got the lease returns to its caller
     // first.
     await this.#departures.add(entry, limits);
@@ -106,9 +106,9 @@ export class QueueRows {
     if (this.#departureCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
   }
 
-  async #delete(entries: readonly EnteringPlace[], limits: CallLimits): Promise<void> {
+  async #delete(entries: readonly NewQueueEntry[], limits: CallLimits): Promise<void> {
     const bindings = { keys: entries.map(({ key }) => key), claims: entries.map(({ claim }) => claim) };
-    await this.#query(this.#statements.leave, bindings, limits);
+    await this.#query(this.#statements.dequeue, bindings, limits);
   }
 
   /**

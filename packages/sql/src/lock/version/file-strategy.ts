@@ -6,7 +6,7 @@ import { LeaseTable } from "../leases/lease-table.js";
 import { SqliteDatabase } from "../../families/sqlite/database.js";
 import type { FileSource } from "../../families/sqlite/file-source.js";
 import { diagnoseSqlite } from "../../families/sqlite/findings.js";
-import { sqliteSettingsOf } from "../../config/sqlite-options.js";
+import { resolveSqliteSettings } from "../../config/sqlite-options.js";
 import { sqliteHolders } from "../../families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
 import { LeaseProvider } from "./lease-provider.js";
@@ -16,7 +16,7 @@ const settings = { exclusion: "host", failover: "none", pollInterval: { minMs: 5
 
 /** Creates the provider for the `version` strategy on an SQLite file. */
 export function openFile(source: FileSource, options: SqlOptions): LeaseProvider {
-  const { table, emit } = sqliteSettingsOf(options);
+  const { table, emit } = resolveSqliteSettings(options);
   const holders = sqliteHolders(table);
   const statements = withHolders(sqliteLeases(table), holders);
   const database = new SqliteDatabase(source, emit);

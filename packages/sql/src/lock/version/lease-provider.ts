@@ -10,7 +10,7 @@ import {
 } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import type { VersionProvider } from "../strategy/sql-provider.js";
-import { nameOfCut } from "../../families/tables/stored-key.js";
+import { nameOfTruncated } from "../../families/tables/stored-key.js";
 import type { HolderTable } from "../leases/holder-table.js";
 import { LeasePoller, type PollInterval } from "../leases/lease-poller.js";
 import type { LastAcquisition, LeaseTable } from "../leases/lease-table.js";
@@ -108,7 +108,7 @@ export class LeaseProvider implements VersionProvider {
   list(pattern: string): AsyncIterable<LockStatus> {
     const { leases } = this.#context;
     return listLocks(leases.keys(defaultLimits), pattern, async (key) => {
-      const cut = leases.storedKey(key) === key ? undefined : nameOfCut(key);
+      const cut = leases.storedKey(key) === key ? undefined : nameOfTruncated(key);
       return cut === undefined ? this.#inspect(key) : { ...(await this.#inspect(cut)), key, keyIsCut: true };
     });
   }

@@ -79,7 +79,7 @@ export class ReleaseListener {
   }
 
   async #open() {
-    const opened = await this.#connector.open(monotonicNow() + listenTimeoutMs, { alone: true });
+    const opened = await this.#connector.open(monotonicNow() + listenTimeoutMs, { needsOwnSession: true });
     if (opened.isDirect) return opened;
     await opened.connection.close();
     const accepted = "a direct connection to PostgreSQL, because LISTEN receives nothing through a transaction pooler";

@@ -1,6 +1,6 @@
 import type { Signal } from "@dlock/core";
 import { backoff, type ClaimRequest, type ClaimSteps, monotonicNow, delay, withAnySignal } from "@dlock/core/adapter";
-import { precedence } from "../../families/contract/statements/holders.js";
+import { writerPriorityMs } from "../../families/contract/statements/holders.js";
 import { type Turn, turns } from "../../families/contract/statements/leases.js";
 import { timeUntilAdmission } from "../leases/admission.js";
 import { isReaderGroup } from "../leases/holder-group.js";
@@ -129,10 +129,10 @@ export class TurnWait {
   async #waitForReaders(signal: Signal): Promise<boolean> {
     this.#mayHaveWriterRow = true;
     const limits = { deadline: monotonicNow() + callTimeoutMs, signal: this.#steps.released };
-    await this.#steps.run(() => this.#context.holders.rows.addWaitingWriter(this.#request, precedence, limits));
+    await this.#steps.run(() => this.#context.holders.rows.addWaitingWriter(this.#request, writerPriorityMs, limits));
     if (signal.aborted) return true;
     const early = new AbortController();
-    void delay(precedence / 2, { signal: early.signal, background: true }).then(() => early.abort());
+    void delay(writerPriorityMs / 2, { signal: early.signal, background: true }).then(() => early.abort());
     return withAnySignal([signal, early.signal], (stopSignal) => this.#poll(stopSignal)).finally(() => early.abort());
   }
 }

@@ -87,10 +87,10 @@ export class VersionClaim implements LeaseClaim {
     // A reply is useful for as long as the renewed lease would last, so wait that long. Core sends further renewals
     // meanwhile.
     const deadline = now + Math.min(ttl, maxRenewalTimeoutMs);
-    const slowFrom = now + Math.min(Math.max(ttl / 3, 5), slowRenewalMs);
+    const slowAt = now + Math.min(Math.max(ttl / 3, 5), slowRenewalMs);
     // Do not queue for a connection behind an earlier renewal. The ttl counts from now, so a fresh renewal later gains
     // more time.
-    const limits = { deadline, slowFrom, atOnce: this.#renewalsInFlight > 0, signal: this.#steps.released };
+    const limits = { deadline, slowAt, failFast: this.#renewalsInFlight > 0, signal: this.#steps.released };
     this.#renewalsInFlight += 1;
     try {
       const renewed = await this.#inAnyLocation(({ table, request }) =>

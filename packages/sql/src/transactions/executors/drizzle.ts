@@ -56,7 +56,7 @@ export function drizzleExecutor<Sql>(
         ...values.map((value) => sql.param(formatValue(value, dialect))),
       );
       try {
-        return families[dialect].transactions.answerOf(await db.execute(query));
+        return families[dialect].transactions.parseResponse(await db.execute(query));
       } catch (error) {
         throw driverErrorOf(error);
       }

@@ -42,6 +42,6 @@ export function knexExecutor(trx: ApplicationTransaction): Omit<SqlExecutor, "di
   return {
     ...outermostOf(trx),
     run: async (sql, bindings) =>
-      family.answerOf((await client.query(await client.acquireConnection(), { sql, bindings })).response),
+      family.parseResponse((await client.query(await client.acquireConnection(), { sql, bindings })).response),
   };
 }

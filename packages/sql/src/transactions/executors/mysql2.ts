@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
-import { inTransaction, mysqlTransactions } from "../../families/mysql/transaction.js";
+import { inTransactionFlag, mysqlTransactions } from "../../families/mysql/transaction.js";
 
 /** The members of a `mysql2/promise` connection or pool that dlock uses. */
 export interface Mysql2Queryable {
@@ -44,7 +44,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
   }
   let transaction = connection && {};
   const recordStatus = ({ serverStatus }: Mysql2Status) => {
-    transaction = (serverStatus & inTransaction) === 0 ? undefined : (transaction ?? {});
+    transaction = (serverStatus & inTransactionFlag) === 0 ? undefined : (transaction ?? {});
   };
   const checkTransaction = async () => {
     if (connection !== undefined) recordStatus((await client.query("DO 0"))[0] as Mysql2Status);
@@ -62,7 +62,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
       // locking read needs an extra query.
       if (/\bFOR UPDATE\b/i.test(sql)) await checkTransaction();
       else if (connection !== undefined && !Array.isArray(reply[0])) recordStatus(reply[0] as Mysql2Status);
-      return mysqlTransactions.answerOf(reply);
+      return mysqlTransactions.parseResponse(reply);
     },
   };
 }

@@ -121,6 +121,6 @@ export function pgExecutor(client: PgQueryable): SqlExecutor {
     async checkTransaction() {
       if (tracker?.isKnown === false) await client.query("SELECT 1");
     },
-    run: async (sql, values) => postgresTransactions.answerOf(await client.query(sql, [...values])),
+    run: async (sql, values) => postgresTransactions.parseResponse(await client.query(sql, [...values])),
   };
 }

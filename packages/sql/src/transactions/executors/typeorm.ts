@@ -21,7 +21,7 @@ export function typeormExecutor(manager: TypeormLike, dialect: SqlExecutor["dial
     },
     async run(sql, values) {
       const reply = await manager.query(sql, [...values]);
-      if (!Array.isArray(reply)) return mysqlTransactions.answerOf([reply]);
+      if (!Array.isArray(reply)) return mysqlTransactions.parseResponse([reply]);
       const rows = reply as readonly unknown[];
       // On PostgreSQL, TypeORM returns `[rows, count]` for an UPDATE, and just the rows for a SELECT.
       return /^UPDATE\b/i.test(sql) ? { rows: [], affected: Number(rows[1]) } : { rows, affected: rows.length };

@@ -4,7 +4,7 @@ import type { RowStore, StoredRow } from "../../families/contract/row-store.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { SqlAnswer, SqlExecutor } from "../../families/contract/sql-executor.js";
 import { familyOfDialect } from "../../client/families.js";
-import { numbered } from "../../families/tables/placeholders.js";
+import { numberPlaceholders } from "../../families/tables/placeholders.js";
 import { SqlFragment } from "./sql-fragment.js";
 
 /**
@@ -66,8 +66,8 @@ export class ExecutorRows implements RowStore {
 
   named(table: string): NamedTable {
     const ask = async (sql: string, values: readonly unknown[]) =>
-      (await this.#executor.run(this.#server.numbersPlaceholders ? numbered(sql) : sql, values)).rows;
-    return { table, written: this.#quoteName(table), ask };
+      (await this.#executor.run(this.#server.hasNumberedPlaceholders ? numberPlaceholders(sql) : sql, values)).rows;
+    return { table, quotedName: this.#quoteName(table), query: ask };
   }
 
   /** Builds the SQL for a condition, which is either a fragment or an object of column values. */
@@ -94,7 +94,7 @@ export class ExecutorRows implements RowStore {
    */
   #toParameter(value: unknown): unknown {
     if (typeof value !== "object" || value === null) return value;
-    const isUnsupportedArray = Array.isArray(value) && !this.#server.numbersPlaceholders;
+    const isUnsupportedArray = Array.isArray(value) && !this.#server.hasNumberedPlaceholders;
     return isUnsupportedArray || [Object.prototype, null].includes(Object.getPrototypeOf(value))
       ? JSON.stringify(value)
       : value;
@@ -108,7 +108,7 @@ export class ExecutorRows implements RowStore {
     const toPlaceholder = (value: unknown) => {
       const type = this.family.typeOfNumber?.(value);
       values.push(type === undefined ? this.#toParameter(value) : String(value));
-      const placeholder = this.#server.numbersPlaceholders ? `$${values.length}` : "?";
+      const placeholder = this.#server.hasNumberedPlaceholders ? `$${values.length}` : "?";
       return type === undefined ? placeholder : `CAST(${placeholder} AS ${type})`;
     };
     const sql = build((value) => (value instanceof SqlFragment ? value.write(toPlaceholder) : toPlaceholder(value)));

@@ -81,7 +81,7 @@ export class KnexRows implements RowStore {
     const ask = async (sql: string, values: readonly unknown[]) =>
       ((await this.#knex.raw(sql, values)) as { readonly rows?: readonly unknown[] } | undefined)?.rows;
     // Let knex render the name, because the application may have configured it to map identifiers.
-    return { table, written: String(this.#knex.raw("??", [table])), ask };
+    return { table, quotedName: String(this.#knex.raw("??", [table])), query: ask };
   }
 
   /**
@@ -102,7 +102,7 @@ export class KnexRows implements RowStore {
     });
     // knex treats `?` as a placeholder. It can be escaped only on PostgreSQL, which is also the only database where it
     // is an operator.
-    if (text.includes("?") && !this.#server?.numbersPlaceholders) {
+    if (text.includes("?") && !this.#server?.hasNumberedPlaceholders) {
       throw new LockConfigError(
         "sqlFragment",
         text,

@@ -3,13 +3,13 @@ import type { BoundStatement, Reply } from "../database.js";
 /** A driver-independent view of one database connection. */
 export interface DriverConnection {
   /** The session ID that the server reported at login. A PostgreSQL pooler reports a made-up ID. */
-  readonly backend: number | null;
+  readonly connectionId: number | null;
   /** The remote host and port, or `undefined` for a Unix socket or a stream that the application supplied. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
   /** The local address and port, or `undefined` for a Unix socket. PostgreSQL only. */
   readonly localAddress?: string | undefined;
   /** Whether the server has sent any data on this connection. */
-  readonly heard: boolean;
+  readonly hasReceivedData: boolean;
   /**
    * The driver's own connection object, which is passed to the application's connection hooks, such as knex's
    * `afterCreate`.
@@ -28,14 +28,14 @@ export interface DriverConnection {
    * Supplies the function that `cancel` uses to kill the session on MySQL and MariaDB. It is set late because the
    * session is unknown before login.
    */
-  cancelBy?(terminate: () => Promise<void>): void;
+  setTerminator?(terminate: () => Promise<void>): void;
   /** Starts using named prepared statements for repeated SQL. Call it only if there is no pooler. PostgreSQL only. */
-  prepareByName?(): void;
+  enableNamedStatements?(): void;
   /**
    * Starts sending each call as a single message with its values inlined. Call it if other clients use the same session
    * concurrently. PostgreSQL only.
    */
-  sendAsText?(): void;
+  enableInlineValues?(): void;
   end(): Promise<void>;
   destroy(): void;
   /** Registers a listener for the end of the connection, whatever the cause. */

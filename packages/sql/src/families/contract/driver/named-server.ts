@@ -1,7 +1,7 @@
 import type { ReadSecret } from "@dlock/core/adapter";
 
 /** A server's URL, with the TLS options and credentials that were configured separately. */
-export interface NamedServer {
+export interface ServerConfig {
   readonly url: string;
   /** Validated `node:tls` options. The type is `object` because users may not have `@types/node` installed. */
   readonly tls?: object | undefined;

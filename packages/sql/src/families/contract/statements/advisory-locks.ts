@@ -29,7 +29,7 @@ export interface AdvisoryLockStatements {
   idOf(table: string, key: string): string;
   readonly exclusive: AdvisoryModeStatements;
   /** If omitted, each claim acquires its lock and its token with separate requests. */
-  readonly together?: BatchStatements | undefined;
+  readonly batch?: BatchStatements | undefined;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

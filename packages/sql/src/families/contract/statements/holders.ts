@@ -23,9 +23,9 @@ export interface HolderStatements {
    */
   readonly index?: string;
   /** The number of the table's time units in one millisecond. */
-  readonly perMs: bigint;
+  readonly unitsPerMs: bigint;
   /** Encodes an owner label for the JSON in `:entering`. By default, labels are not encoded. */
-  readonly textInJson?: (text: string) => string;
+  readonly encodeForJson?: (text: string) => string;
   /** Inserts a free lease row unless the key already has a row. */
   readonly insertLease: string;
   /**
@@ -35,7 +35,7 @@ export interface HolderStatements {
    * It also counts `stale` rows: waiting writers whose expiry is further ahead than any claim would set it. Such a row
    * was written while the clock was ahead, and its claim is dead, because a live claim would have rewritten it.
    */
-  readonly look: string;
+  readonly readOccupancy: string;
   /**
    * Adds the claims in `:entering` to the group, in order, until the group has `:room` holders. The lease must either
    * belong to the group, in which case the statement waits for its row lock, or be unchanged since the caller read it
@@ -47,7 +47,7 @@ export interface HolderStatements {
   /** Renews each of the `:claims` that is in the group and has not expired. */
   readonly renew: string;
   /** How many rows `renew` reports as affected in addition to the claims' own rows. */
-  readonly renewedBesides: number;
+  readonly extraRenewedRows: number;
   /** Makes every later version exceed `:floor`, provided that the claim is in the group and has not expired. */
   readonly raise: string;
   /** Transfers the claim's exclusive lease to a holder group that contains the claim. */
@@ -55,9 +55,9 @@ export interface HolderStatements {
   /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. */
   readonly leave: string;
   /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
-  readonly settle: string;
+  readonly syncLease: string;
   /** Records the claim as a waiting writer for `:ttl` ms. */
-  readonly wait: string;
+  readonly addWaitingWriter: string;
   /** Selects `claim`, `owner`, `token` and `remaining` for every holder in the group. */
   readonly holders: string;
   /** Changes the row's claim from `:claim` to `:revoked`, provided that its token is still `:token`. */
@@ -73,7 +73,7 @@ type JoinBindings = Bindings &
   Readonly<Record<"key" | "owner" | "group" | "seen" | "entering", string>> & { readonly claims: readonly string[] };
 
 /** A claim that is trying to join a holder group. */
-export interface EnteringClaim {
+export interface JoiningClaim {
   readonly claim: string;
   readonly owner: string;
   /** The claim's zero-based index in the batch. The SQL reads this property by name. */
@@ -115,13 +115,13 @@ export function withHolders(leases: LeaseStatements, holders: HolderStatements):
  * The `expires` value of a lease after its last group holder has left. An exclusive release writes 0 instead, so the
  * value shows whether readers or a writer had the last turn.
  */
-export const groupGone = 1n;
+export const emptyGroupExpiry = 1n;
 /** The group name in the row of a waiting writer. */
 export const writerGroup = "writer";
 /** How long new readers yield to a waiting writer. The writer refreshes its row after half of this time. */
-export const precedence = 2_000;
+export const writerPriorityMs = 2_000;
 /** The furthest ahead that a waiting writer's row can expire, allowing for clock corrections. Later rows are stale. */
-export const maxWriterTtlMs: number = 2 * precedence;
+export const maxWriterTtlMs: number = 2 * writerPriorityMs;
 
 /** Returns the name of the holders table that belongs to a lease table. */
 export function holderTable(table: string): string {

@@ -12,11 +12,11 @@ export interface LeaseStatements {
   /** Idempotent statements that create the table. */
   readonly schema: readonly string[];
   /** Inserts the row that records the layout version, unless it exists. This is also the last statement of `schema`. */
-  readonly mark: string;
+  readonly insertLayout: string;
   /** Returns a row if the table exists. */
   readonly exists: string;
   /** Selects the table's `layout` version and, except on SQLite, the server's `clock`. */
-  readonly look: string;
+  readonly readLayout: string;
   /** Acquires the lease if it is free or already belongs to the claim. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
@@ -39,12 +39,12 @@ export interface LeaseStatements {
    */
   readonly transfer: string;
   /** Releases the lease if it belongs to the claim. */
-  readonly giveUp: string;
+  readonly release: string;
   /**
    * Releases the leases of the `:keys` that belong to one of the `:claims`, skipping locked rows like `renewAll`. If
    * omitted, leases are released one at a time.
    */
-  readonly giveUpAll?: string | undefined;
+  readonly releaseAll?: string | undefined;
   /**
    * Selects `key` and `remaining` for each of the `:keys`. `remaining` is the time left on the lease in milliseconds,
    * and is zero or negative once it has expired.
@@ -71,7 +71,7 @@ export interface LeaseStatements {
   /** Deletes a batch of old rows that are no longer needed to keep tokens increasing. */
   readonly sweep: string;
   /** ms that sweeping may take. */
-  readonly sweepFor: number;
+  readonly sweepTimeoutMs: number;
 }
 
 /** The lease statements on a server, where the lease table also issues fencing tokens for the other strategies. */

@@ -1,12 +1,12 @@
 import type { LockMode } from "@dlock/core";
 import type { Codes } from "../failure-codes.js";
-import type { OwnTable } from "./own-table.js";
+import type { AuxiliaryTable } from "./own-table.js";
 
 /**
  * The statements of the `for-update` strategy. Each key has a row that is never updated: holding the row lock is
  * holding the lock. `:key` is a stored key, and `:gate` is the result of `gateOf`.
  */
-export interface LockRowStatements extends OwnTable {
+export interface LockRowStatements extends AuxiliaryTable {
   /** Begins the transaction that keeps the row locked. */
   readonly begin: string;
   /**
@@ -14,7 +14,7 @@ export interface LockRowStatements extends OwnTable {
    * and CREATE INDEX CONCURRENTLY waits for all older snapshots. These statements take no snapshot, so they drop the
    * old one and the holder does not block index builds.
    */
-  readonly forget: readonly string[];
+  readonly releaseSnapshot: readonly string[];
   /** Ends the transaction and releases any other locks that the session holds. */
   readonly free: readonly string[];
   /**
@@ -32,16 +32,16 @@ export interface LockRowStatements extends OwnTable {
   /** Waits until the row is free, then locks and returns it. Returns no row if it does not exist. */
   readonly wait: Readonly<Record<LockMode, string>>;
   /** Returns the row if it exists, whether or not it is locked. */
-  readonly look: string;
+  readonly find: string;
   readonly insert: string;
   /** The codes with which `insert` fails when another session inserted the row first. */
-  readonly inserted: Codes;
+  readonly insertConflicts: Codes;
   /**
    * A mutex around `insert`, for servers on which an insert blocks if another session has inserted and locked the same
    * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and checks for the row again before it
    * inserts.
    */
-  readonly alone?:
+  readonly insertMutex?:
     | { readonly enter: string; readonly leave: string; readonly idOf: (key: string) => string }
     | undefined;
   /**

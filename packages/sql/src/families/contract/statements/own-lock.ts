@@ -1,9 +1,9 @@
 /** A lock that an application transaction acquires on its own connection and holds until the transaction ends. */
-export interface OwnLock {
+export interface InTransactionLock {
   /** Acquires the lock if it is free or the transaction already holds it, and returns a row on success. */
   readonly take: string;
   /** The values for the placeholders of `take`: the lock's key, its advisory lock ID, or both. */
-  readonly names: readonly string[];
+  readonly values: readonly string[];
   /**
    * Stores the parameters of `wait` in the transaction. Its placeholders are the first two `values`, the milliseconds
    * left until the deadline, and the preferred length of this wait in milliseconds.

@@ -9,13 +9,13 @@ import { groupColumn as group } from "./holders.js";
  */
 export interface QueueStatements {
   /** Encodes a key for the JSON in `:places`. By default, keys are not encoded. */
-  readonly textInJson?: (text: string) => string;
+  readonly encodeForJson?: (text: string) => string;
   /**
    * Inserts or renews the entries in `:places`, a JSON array of `NewQueueEntry` objects, with `:process` as their
    * owner. A ticket issued while the clock was ahead is reset to the current time; otherwise, every new arrival would
    * overtake it.
    */
-  readonly enter: string;
+  readonly enqueue: string;
   /**
    * Reads the queues of those `:keys` that have a lease row. Every result row describes the lease with `key`, `holder`,
    * `version`, `clock`, `remaining` (ms), `unmarked` and `places` (the queue length).
@@ -23,17 +23,17 @@ export interface QueueStatements {
    * Each key yields at least one row. The first queue entry and each entry of `:process` get a row that also has
    * `claim`, `ticket`, `waited` (ms) and `nth` (the one-based position).
    */
-  readonly look: string;
+  readonly read: string;
   /** Marks the leases of the `:keys` that `read` reported as `unmarked`. It skips locked rows. */
   readonly mark: string;
   /** Deletes the entries of the `:claims` from the queues of the `:keys`. */
-  readonly leave: string;
+  readonly dequeue: string;
   /** Deletes the entries that are ahead of `:ticket` in the queue of `:key`. */
-  readonly pass: string;
+  readonly deleteAhead: string;
 }
 
 /** A queue entry in the form that `enqueue` expects. */
-export interface EnteringPlace {
+export interface NewQueueEntry {
   readonly key: string;
   readonly claim: string;
   /** The arrival time in Unix microseconds, or "0" for the current time. */
@@ -43,16 +43,16 @@ export interface EnteringPlace {
 /** The group name in the row of a queue entry. */
 export const queueGroup = "place";
 /** How long a queue entry lasts unless it is renewed. */
-export const placeTtl = 10_000;
+export const queueEntryTtlMs = 10_000;
 /** Ends the `owner` of a lease that a transaction is about to pin. It must stay the same in all dlock versions. */
-export const inTransaction = "in a transaction";
+export const transactionOwnerSuffix = "in a transaction";
 
 /**
  * Returns an SQL condition that is true for a lease that still needs the queue mark. It excludes leases that belong to
  * a transaction, because writing to that row could make the transaction fail.
  */
 export const isUnmarked = (now: string): string =>
-  `day > 0 AND expires > ${now} AND owner NOT LIKE '%${inTransaction}'`;
+  `day > 0 AND expires > ${now} AND owner NOT LIKE '%${transactionOwnerSuffix}'`;
 
 /**
  * The SQL fragments that differ between servers: the table names, the quoted `key` column, and the clock in Unix µs.
@@ -60,7 +60,12 @@ export const isUnmarked = (now: string): string =>
 type Dialect = Readonly<Record<"leases" | "holders" | "key" | "now", string>>;
 
 /** Returns the queue statements that all servers have in common. */
-export function commonQueueStatements({ leases, holders, key, now }: Dialect): Omit<QueueStatements, "enter" | "mark"> {
+export function commonQueueStatements({
+  leases,
+  holders,
+  key,
+  now,
+}: Dialect): Omit<QueueStatements, "enqueue" | "mark"> {
   // The LIMIT stops the planner from merging the subquery, so the clock is read once per key. The join ignores entries
   // that expire implausibly late, which were written while the clock was ahead. It also ignores the holder's own entry,
   // which may not have been deleted yet.
@@ -74,11 +79,11 @@ export function commonQueueStatements({ leases, holders, key, now }: Dialect): O
     SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnmarked(now)} THEN 1 ELSE 0 END AS unmarked
     FROM ${leases} WHERE ${key} IN (:keys) LIMIT 1000
   ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${queueGroup}'
-    AND waiter.expires BETWEEN lease.clock AND lease.clock + ${2_000 * placeTtl} AND waiter.claim <> lease.claim
+    AND waiter.expires BETWEEN lease.clock AND lease.clock + ${2_000 * queueEntryTtlMs} AND waiter.claim <> lease.claim
 ) AS queue WHERE mine OR nth = 1`;
   return {
-    look: read,
-    leave: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
-    pass: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :ticket`,
+    read,
+    dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
+    deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :ticket`,
   };
 }

@@ -1,10 +1,10 @@
-import type { OwnTable } from "./own-table.js";
+import type { AuxiliaryTable } from "./own-table.js";
 
 /**
  * The statements for the readers table, which lets `inspect` list the holders of a shared lock. The bindings are
  * `:key`, `:claim`, `:owner`, `:token` and `:backend`.
  */
-export interface ReaderStatements extends OwnTable {
+export interface ReaderStatements extends AuxiliaryTable {
   readonly add: string;
   readonly remove: string;
   /** Locks a reader's row in the reader's transaction, which shows others that the reader is alive. */

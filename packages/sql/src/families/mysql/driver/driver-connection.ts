@@ -37,7 +37,7 @@ export class MysqlDriverConnection implements DriverConnection {
     });
   }
 
-  get backend(): number | null {
+  get connectionId(): number | null {
     return this.raw.threadId;
   }
 
@@ -45,7 +45,7 @@ export class MysqlDriverConnection implements DriverConnection {
     return this.#stream?.address;
   }
 
-  get heard(): boolean {
+  get hasReceivedData(): boolean {
     return this.#stream?.hasReceivedData === true;
   }
 
@@ -73,7 +73,7 @@ export class MysqlDriverConnection implements DriverConnection {
     return response.then(replyOf);
   }
 
-  cancelBy(terminate: () => Promise<void>): void {
+  setTerminator(terminate: () => Promise<void>): void {
     this.#terminate = terminate;
   }
 

@@ -38,8 +38,8 @@ function withoutLocalInfile(allSettings: { readonly infileStreamFactory?: unknow
 export const mysqlDriver: ServerDriver = {
   name: "mysql2",
   settingsOf: mysqlSettings,
-  settingsOfText: (url) => ({ uri: url }),
+  settingsFromUrl: (url) => ({ uri: url }),
   open: (module, settings, checksHost) =>
     new MysqlDriverConnection(module as MysqlDriver, { ...withoutLocalInfile(settings), ...fixedSettings }, checksHost),
-  refusalOf: mysqlLoginError,
+  toLoginError: mysqlLoginError,
 };

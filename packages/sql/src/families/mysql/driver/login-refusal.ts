@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
-import { codeOf, textOf } from "../../transport/error-code.js";
+import { codeOf, truncatedMessage } from "../../transport/error-code.js";
 import { tlsConfigError } from "../../transport/tls-refusal.js";
 
 const enableTls = "ssl={} in the URL, or tls: {}";
@@ -21,7 +21,7 @@ const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
 export function mysqlLoginError(error: Error, server: string): LockConfigError | undefined {
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
   const refuse = (accepted: string, field = "database") =>
-    new LockConfigError(field, server, `${accepted} (${textOf(error)})`, undefined, error);
+    new LockConfigError(field, server, `${accepted} (${truncatedMessage(error)})`, undefined, error);
   if (code === "HANDSHAKE_NO_SSL_SUPPORT") return refuse(`a server that supports TLS. ${advice.noTls}`, "tls");
   if (code === "HANDSHAKE_SSL_ERROR") {
     const skipVerification =
@@ -33,12 +33,16 @@ export function mysqlLoginError(error: Error, server: string): LockConfigError |
     return refuse(`a connection over TLS. Set ${enableTls}`);
   }
   // Older drivers do not know this authentication plugin, and report it differently.
-  if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" || /unknown plugin mysql_clear_password/.test(textOf(error))) {
+  if (
+    code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED" ||
+    /unknown plugin mysql_clear_password/.test(truncatedMessage(error))
+  ) {
     return refuse(`a verified TLS connection, because the server requests the password in plaintext. Set ${enableTls}`);
   }
   // Match on the message, because the driver overwrites this error's code.
-  if (/allowPublicKeyRetrieval/.test(textOf(error))) return refuse(`a login over TLS. ${publicKeyAdvice}`);
-  if (/using unknown plugin/.test(textOf(error))) return refuse("a user whose authentication plugin mysql2 supports");
+  if (/allowPublicKeyRetrieval/.test(truncatedMessage(error))) return refuse(`a login over TLS. ${publicKeyAdvice}`);
+  if (/using unknown plugin/.test(truncatedMessage(error)))
+    return refuse("a user whose authentication plugin mysql2 supports");
   if (errno === hostDenied) {
     return refuse("a user that may connect from this host: CREATE USER …@'%', or use this host's address instead of %");
   }

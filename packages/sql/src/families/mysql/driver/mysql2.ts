@@ -75,7 +75,7 @@ export const connectionSettingNames: readonly string[] = [
 ];
 
 /** Picks the connection-related settings from a pool's settings. */
-export function connectingSettings(pool: Readonly<Record<string, unknown>>): object {
+export function pickConnectionSettings(pool: Readonly<Record<string, unknown>>): object {
   // Skip `false`: it is the default for all of these, and an older driver would warn about settings it does not know.
   const entries = connectionSettingNames.flatMap((name) =>
     pool[name] === undefined || pool[name] === false ? [] : [[name, pool[name]]],

@@ -2,7 +2,7 @@ import type { ConnectionOptions } from "node:tls";
 import { LockConfigError } from "@dlock/core";
 import { checkFields } from "@dlock/core/adapter";
 import { currentTls, withSecureContext, tlsFields } from "@dlock/core/tls";
-import type { NamedServer } from "../../contract/driver/named-server.js";
+import type { ServerConfig } from "../../contract/driver/named-server.js";
 
 /**
  * mysql2's `ssl` option: the `node:tls` options plus `verifyIdentity`, which requires the certificate to match the
@@ -30,7 +30,7 @@ const clearPassword = {
  * Validates the URL and returns a function that builds the `mysql2` settings for each new connection. Throws
  * `LockConfigError`.
  */
-export function mysqlSettings({ url, tls, password }: NamedServer): () => Promise<object> {
+export function mysqlSettings({ url, tls, password }: ServerConfig): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
   const parameters = new URLSearchParams(query);
   const urlTls = parseTlsParameters(Object.fromEntries(parameters));

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { waitSlice } from "../../contract/session.js";
+import { waitSliceMs } from "../../contract/session.js";
 import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
 
 /**
@@ -18,7 +18,7 @@ export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   idOf: lockId,
   exclusive: {
     take: `SELECT GET_LOCK(${lockName}, 0) AS taken`,
-    wait: `SELECT GET_LOCK(${lockName}, ${Math.ceil(waitSlice / 1_000)}) AS taken`,
+    wait: `SELECT GET_LOCK(${lockName}, ${Math.ceil(waitSliceMs / 1_000)}) AS taken`,
     free: `SELECT RELEASE_LOCK(${lockName})`,
   },
   held: `SELECT 1 AS held FROM DUAL WHERE IS_USED_LOCK(${lockName}) IS NOT NULL`,

@@ -1,7 +1,7 @@
 import {
   maxWriterTtlMs,
   groupColumn as group,
-  groupGone,
+  emptyGroupExpiry,
   type HolderStatements,
   holderTable,
   isGroupClaim,
@@ -92,11 +92,11 @@ WHERE lease.claim = :claim AND lease.expires > ${now}`;
       `(SELECT COUNT(*) FROM information_schema.columns AS found
   WHERE found.table_schema = :schema AND found.table_name = '${holderTable(name)}' AND found.column_name = '${legacyGroupColumn}') AS old`,
     ),
-    perMs: 1_000n,
-    textInJson: encodeForJson,
+    unitsPerMs: 1_000n,
+    encodeForJson,
     insertLease: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day) VALUES (:key, '', '', 0, 0, ${today})
 ON DUPLICATE KEY UPDATE version = version`,
-    look: `SELECT lease.\`key\`, lease.claim, CAST(lease.version AS CHAR) AS version, CAST(lease.expires AS CHAR) AS expires,
+    readOccupancy: `SELECT lease.\`key\`, lease.claim, CAST(lease.version AS CHAR) AS version, CAST(lease.expires AS CHAR) AS expires,
   CAST(lease.clock AS CHAR) AS clock, COUNT(CASE WHEN ${isAlive} THEN 1 END) AS others,
   CAST(MIN(CASE WHEN ${isAlive} THEN holder.expires END) AS CHAR) AS first,
   CAST(MAX(CASE WHEN ${isAlive} THEN holder.expires END) AS CHAR) AS last,
@@ -119,7 +119,7 @@ GROUP BY lease.\`key\`, lease.claim, lease.version, lease.expires, lease.clock, 
     tokens,
     renew: `UPDATE ${moment} SET lease.expires = GREATEST(lease.expires + 1, moment.ends), mine.expires = moment.ends
 WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
-    renewedBesides: 1,
+    extraRenewedRows: 1,
     raise: `UPDATE (SELECT CAST(:floor AS SIGNED) AS floor LIMIT 1) AS moment ${joinLeaseAndHolder(":key")}
 SET lease.version = GREATEST(lease.version, moment.floor)
 WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
@@ -128,13 +128,13 @@ WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
       return (await run(downgrade, bindings)).affected > 0;
     },
     leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims)`,
-    settle: `UPDATE (
+    syncLease: `UPDATE (
   SELECT \`key\`, claim, (SELECT MAX(other.expires) FROM ${holders} AS other
     WHERE other.\`key\` = lease.\`key\` AND other.${group} = lease.claim HAVING MAX(other.expires) > ${now}) AS last
   FROM ${leases} AS lease WHERE \`key\` = :key AND ${isGroupClaim("claim")} LIMIT 1 FOR UPDATE
 ) AS seen STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = seen.\`key\`
-SET lease.claim = IF(seen.last IS NULL, '', seen.claim), lease.expires = COALESCE(seen.last, ${groupGone})`,
-    wait: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
+SET lease.claim = IF(seen.last IS NULL, '', seen.claim), lease.expires = COALESCE(seen.last, ${emptyGroupExpiry})`,
+    addWaitingWriter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl})
 ON DUPLICATE KEY UPDATE ${group} = '${writerGroup}', expires = ${now} + ${ttl}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,

@@ -88,9 +88,9 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
 ) ENGINE=InnoDB`,
       insertLayout,
     ],
-    mark: insertLayout,
+    insertLayout,
     exists: tableExists(name),
-    look: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE \`key\` = ''`,
+    readLayout: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
       // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
@@ -138,8 +138,8 @@ WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
   claim = :claim
 WHERE \`key\` = :key AND expires > ${now} AND ${beforeDeadline}
   AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
-    giveUp: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim`,
-    giveUpAll: `UPDATE (
+    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim`,
+    releaseAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0`,
     // Without GREATEST, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
@@ -155,7 +155,7 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
   SELECT \`key\` FROM ${table} WHERE day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}
   LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS old ${joined} ON lease.\`key\` = old.\`key\``,
-    sweepFor: 2_000,
+    sweepTimeoutMs: 2_000,
   };
 }
 

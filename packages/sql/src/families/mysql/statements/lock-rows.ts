@@ -18,16 +18,16 @@ export function mysqlLockRows(table: string): LockRowStatements {
 ) ENGINE=InnoDB`,
     ],
     begin: "START TRANSACTION",
-    forget: [],
+    releaseSnapshot: [],
     free: ["ROLLBACK"],
     take: { exclusive: `${find} FOR UPDATE SKIP LOCKED`, shared: `${find} ${forShare} SKIP LOCKED` },
     takeInTransaction: { sql: `${find} FOR UPDATE NOWAIT`, locked: [3572, 1205] },
     wait: { exclusive: `${find} FOR UPDATE`, shared: `${find} ${forShare}` },
-    look: find,
+    find,
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
-    inserted: [1062, 1205],
-    alone: {
+    insertConflicts: [1062, 1205],
+    insertMutex: {
       enter: `SELECT GET_LOCK(${lockName}, 1) AS taken`,
       leave: `SELECT RELEASE_LOCK(${lockName})`,
       idOf: (key) => lockId(`${table}_rows`, key),

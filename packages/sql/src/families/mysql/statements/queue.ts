@@ -3,7 +3,7 @@ import {
   commonQueueStatements,
   isUnmarked,
   queueGroup,
-  placeTtl,
+  queueEntryTtlMs,
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
@@ -15,9 +15,9 @@ export function mysqlQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
   return {
     ...commonQueueStatements({ leases, holders, key: "`key`", now }),
-    textInJson: encodeForJson,
-    enter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
+    encodeForJson,
+    enqueue: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
+SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
 FROM JSON_TABLE(:places, '$[*]' COLUMNS (
   ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ticket BIGINT PATH '$.ticket'
 )) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queueGroup}', VALUES(expires), expires),

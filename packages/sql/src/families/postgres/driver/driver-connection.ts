@@ -74,7 +74,7 @@ export class PostgresDriverConnection implements DriverConnection {
     });
   }
 
-  get backend(): number | null {
+  get connectionId(): number | null {
     return this.#stream.guard.backendKey?.readInt32BE(0) ?? null;
   }
 
@@ -87,7 +87,7 @@ export class PostgresDriverConnection implements DriverConnection {
     return this.#stream.localAddress;
   }
 
-  get heard(): boolean {
+  get hasReceivedData(): boolean {
     return this.#stream.hasReceivedData;
   }
 
@@ -96,11 +96,11 @@ export class PostgresDriverConnection implements DriverConnection {
     this.#stream.guard.checkBinding();
   }
 
-  prepareByName(): void {
+  enableNamedStatements(): void {
     this.#names = new StatementNames();
   }
 
-  sendAsText(): void {
+  enableInlineValues(): void {
     this.#inlinesValues = true;
   }
 

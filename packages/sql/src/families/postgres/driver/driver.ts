@@ -11,8 +11,8 @@ const fixedSettings = { keepAlive: true, keepAliveInitialDelayMillis: tcpKeepAli
 export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,
-  settingsOfText: (url) => ({ connectionString: url }),
+  settingsFromUrl: (url) => ({ connectionString: url }),
   open: (module, settings, _, name) =>
     new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name),
-  refusalOf: postgresLoginError,
+  toLoginError: postgresLoginError,
 };

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { textOf } from "../../transport/error-code.js";
+import { truncatedMessage } from "../../transport/error-code.js";
 import { tlsConfigError } from "../../transport/tls-refusal.js";
 
 const certificate = "sslcert=client.pem&sslkey=client.key in the URL, or tls: { cert, key }";
@@ -36,7 +36,7 @@ export function postgresLoginError(error: Error, server: string): LockConfigErro
   if (tlsError !== undefined) return tlsError;
   const { severity } = error as { readonly severity?: unknown };
   if (severity === undefined && !error.message.startsWith("SASL: ")) return undefined;
-  const text = textOf(error);
+  const text = truncatedMessage(error);
   // Some poolers prefix the message with an error name in parentheses.
   const reason = text.replace(/^\(E[A-Z]+\) /, "");
   const accepted = adviceByMessage.find(([pattern]) => pattern.test(reason))?.[1];

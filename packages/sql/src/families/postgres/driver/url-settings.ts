@@ -3,7 +3,7 @@ import type { ConnectionOptions } from "node:tls";
 import { LockConfigError } from "@dlock/core";
 import { checkOneOf, checkText, readRenewable } from "@dlock/core/adapter";
 import { checkPem, currentTls, withSecureContext } from "@dlock/core/tls";
-import type { NamedServer } from "../../contract/driver/named-server.js";
+import type { ServerConfig } from "../../contract/driver/named-server.js";
 
 const modes = ["disable", "require", "verify-ca", "verify-full", "no-verify"] as const;
 const files = { sslrootcert: "ca", sslcert: "cert", sslkey: "key" } as const;
@@ -16,7 +16,7 @@ type Parameter = "ssl" | "sslmode" | "sslnegotiation" | "channel_binding" | "con
  * driver, decides whether to use TLS, and environment variables apply only if the URL leaves that open. Throws
  * `LockConfigError`.
  */
-export function postgresSettings({ url, tls, password }: NamedServer): () => Promise<object> {
+export function postgresSettings({ url, tls, password }: ServerConfig): () => Promise<object> {
   const [address = "", query = ""] = url.split("?");
   const parameters = new URLSearchParams(query);
   const read = (name: Parameter) => {

@@ -61,7 +61,7 @@ export const postgresAdvisoryLocks: AdvisoryLockStatements = {
     wait: `SELECT CAST(pg_catalog.pg_advisory_lock(${boundId}) AS text) = '' AS taken`,
     free: `SELECT pg_catalog.pg_advisory_unlock(${boundId})`,
   },
-  together: {
+  batch: {
     free: `SELECT pg_catalog.pg_advisory_unlock(CAST(id AS bigint))
 FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
     take: (table) =>

@@ -1,7 +1,7 @@
 import {
   maxWriterTtlMs,
   groupColumn as group,
-  groupGone,
+  emptyGroupExpiry,
   type HolderStatements,
   holderTable,
   isGroupClaim,
@@ -78,10 +78,10 @@ SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
       holderTable(name),
       `(SELECT pg_catalog.count(*) FROM pg_catalog.pg_attribute WHERE attrelid = class.oid AND attname = '${legacyGroupColumn}') AS old`,
     ),
-    perMs: 1_000n,
+    unitsPerMs: 1_000n,
     insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires, day) VALUES (:key, '', '', 0, 0, ${today})
 ON CONFLICT DO NOTHING`,
-    look: `SELECT lease.key, lease.claim, CAST(lease.version AS text) AS version, CAST(lease.expires AS text) AS expires,
+    readOccupancy: `SELECT lease.key, lease.claim, CAST(lease.version AS text) AS version, CAST(lease.expires AS text) AS expires,
   CAST(lease.clock AS text) AS clock, pg_catalog.count(CASE WHEN ${isAlive} THEN 1 END) AS others,
   CAST(pg_catalog.min(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS first,
   CAST(pg_catalog.max(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS last,
@@ -104,7 +104,7 @@ WHERE lease.key = :key AND ${isLiveHolder(":claims")}`,
   FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} RETURNING lease.key, lease.claim, moment.ends
 )
 UPDATE ${holders} AS mine SET expires = lease.ends FROM lease WHERE ${isLiveHolder(":claims")}`,
-    renewedBesides: 0,
+    extraRenewedRows: 0,
     raise: `UPDATE ${leases} AS lease SET version = greatest(lease.version, CAST(:floor AS bigint))
 FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {
@@ -114,15 +114,15 @@ FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
 DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`,
     // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
     // and that session syncs the lease instead.
-    settle: `${lockIf(isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
+    syncLease: `${lockIf(isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
   SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
     WHERE other.key = lease.key AND other.${group} = lease.claim HAVING pg_catalog.max(other.expires) > ${now}) AS last
   FROM ${leases} AS lease WHERE key = :key AND ${isGroupClaim("claim")}
 )${withNotify(`
-UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${groupGone})
+UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${emptyGroupExpiry})
 FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
-  AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${groupGone})`)}`,
-    wait: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
+  AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${emptyGroupExpiry})`)}`,
+    addWaitingWriter: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`,
     holders: `SELECT claim, owner, CAST(token AS text) AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${holders}

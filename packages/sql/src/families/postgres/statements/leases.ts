@@ -138,9 +138,9 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
       `CREATE INDEX IF NOT EXISTS "${name}_day" ON ${table} (day)`,
       insertLayout,
     ],
-    mark: insertLayout,
+    insertLayout,
     exists: tableExists(name),
-    look: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE key = ''`,
+    readLayout: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE key = ''`,
     async take(run, bindings) {
       try {
         const [row] = (await run(take, bindings)).rows;
@@ -181,9 +181,9 @@ UPDATE ${table} SET
 FROM setting WHERE key = :key AND expires > ${now} AND ${beforeDeadline}
   AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
     // A release does not wait for the disk. If a server crash undoes it, the lease simply expires.
-    giveUp: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
+    release: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,
-    giveUpAll: `WITH ${setLocal("synchronous_commit", "off")}, own AS (
+    releaseAll: `WITH ${setLocal("synchronous_commit", "off")}, own AS (
   SELECT key AS ended FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
 )${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key = own.ended`)}`,
@@ -200,6 +200,6 @@ UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
 WHERE day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo} LIMIT 128 FOR UPDATE SKIP LOCKED)`,
-    sweepFor: 2_000,
+    sweepTimeoutMs: 2_000,
   };
 }

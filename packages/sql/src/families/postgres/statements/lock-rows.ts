@@ -21,7 +21,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     // At a higher isolation level, a concurrently inserted row would cause an error. READ WRITE is left to the
     // session's default, because a standby would reject it as unsupported, which is not a retryable error.
     begin: "BEGIN ISOLATION LEVEL READ COMMITTED",
-    forget: ["SHOW lock_timeout"],
+    releaseSnapshot: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
     takeGate: takeAndIssueTokens(table, `(VALUES (${gate}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
     take: {
@@ -32,9 +32,9 @@ export function postgresLockRows(table: string): LockRowStatements {
       exclusive: `SELECT key FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock(${gate}) AS text) = '' FOR UPDATE`,
       shared: `SELECT key FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${gate}) AS text) = '' FOR SHARE`,
     },
-    look: `SELECT key FROM ${rows} WHERE key = :key`,
+    find: `SELECT key FROM ${rows} WHERE key = :key`,
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
-    inserted: [],
+    insertConflicts: [],
     gateOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the gate instead of the row, because probing the row would briefly lock it.
     held: advisoryHeld(gate),

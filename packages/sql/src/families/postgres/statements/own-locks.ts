@@ -1,4 +1,4 @@
-import type { OwnLock } from "../../contract/statements/own-lock.js";
+import type { InTransactionLock } from "../../contract/statements/own-lock.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { now, today } from "./leases.js";
 
@@ -47,10 +47,10 @@ const tryAdvisoryLock = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? A
   THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
 
 /** Returns the in-transaction lock for the `advisory` strategy. */
-export function advisoryLockInTransaction(id: string): OwnLock {
+export function advisoryLockInTransaction(id: string): InTransactionLock {
   return {
     take: `SELECT 1 AS taken WHERE ${tryAdvisoryLock}`,
-    names: [id, id],
+    values: [id, id],
     prepare: prepare(noHolderColumns, ""),
     wait: wait("PERFORM pg_catalog.pg_advisory_xact_lock(CAST(dlock_wanted AS bigint));"),
   };
@@ -61,11 +61,11 @@ export function advisoryLockInTransaction(id: string): OwnLock {
  * yet, the gate alone is enough, because any claim that inserts the row must acquire the gate too. Inserting the row
  * here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified name.
  */
-export function rowLockInTransaction(table: string, key: string, gate: string): OwnLock {
+export function rowLockInTransaction(table: string, key: string, gate: string): InTransactionLock {
   return {
     take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryAdvisoryLock} FOR UPDATE SKIP LOCKED) AS locked
 UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryAdvisoryLock}`,
-    names: [key, gate, gate, key, gate, gate],
+    values: [key, gate, gate, key, gate, gate],
     prepare: prepare(noHolderColumns, ""),
     wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
   PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
@@ -77,13 +77,13 @@ UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND $
  * locked row, and find it unchanged once the transaction ends. A lease that is held is never locked, so that its holder
  * can still renew it. `table` is a quoted, schema-qualified name.
  */
-export function leaseLockInTransaction(table: string, key: string): OwnLock {
+export function leaseLockInTransaction(table: string, key: string): InTransactionLock {
   const free = (keyExpression: string) =>
     `FROM ${table} WHERE key = ${keyExpression} AND expires <= ${now} AND ${canIncrement("version")} FOR UPDATE`;
   const tableLiteral = `'${table.replaceAll("'", "''")}'`;
   return {
     take: `SELECT 1 AS taken ${free("?")} SKIP LOCKED`,
-    names: [key],
+    values: [key],
     prepare: prepare(
       `(SELECT claim FROM ${table} WHERE key = wanted AND expires > ${now}) AS holder,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE key = wanted) AS odd`,

@@ -3,7 +3,7 @@ import {
   commonQueueStatements,
   isUnmarked,
   queueGroup,
-  placeTtl,
+  queueEntryTtlMs,
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
@@ -16,13 +16,13 @@ export function postgresQueue(name: string): QueueStatements {
   const common = commonQueueStatements({ leases, holders, key: "key", now });
   return {
     ...common,
-    enter: `${asyncCommit} INSERT INTO ${holders} AS waiter (key, claim, ${group}, owner, token, expires)
-SELECT key, claim, '${queueGroup}', :process, coalesce(nullif(ticket, 0), ${now}), ${now} + ${placeTtl * 1_000}
+    enqueue: `${asyncCommit} INSERT INTO ${holders} AS waiter (key, claim, ${group}, owner, token, expires)
+SELECT key, claim, '${queueGroup}', :process, coalesce(nullif(ticket, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
 FROM setting, pg_catalog.json_to_recordset(CAST(:places AS json)) AS wanted (key text, claim text, ticket bigint)
 ON CONFLICT (key, claim) DO UPDATE SET expires = excluded.expires, token = least(waiter.token, ${now})
 WHERE waiter.${group} = '${queueGroup}'`,
     mark: `${asyncCommit}, held AS (SELECT key FROM ${leases} WHERE key IN (:keys) AND ${isUnmarked(now)} FOR UPDATE SKIP LOCKED)
 UPDATE ${leases} AS lease SET day = -day FROM setting, held WHERE lease.key = held.key`,
-    leave: `${asyncCommit} ${common.leave} AND EXISTS (SELECT 1 FROM setting)`,
+    dequeue: `${asyncCommit} ${common.dequeue} AND EXISTS (SELECT 1 FROM setting)`,
   };
 }

@@ -1,7 +1,7 @@
 import {
   maxWriterTtlMs,
   groupColumn as group,
-  groupGone,
+  emptyGroupExpiry,
   type HolderStatements,
   holderTable,
   isGroupClaim,
@@ -73,9 +73,9 @@ ${upsert}`;
       `(SELECT count(*) FROM pragma_table_info('${holderTable(name)}', 'main') WHERE name = '${legacyGroupColumn}') AS old`,
     ),
     index: `CREATE INDEX IF NOT EXISTS ${inSchema}"${holderTable(name)}_expires" ON "${holderTable(name)}" (key, ${group}, expires)`,
-    perMs: 1n,
+    unitsPerMs: 1n,
     insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires) VALUES (:key, '', '', 0, 0) ON CONFLICT DO NOTHING`,
-    look: `SELECT key, claim, CAST(version AS TEXT) AS version, CAST(expires AS TEXT) AS expires, CAST(clock AS TEXT) AS clock,
+    readOccupancy: `SELECT key, claim, CAST(version AS TEXT) AS version, CAST(expires AS TEXT) AS expires, CAST(clock AS TEXT) AS clock,
   ${ofAlive("count(*)")} AS others, CAST(${ofAlive("min(expires)")} AS TEXT) AS first, CAST(${ofAlive("max(expires)")} AS TEXT) AS last,
   CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
   ${ofGroup("count(*)", "lease.claim", "<= lease.clock")} AS ended,
@@ -88,16 +88,16 @@ FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM j
     renew: `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${newExpiry}) WHERE ${hasLiveHolder(boundClaims)};
 UPDATE ${holders} AS mine SET expires = min(${newExpiry}, lease.expires) FROM ${leases} AS lease
 WHERE lease.key = :key AND ${alive} AND mine.claim IN ${boundClaims} AND changes() > 0`,
-    renewedBesides: 0,
+    extraRenewedRows: 0,
     raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${hasLiveHolder("(:claim)")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },
     leave: `DELETE FROM ${holders} WHERE key = :key AND claim IN ${boundClaims}`,
-    settle: `UPDATE ${leases} AS lease SET claim = CASE WHEN last IS NULL THEN '' ELSE lease.claim END, expires = coalesce(last, ${groupGone})
+    syncLease: `UPDATE ${leases} AS lease SET claim = CASE WHEN last IS NULL THEN '' ELSE lease.claim END, expires = coalesce(last, ${emptyGroupExpiry})
 FROM (SELECT ${ofGroup("max(expires)", "lease.claim", `> ${now}`)} AS last FROM ${leases} AS lease WHERE key = :key)
 WHERE key = :key AND ${isGroupClaim("claim")}`,
-    wait: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
+    addWaitingWriter: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     holders: `SELECT claim, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining FROM ${holders}

@@ -52,9 +52,9 @@ FROM ${table} WHERE key = :key`;
       `CREATE INDEX IF NOT EXISTS ${inSchema}"${name}_version" ON "${name}" (version)`,
       insertLayout,
     ],
-    mark: insertLayout,
+    insertLayout,
     exists: tableExists(name),
-    look: `SELECT version AS layout FROM ${table} WHERE key = ''`,
+    readLayout: `SELECT version AS layout FROM ${table} WHERE key = ''`,
     // No deadline is bound, because SQLite runs statements synchronously and they cannot arrive late.
     async take(run, { key, claim, owner, ttl }) {
       const [lease] = (await run(take, { key, claim, owner, ttl })).rows;
@@ -75,7 +75,7 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
   owner = CASE WHEN claim = :claim THEN owner ELSE :owner END,
   claim = :claim
 WHERE key = :key AND expires > ${now} AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
-    giveUp: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim = :claim`,
+    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim = :claim`,
     remaining: `SELECT key, expires - ${now} AS remaining FROM ${table}
 WHERE key IN (SELECT value FROM json_each(:keys))`,
     holder: `SELECT claim, owner, CAST(version AS TEXT) AS token, expires - ${now} AS remaining FROM ${table}
@@ -88,6 +88,6 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND 
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
 WHERE version >= 0 AND version < (${now} - ${dayMs}) * 1000 AND expires < ${now} - ${dayMs} ORDER BY version LIMIT 128)`,
     // The timeout is so short that the sweep runs only if no other connection is writing.
-    sweepFor: 1,
+    sweepTimeoutMs: 1,
   };
 }
