@@ -60,7 +60,8 @@ const fileAdapter = "examples/file-adapter/test/**/*.test.ts";
 /** The conformance suites are short files that take long. If one started last, it would run alone at the end. */
 class ConformanceFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => (/laws(?:\.slow)?\.test\.ts$/.test(moduleId) ? 0 : 1);
+    const rank = ({ moduleId }: TestSpecification) =>
+      /(?:conformance|test\/conformance\/)[\w-]*(?:\.slow)?\.test\.ts$/.test(moduleId) ? 0 : 1;
     return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other));
   }
 }

@@ -32,7 +32,7 @@ export const lines = [
   },
   {
     name: "re-check after a wake-up",
-    file: "packages/zookeeper/src/lock/queue-position.ts",
+    file: "packages/zookeeper/src/lock/queue-entry.ts",
     edits: [
       [
         "const { before, behind, blocker } = standing;",
@@ -124,7 +124,7 @@ export const lines = [
   },
   {
     name: "no local time",
-    file: "packages/sql/src/families/mysql/time-zone.ts",
+    file: "packages/sql/src/families/mysql/session.ts",
     edits: [['export const utc = "+00:00";', 'export const utc = "SYSTEM";']],
     // The short cell `summer-time-ends,summer-time-begins` meets it only in some runs.
     test: "packages/sql/test/version/changed-clock.slow.test.ts",
@@ -320,7 +320,7 @@ export const lines = [
   },
   {
     name: "no node that a restore brings back",
-    file: "packages/zookeeper/src/lock/own-nodes.ts",
+    file: "packages/zookeeper/src/lock/orphaned-nodes.ts",
     edits: [["ghosts.map((path) => session.delete(path, -1))", "[]"]],
     test: "packages/zookeeper/test/provider/restored.slow.test.ts",
     title: "a lock that was released long ago is free",

@@ -3,7 +3,7 @@ export type { Alias, Harness, Link, LinkedPeer, Offer, Peer, Quorum, Server, Tim
 export { spawnHolder, type Holder } from "./harness/holder.js";
 export { portion } from "./harness/portion.js";
 export type { HolderCommands, SectionSpan, HoldReport } from "./harness/holder-commands.js";
-export { laws, type LawTest } from "./runner/law-test.js";
+export { laws, type LawTest } from "./runner/runnable-tests.js";
 export { judge } from "./time/judge.js";
 export { Stopwatch } from "./time/stopwatch.js";
 export { StallMonitor } from "./time/stall-monitor.js";

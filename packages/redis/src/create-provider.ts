@@ -1,6 +1,6 @@
 import { LockConfigError, type LockProvider } from "@dlock/core";
 import { checkFields, mergeOptions, type ProviderContext, type ProviderEntry } from "@dlock/core/adapter";
-import { renameDeprecated } from "./config/former-names.js";
+import { renameDeprecated } from "./config/deprecated-options.js";
 import { openProvider } from "./lock/open-provider.js";
 import { optionFields } from "./config/redis-options.js";
 import { openQuorum } from "./lock/quorum/open-quorum.js";

@@ -1,7 +1,7 @@
 import type { FencingToken, LockProvider, LockStatus } from "@dlock/core";
 import { checkFields, type ClaimRequest, type Password, passwordFields, type SessionClaim } from "@dlock/core/adapter";
 import { openProvider } from "./lock/session-provider.js";
-import { isClient, readClient } from "./config/lent-client.js";
+import { isClient, readClient } from "./config/external-client.js";
 import type { ZooKeeperOptions } from "./config/options.js";
 import { parseUrl } from "./config/url.js";
 

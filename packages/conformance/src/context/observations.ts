@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Lock, Locks, Signal } from "@dlock/core";
 import { now } from "../time/clock.js";
-import type { TestContext } from "./law-context.js";
+import type { TestContext } from "./context.js";
 
 /** Resolves with the time at which the signal aborts. */
 export function abortTime(signal: Signal): Promise<number> {

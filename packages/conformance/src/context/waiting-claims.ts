@@ -4,7 +4,7 @@ import type { Claim } from "@dlock/core/adapter";
 import { now, sleep } from "../time/clock.js";
 import { handledLater, settledWithin } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
-import type { TestContext } from "./law-context.js";
+import type { TestContext } from "./context.js";
 
 /**
  * Starts `waitTurn` on each claim that has it. Returns a function that waits until all of those calls have returned.

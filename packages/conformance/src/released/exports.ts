@@ -8,4 +8,4 @@ export type {
   SectionSpan as Span,
 } from "../harness/holder-commands.js";
 /** @deprecated Use `LawTest`. */
-export type { LawTest as Trial } from "../runner/law-test.js";
+export type { LawTest as Trial } from "../runner/runnable-tests.js";

@@ -1,5 +1,5 @@
 import type { Harness } from "../harness/harness.js";
-import { laws } from "./law-test.js";
+import { laws } from "./runnable-tests.js";
 
 /** The `test` function of Vitest, node:test, Jest or Bun, or Mocha's `it`. */
 export interface TestFunction {

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, checkText, type ProviderContext } from "@dlock/core/adapter";
-import type { DeprecatedOptions } from "./former-names.js";
+import type { DeprecatedOptions } from "./deprecated-options.js";
 
 /** Options for `redisProvider`. */
 export interface RedisOptions extends DeprecatedOptions {

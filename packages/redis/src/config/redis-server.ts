@@ -1,5 +1,5 @@
 import { type Password, passwordFields, type Secret } from "@dlock/core/adapter";
-import type { DriverName } from "../client/driver/driver-name.js";
+import type { DriverName } from "../client/driver/redis-client.js";
 
 /** Connection settings, for use instead of an existing client. */
 export interface RedisServer extends Password {

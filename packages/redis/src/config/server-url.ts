@@ -1,4 +1,5 @@
 import {
+  checkOneOf,
   decodeUrlPart,
   formatAddress,
   mergeOptions,
@@ -10,11 +11,33 @@ import {
   takePassword,
 } from "@dlock/core/adapter";
 import { requestedTls } from "@dlock/core/tls";
-import { type DeploymentAddress, createSource, type User } from "../client/driver/client-library.js";
+import {
+  type ClientLibrary,
+  createSource,
+  type DeploymentAddress,
+  type User,
+} from "../client/driver/client-library.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
-import { refuseClient } from "../client/driver/redis-client.js";
-import { libraryFor } from "./driver-choice.js";
+import { driverNames, refuseClient } from "../client/driver/redis-client.js";
 import type { RedisServer } from "./redis-server.js";
+import { loadInstalledModule, isIncluded } from "../client/driver/driver-modules.js";
+import { ioredisLibrary } from "../client/ioredis/ioredis-library.js";
+import { nodeRedisLibrary } from "../client/node-redis/node-redis-library.js";
+
+const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary];
+
+/**
+ * Returns the client library with this name. Without a name, it prefers a library that an entry point has imported,
+ * then ioredis, then node-redis. Throws `LockConfigError` for an unknown name.
+ */
+export function libraryFor(name: unknown): ClientLibrary {
+  const requestedName = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
+  const found =
+    libraries.find((library) => library.name === requestedName) ??
+    libraries.find(({ packages }) => isIncluded(packages)) ??
+    libraries.find(({ packages }) => loadInstalledModule(packages) !== undefined);
+  return found ?? ioredisLibrary;
+}
 
 const acceptedUrls =
   "redis://[user:password@]host[:port][/db], rediss://…, redis+sentinel://host[:port],…/master[/db], redis+cluster://host[:port],…[/db] or redis+quorum://host[:port],…[/db]";

@@ -5,7 +5,7 @@ import type { Layout } from "../client/keys/layout.js";
 import { lockKeysOf } from "../client/keys/lock-keys.js";
 import type { Deployment, Unacknowledged } from "./deployment.js";
 import { newClaimName, type ClaimIdentity } from "./names/claim-name.js";
-import { QueueEntry } from "./queue-place.js";
+import { QueueEntry } from "./queue-entry.js";
 import { claimError } from "./script-error.js";
 import type { TryReply } from "./scripts/try-reply.js";
 import type { TryArgs } from "./scripts/try.js";

@@ -16,7 +16,7 @@ import {
   monotonicNow,
   defaultBackendTimeout,
 } from "@dlock/core/adapter";
-import type { DriverName } from "../client/driver/driver-name.js";
+import type { DriverName } from "../client/driver/redis-client.js";
 import type { ServerConnection } from "../client/driver/driver.js";
 import { toLockError } from "../client/errors/lock-error.js";
 import { diagnoseServers } from "../client/server-findings.js";

@@ -1,13 +1,12 @@
 import { LockConfigError, type LockProvider, type LockStatus } from "@dlock/core";
 import { checkFields, type ClaimRequest, type LeaseClaim } from "@dlock/core/adapter";
-import type { DriverName } from "../client/driver/driver-name.js";
-import { isIoredis, isNodeRedis, type RedisClient } from "../client/driver/redis-client.js";
-import { ioredisSource } from "../client/ioredis/lent-client.js";
-import { nodeRedisSource } from "../client/node-redis/lent-client.js";
+import { type DriverName, isIoredis, isNodeRedis, type RedisClient } from "../client/driver/redis-client.js";
+import { ioredisSource } from "../client/ioredis/ioredis-source.js";
+import { nodeRedisSource } from "../client/node-redis/node-redis-source.js";
 import { type RedisServer, serverFields } from "../config/redis-server.js";
 import { parseUrl } from "../config/server-url.js";
 import { openProvider } from "./open-provider.js";
-import { renameDeprecated } from "../config/former-names.js";
+import { renameDeprecated } from "../config/deprecated-options.js";
 import type { RedisOptions } from "../config/redis-options.js";
 
 /**

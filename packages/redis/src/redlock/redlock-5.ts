@@ -5,7 +5,7 @@ import { type RedisProvider, redisProvider } from "../lock/redis-provider.js";
 import { Ballots } from "./ballots.js";
 import { Emitter } from "./emitter.js";
 import { ExecutionError } from "./errors.js";
-import { AutoExtendedLock, type RedlockAbortSignal } from "./kept-lock.js";
+import { AutoExtendedLock, type RedlockAbortSignal } from "./auto-extended-lock.js";
 import { type Callback, Lock } from "./lock.js";
 import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
 import { type Settings, settingsFrom } from "./settings.js";

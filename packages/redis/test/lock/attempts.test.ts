@@ -148,7 +148,7 @@ test("a claim that is always redirected to the other layout follows three times,
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   let refusals = 0;
-  const elsewhere = () => (refusals++, `:${flagBits.elsewhere}\r\n$0\r\n\r\n`);
+  const elsewhere = () => (refusals++, `:${flagBits.redirect}\r\n$0\r\n\r\n`);
   const { claim } = open(await changing((answer) => answer.replace(/:1\r\n\$0\r\n\r\n$/, elsewhere)));
   expect(await claim(key).tryAcquire(soon())).toBeUndefined();
   expect(refusals).toBe(4);

@@ -1,6 +1,6 @@
 import { type Harness, type Link, spawnHolder } from "@dlock/conformance";
 import { redisProvider } from "@dlock/redis";
-import { guarantees, residueOf } from "../laws/harness.js";
+import { guarantees, residueOf } from "../conformance/harness.js";
 
 type Where = Parameters<typeof redisProvider>[0];
 

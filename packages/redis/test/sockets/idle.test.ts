@@ -9,7 +9,7 @@ import { Redis as Valkey } from "iovalkey";
 import { createClient } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { ReplyTimer } from "../../src/client/sockets/silence-timer.js";
+import { ReplyTimer } from "../../src/client/sockets/reply-timer.js";
 import { start } from "../own-server.js";
 import { opener } from "../side.js";
 

@@ -12,7 +12,7 @@ import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from 
 import type { Strategy } from "../families/contract/strategy.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
-import { hasDedicatedSessions } from "./own-sessions.js";
+import { hasDedicatedSessions } from "./dedicated-sessions.js";
 import { toServerError } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";

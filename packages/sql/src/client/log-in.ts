@@ -1,7 +1,7 @@
 import { type Address, delay, onAbort } from "@dlock/core/adapter";
 import { askInClear, leadingText } from "@dlock/core/tls";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
-import { ProtocolError } from "../families/transport/protocol-error.js";
+import { ProtocolError } from "../families/transport/error-code.js";
 
 /** If the login takes longer than this, dlock probes what is listening on the port. */
 const probeAfterMs = 500;

@@ -1,9 +1,8 @@
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { FailureCodes } from "../families/contract/failure-codes.js";
-import { rowPrivileges } from "../families/tables/row-rights.js";
-import { codeOf, truncatedMessage } from "../families/transport/error-code.js";
-import { ProtocolError } from "../families/transport/protocol-error.js";
+import { rowPrivileges } from "../families/tables/table-name.js";
+import { codeOf, ProtocolError, truncatedMessage } from "../families/transport/error-code.js";
 import { families } from "./families.js";
 
 /** MySQL's ER_OPTION_PREVENTS_STATEMENT. */

@@ -2,6 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } from "@dlock/core/adapter";
 import { type Strategy, strategyNames } from "../families/contract/strategy.js";
 import { checkTable } from "../families/tables/table-name.js";
+import { checkSqliteSchema } from "../families/sqlite/schema-name.js";
 
 /** Options for a provider that keeps its locks in an SQL database. */
 export interface SqlOptions {
@@ -85,4 +86,19 @@ export function resolveSettings(options: SqlOptions): Settings {
   }
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   return { strategy, table: checkTable(table), schema, connections, notify, queue, emit };
+}
+
+/** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */
+export function resolveSqliteSettings(options: SqlOptions): Settings {
+  const settings = resolveSettings(options);
+  if (settings.strategy !== "version") {
+    throw new LockConfigError("strategy", settings.strategy, '"version", the only strategy on SQLite');
+  }
+  if (settings.schema !== undefined) checkSqliteSchema(settings.schema);
+  if (settings.notify) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
+  if (options.queue) throw new LockConfigError("queue", true, "false: waiters on SQLite have no queue");
+  if (settings.connections !== undefined) {
+    throw new LockConfigError("connections", settings.connections, "no value: SQLite always uses one connection");
+  }
+  return settings;
 }

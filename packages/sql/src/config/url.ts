@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, refuseUrl, splitUrl } from "@dlock/core/adapter";
-import type { UrlRules } from "../families/contract/driver/url-rules.js";
+import type { UrlRules } from "../families/contract/driver/server-driver.js";
 import { urlOptionNames } from "./options.js";
 import { families } from "../client/families.js";
 

@@ -1,6 +1,6 @@
 import type { Finding } from "@dlock/core";
 import { asLockError, defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
-import type { StrategyParts } from "./strategy/strategy-parts.js";
+import type { StrategyParts } from "./strategy/sql-provider.js";
 
 /** Runs the diagnostic checks for a server on a new connection. Rejects with a dlock error. */
 export async function diagnoseServer({ connector, location, strategy }: StrategyParts): Promise<readonly Finding[]> {

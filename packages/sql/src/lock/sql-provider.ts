@@ -11,7 +11,13 @@ import {
   takePassword,
 } from "@dlock/core/adapter";
 import type { KnexLike } from "../families/contract/knex-client.js";
-import { urlOptionNames, type Settings, resolveSettings, type SqlOptions } from "../config/options.js";
+import {
+  resolveSettings,
+  resolveSqliteSettings,
+  type Settings,
+  type SqlOptions,
+  urlOptionNames,
+} from "../config/options.js";
 import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
@@ -20,7 +26,6 @@ import { type Mysql2Pool, type PgPool, poolSource } from "../client/pool-source.
 import { knexSource, type ServerSource, urlSource } from "../client/server-source.js";
 import { type Driver, drivers, loadDriver } from "../families/sqlite/driver.js";
 import { fileSource, type FileSource, knexFileSource } from "../families/sqlite/file-source.js";
-import { resolveSqliteSettings } from "../config/sqlite-options.js";
 import { openFile } from "./version/file-strategy.js";
 import { diagnoseServer } from "./diagnose-server.js";
 import { openAdvisory, openForUpdate } from "./connection-locks/connection-provider.js";

@@ -4,7 +4,7 @@ import { isExecutor } from "../families/contract/sql-executor.js";
 import type { UncertainTransaction } from "../families/contract/transaction-family.js";
 import { type KyselyLike, kyselyExecutor } from "./executors/kysely.js";
 import { type PrismaLike, prismaExecutor, serverErrorOf } from "./executors/prisma.js";
-import { keepsSavepoints } from "../families/mysql/open-check.js";
+import { keepsSavepoints } from "../families/mysql/transaction-check.js";
 import { codeOf, driverErrorOf } from "../families/transport/error-code.js";
 import { firstRow } from "../families/transport/first-row.js";
 import { nestedTransactionError } from "./nesting.js";

@@ -75,7 +75,7 @@ function watchSequelize(trx: HookedTransaction): CommitProgress {
 
 /** Wraps an inherited method on a single object with `around`. Returns a function that removes the wrapper. */
 function intercept(
-  object,
+  object: object,
   name: string,
   around: (call: () => unknown, args: readonly unknown[]) => unknown,
 ): () => void {

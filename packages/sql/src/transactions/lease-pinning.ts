@@ -3,13 +3,35 @@ import { hostname } from "node:os";
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import { delay, type LeaseClaim } from "@dlock/core/adapter";
 import { transactionOwnerSuffix } from "../families/contract/statements/queue.js";
-import { clusterNodeCondition } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, createBackoff, type TransactionWait } from "./lock-attempts.js";
-import { type TransactionPin, pinTtlMs, staleSnapshotError, rowWaitPrefix } from "./own-pin.js";
+import { type TransactionPin, pinTtlMs, staleSnapshotError, rowWaitPrefix } from "./transaction-pin.js";
 import { isRolledBack } from "./rollback-watch.js";
 import { RowWait } from "./row-wait.js";
 import type { TransactionRunner } from "./transaction-runner.js";
+
+/** Caches, for each database, whether it is a multi-primary cluster. */
+const clusters = new WeakMap<object, boolean>();
+
+/**
+ * In a multi-primary cluster, resolves with an SQL condition that is true only on the transaction's node. Otherwise
+ * resolves with `undefined`.
+ */
+export async function clusterNodeCondition(trx: TransactionRunner): Promise<string | undefined> {
+  const { nodes } = trx.family;
+  if (nodes === undefined) return undefined;
+  if (!clusters.has(trx.databaseId)) {
+    const rows = [];
+    for (const sql of nodes.find) rows.push(...(await trx.rows(sql, [])));
+    clusters.set(
+      trx.databaseId,
+      rows.some(({ Value }) => !["0", "ON"].includes(String(Value))),
+    );
+  }
+  if (!clusters.get(trx.databaseId)) return undefined;
+  const [row] = await trx.rows(`SELECT ${nodes.name} AS node`, []);
+  return `${nodes.name} = '${String(row?.["node"]).replaceAll("'", "''")}'`;
+}
 
 /**
  * The lease ttl in a multi-primary cluster. Other nodes cannot see the row lock, so until the COMMIT only the lease

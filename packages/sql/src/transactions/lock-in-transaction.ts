@@ -10,7 +10,7 @@ import type { TransactionWait } from "./lock-attempts.js";
 import { type ApplicationTransaction, noOpenTransactionError } from "./executors/knex.js";
 import { shareLeases } from "./companion-leases.js";
 import { whileWaiting } from "./waiting-transactions.js";
-import { lockAdvisory } from "./own-lock.js";
+import { lockAdvisory } from "./direct-lock.js";
 import { lockLease } from "./transaction-lease.js";
 import { lockRow } from "./transaction-row-lock.js";
 import { TransactionRunner } from "./transaction-runner.js";

@@ -1,5 +1,5 @@
 import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
-import { ReplyTimeout } from "./answer-watch.js";
+import { ReplyTimeout } from "./reply-timeout.js";
 import { checkCommittable } from "./commit-check.js";
 import { checkKnexCommittable } from "./knex-transaction.js";
 import { libraryOf } from "./library-transaction.js";

@@ -2,7 +2,7 @@ import { LockBackendError, LockConfigError } from "@dlock/core";
 import { delay } from "@dlock/core/adapter";
 import { bindStatement } from "../client/database/bound-statement.js";
 import { resolveSettings } from "../config/options.js";
-import type { QueryRows } from "../families/contract/table-place.js";
+import type { QueryRows } from "../families/contract/table-search.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
 import { mustStop, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";

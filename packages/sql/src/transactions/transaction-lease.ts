@@ -2,8 +2,8 @@ import { shareLeases } from "./companion-leases.js";
 import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
-import { tryLockDirectly } from "./own-lock.js";
-import { notify, TransactionPin } from "./own-pin.js";
+import { tryLockDirectly } from "./direct-lock.js";
+import { notify, TransactionPin } from "./transaction-pin.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 

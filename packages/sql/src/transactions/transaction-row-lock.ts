@@ -10,7 +10,7 @@ import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
 import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired, noReplyError } from "./lock-attempts.js";
-import { lockDirectly } from "./own-lock.js";
+import { lockDirectly } from "./direct-lock.js";
 import { RowWait } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";

@@ -8,7 +8,7 @@ import { familyOfDialect, serverFamilyOf } from "../client/families.js";
 import { knexSource, type ServerSource, type TransactionPool } from "../client/server-source.js";
 import { toServerError } from "../client/server-failure.js";
 import { sqliteTransactions } from "../families/sqlite/transaction.js";
-import { numberPlaceholders } from "../families/tables/placeholders.js";
+import { numberPlaceholders } from "../families/tables/schema-prefix.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { type ApplicationTransaction, knexExecutor, noOpenTransactionError } from "./executors/knex.js";
 

@@ -1,5 +1,5 @@
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
-import { isError } from "@dlock/core/adapter";
+import { isError, messageOf } from "@dlock/core/adapter";
 import { type Failure, failedWith, ZooKeeperError } from "./protocol/zookeeper-error.js";
 import { SetupMismatch } from "./transport/connection-error.js";
 
@@ -40,4 +40,16 @@ export function toLockError(error: unknown, key?: string): LockError {
 /** True if the connection failed because the client's and the server's configurations do not match. */
 export function isSetupMismatch(error: unknown): error is ZooKeeperError & { readonly cause: SetupMismatch } {
   return error instanceof ZooKeeperError && error.cause instanceof SetupMismatch;
+}
+
+interface ClaimErrorOptions {
+  /** True if the claim has certainly changed nothing. */
+  readonly noEffect?: boolean;
+  readonly cause?: Error | undefined;
+}
+
+/** Creates a retryable `LockBackendError`. `problem` completes a sentence that starts with "zookeeper". */
+export function claimError(key: string, problem: string, options: ClaimErrorOptions = {}): LockBackendError {
+  const causeSuffix = options.cause ? `: ${messageOf(options.cause)}` : "";
+  return new LockBackendError(`zookeeper ${problem} for "${key}"${causeSuffix}`, { ...options, key, retryable: true });
 }

@@ -1,5 +1,5 @@
 import { type Acl, openAcl, readAcl } from "./protocol/acl.js";
-import { codes, createContainer } from "./protocol/operation-codes.js";
+import { codes, createContainer, RequestWriter } from "./protocol/request-writer.js";
 import {
   type CreatedNode,
   exists,
@@ -10,7 +10,6 @@ import {
   write,
   writeNode,
 } from "./protocol/operation.js";
-import { RequestWriter } from "./protocol/request-writer.js";
 import { readStat, type Stat } from "./protocol/stat.js";
 import { ignoring, replyError } from "./protocol/zookeeper-error.js";
 import { type Watch, Watches } from "./watches.js";

@@ -1,13 +1,13 @@
 import type { ConnectionOptions } from "node:tls";
 import { type Instant, monotonicNow, onAbort } from "@dlock/core/adapter";
-import { ConnectionManager } from "./connection/connections.js";
+import { ConnectionManager } from "./connection/connection-manager.js";
 import { EphemeralBudget } from "./ephemeral-budget.js";
 import { NodeChecks } from "./node-checks.js";
 import { NodeClient } from "./node-client.js";
 import { check, type Operation } from "./protocol/operation.js";
 import { unavailable, ZooKeeperError } from "./protocol/zookeeper-error.js";
 import { ReadyWaiters } from "./ready-waiters.js";
-import type { ServerIncarnation } from "./servers-start.js";
+import type { ServerIncarnation } from "./server-incarnation.js";
 import { SessionValidity } from "./session-validity.js";
 import { ClosedBeforeConnectResponse } from "./transport/connection-error.js";
 import type { Credentials } from "./transport/credentials.js";

@@ -1,14 +1,13 @@
 import { type FencingToken, type LockBackendError, LockError } from "@dlock/core";
 import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
-import { isSetupMismatch, toLockError } from "../client/lock-error.js";
+import { claimError, isSetupMismatch, toLockError } from "../client/lock-error.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 import { reportDeadline } from "../client/shared-session.js";
-import { claimError } from "./claim-error.js";
-import type { ClaimState } from "./claim-life.js";
+import type { ClaimState } from "./claim-state.js";
 import type { ClaimNode } from "./claim-node.js";
-import { readAgain, type QueueEntry } from "./queue-position.js";
+import { readAgain, type QueueEntry } from "./queue-entry.js";
 
 /** Makes the attempts of one claim to acquire its lock. `ClaimSteps` ensures that they never overlap. */
 export class Acquisition {

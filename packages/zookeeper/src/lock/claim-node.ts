@@ -4,9 +4,9 @@ import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
-import type { ClaimState } from "./claim-life.js";
+import type { ClaimState } from "./claim-state.js";
 import { NodeIdentity, type NodeLocation, type NodeSpec } from "./node-identity.js";
-import type { RememberedNode } from "./own-nodes.js";
+import type { RememberedNode } from "./orphaned-nodes.js";
 import { removeWhenAllowed } from "./stuck-nodes.js";
 
 /** Manages the ephemeral node of one claim, from the create request until the node is confirmed to be gone. */

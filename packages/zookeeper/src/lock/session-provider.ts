@@ -17,7 +17,7 @@ import { toLockError } from "../client/lock-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import { diagnoseEnsemble } from "./ensemble-findings.js";
-import { removeOrphanedNodes } from "./own-nodes.js";
+import { removeOrphanedNodes } from "./orphaned-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 /**

@@ -9,16 +9,15 @@ import {
 } from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
 import type { Namespace } from "./namespace/namespace.js";
-import { toLockError } from "../client/lock-error.js";
+import { claimError, toLockError } from "../client/lock-error.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import { Acquisition } from "./acquisition.js";
-import { claimError } from "./claim-error.js";
-import { ClaimState } from "./claim-life.js";
+import { ClaimState } from "./claim-state.js";
 import { ClaimNode } from "./claim-node.js";
 import { markersOf } from "./queue/markers.js";
-import { QueueEntry } from "./queue-position.js";
+import { QueueEntry } from "./queue-entry.js";
 
 /**
  * A claim on a lock, represented by an ephemeral node in the lock's queue. `SessionClaim` documents its members. It

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ZooKeeperError } from "../../src/client/protocol/zookeeper-error.js";
 import { Session } from "../../src/client/session.js";
 import { zookeeperProvider as providerOfSource } from "../../src/zookeeper-provider.js";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 const open = opener((close) => onTestFinished(close));
 

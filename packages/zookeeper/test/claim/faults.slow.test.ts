@@ -10,9 +10,9 @@ import { isSelected, Proxy, startZooKeeper } from "@dlock/testbed";
 import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { listening } from "../door.js";
+import { listening } from "../forwarder.js";
 import { reaping } from "../harness.js";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("under faults", async () => {
   const zookeeper = await startZooKeeper(reaping);

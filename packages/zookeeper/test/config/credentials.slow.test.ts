@@ -2,7 +2,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
 import { name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { forwardTo } from "../door.js";
+import { forwardTo } from "../forwarder.js";
 
 const digestOnly = { "enforce.auth.enabled": "true", "enforce.auth.schemes": "digest" };
 const saslOnly = {

@@ -6,7 +6,7 @@ import { createLocks, LockBackendError, LockConfigError } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
 import { name } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { opener } from "../session/session-side.js";
+import { opener } from "../session/open-session.js";
 
 describe.runIf(isSelected("zookeeper"))("password rotation", () => {
   let zookeeper: StartedZooKeeper;

@@ -8,10 +8,9 @@ import { name, until, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { logInWithSasl } from "../../src/client/connection/sasl-login.js";
-import { codes } from "../../src/client/protocol/operation-codes.js";
-import { RequestWriter } from "../../src/client/protocol/request-writer.js";
-import { opener as sessionOpener } from "../session/session-side.js";
-import { opener } from "../side.js";
+import { codes, RequestWriter } from "../../src/client/protocol/request-writer.js";
+import { opener as sessionOpener } from "../session/open-session.js";
+import { opener } from "../open-provider.js";
 
 const passwords = { app: "hunter2", other: "secret", latin: 'pä:ß"w\\ort', wide: "пароль" };
 const sasl = zookeeperSasl(passwords);

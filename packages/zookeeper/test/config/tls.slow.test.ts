@@ -13,7 +13,7 @@ import {
 import { name, paced, sleep, took, until } from "@dlock/testbed/kit";
 import { zookeeperProvider, type ZooKeeperServer } from "@dlock/zookeeper";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { forwardTo, listening } from "../door.js";
+import { forwardTo, listening } from "../forwarder.js";
 
 interface Secured extends TlsPort {
   readonly zookeeper: StartedZooKeeper;

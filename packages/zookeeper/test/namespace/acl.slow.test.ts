@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Acl } from "../../src/client/protocol/acl.js";
 import type { Session } from "../../src/client/session.js";
 import { reaping } from "../harness.js";
-import { bytes, opener as sessionOpener } from "../session/session-side.js";
-import { opener } from "../side.js";
+import { bytes, opener as sessionOpener } from "../session/open-session.js";
+import { opener } from "../open-provider.js";
 
 const all = 31;
 const [read, write, create, remove, admin] = [1, 2, 4, 8, 16] as const;

@@ -2,7 +2,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { name, soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that never removes them", async () => {
   const zookeeper = await startZooKeeper({

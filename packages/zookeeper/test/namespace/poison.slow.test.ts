@@ -3,8 +3,8 @@ import { startZooKeeper } from "@dlock/testbed";
 import { name, soon, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { offsetName } from "../../src/lock/namespace/node-name.js";
-import { opener as sessionOpener } from "../session/session-side.js";
-import { opener } from "../side.js";
+import { opener as sessionOpener } from "../session/open-session.js";
+import { opener } from "../open-provider.js";
 
 const zookeeper = await startZooKeeper();
 afterAll(() => zookeeper.stop());

@@ -3,8 +3,8 @@ import { createLocks, type Lock, type LockProvider } from "@dlock/core";
 import { isSelected, startZooKeeperEnsemble } from "@dlock/testbed";
 import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { forwardTo } from "../door.js";
-import { opener } from "../side.js";
+import { forwardTo } from "../forwarder.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
   // A follower that loses contact with its leader keeps replying for ten seconds.

@@ -4,7 +4,7 @@ import { name, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ZooKeeperError } from "../../src/client/protocol/zookeeper-error.js";
 import { QueueInspector } from "../../src/lock/queue/queue-inspector.js";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("a forced release while the offset of the tokens grows", async () => {
   const zookeeper = await openZooKeeper();

@@ -1,7 +1,7 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { name, soon, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 /**
  * Pins the node layout that dlock shares with its other releases and with Curator. See LAYOUT.md before changing it.

@@ -2,7 +2,7 @@ import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { assertNoOverlap, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { reaping } from "../harness.js";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("the queue", async () => {
   const zookeeper = await startZooKeeper();

@@ -4,7 +4,7 @@ import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { reaping } from "../harness.js";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
   const zookeeper = await startZooKeeper(reaping);

@@ -3,7 +3,7 @@ import { createLocks } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 describe.runIf(isSelected("zookeeper"))("a node without a session", async () => {
   const zookeeper = await startZooKeeper();

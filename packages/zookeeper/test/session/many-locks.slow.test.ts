@@ -1,7 +1,7 @@
 import { isSelected, startZooKeeper, startZooKeeperEnsemble, type ZooKeeper } from "@dlock/testbed";
 import { name, soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { opener } from "../side.js";
+import { opener } from "../open-provider.js";
 
 // A server keeps its last 500 transactions in memory, with their paths.
 const moreMemory = { "-Dmemory": "more -Xmx768m" };

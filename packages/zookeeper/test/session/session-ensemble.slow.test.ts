@@ -2,7 +2,7 @@ import { isSelected, type StartedZooKeeper, startZooKeeperEnsemble, type ZooKeep
 import { sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Session } from "../../src/client/session.js";
-import { bytes, name, opener } from "./session-side.js";
+import { bytes, name, opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 

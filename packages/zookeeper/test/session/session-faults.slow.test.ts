@@ -6,7 +6,7 @@ import { isSelected, Proxy, startZooKeeper, type StartedZooKeeper } from "@dlock
 import { sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
-import { bytes, name, opener, took } from "./session-side.js";
+import { bytes, name, opener, took } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 const unsent = { name: "ZooKeeperError", reason: "CONNECTION_LOSS", noEffect: true };

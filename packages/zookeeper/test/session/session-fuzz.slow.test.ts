@@ -12,7 +12,7 @@ import {
 import { Random } from "@dlock/testbed/random";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Session } from "../../src/client/session.js";
-import { bytes, name } from "./session-side.js";
+import { bytes, name } from "./open-session.js";
 
 /** In milliseconds. */
 const sessionTimeout = 800;

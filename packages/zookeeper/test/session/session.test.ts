@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { PendingCalls } from "../../src/client/connection/pending-calls.js";
 import { exists } from "../../src/client/protocol/operation.js";
 import { Session } from "../../src/client/session.js";
-import { bytes, name, opener } from "./session-side.js";
+import { bytes, name, opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 const secret = { scheme: "digest", auth: "me:secret" };

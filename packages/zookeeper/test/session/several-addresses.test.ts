@@ -4,7 +4,7 @@ import dns from "node:dns/promises";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { addressesOf } from "../../src/client/transport/server.js";
-import { opener } from "./session-side.js";
+import { opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 

@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import { isSelected, Proxy, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { forwardTo } from "../door.js";
-import { opener } from "./session-side.js";
+import { forwardTo } from "../forwarder.js";
+import { opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 

@@ -3,7 +3,7 @@ import type { Address, ReadSecret } from "@dlock/core/adapter";
 import type { Tls } from "@dlock/core/tls";
 import { clusterSource, type Opener, sentinelSource, serverSource } from "./connection-source.js";
 import type { DriverPackages } from "./driver-modules.js";
-import type { DriverName } from "./driver-name.js";
+import type { DriverName } from "./redis-client.js";
 import type { ConnectionSource } from "./driver.js";
 import { nameOf } from "./server-name.js";
 

@@ -6,7 +6,7 @@ import { isErrorReply } from "../errors/error-reply.js";
 import { notConnectedError } from "../errors/lock-error.js";
 import { hashSlotCount } from "../keys/hash-slot.js";
 import type { ScriptCall } from "./script.js";
-import { replyTimeoutMs } from "../sockets/silence-timer.js";
+import { replyTimeoutMs } from "../sockets/reply-timer.js";
 
 const maxRedirects = 5;
 

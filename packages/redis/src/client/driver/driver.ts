@@ -1,6 +1,6 @@
 import type { ScriptCall } from "./script.js";
 import type { SocketObserver } from "../sockets/guarded-socket.js";
-import type { DriverName } from "./driver-name.js";
+import type { DriverName } from "./redis-client.js";
 import type { ServerName } from "./server-name.js";
 import type { ConnectionEvents } from "./single-connection.js";
 

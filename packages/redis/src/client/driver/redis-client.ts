@@ -1,5 +1,11 @@
 import { LockConfigError } from "@dlock/core";
 
+/** The supported client libraries. The first is the default. */
+export const driverNames = ["ioredis", "node-redis"] as const;
+
+/** The client library that dlock connects with. `node-redis` means the npm package `redis` or `@redis/client`. */
+export type DriverName = (typeof driverNames)[number];
+
 /**
  * Your application's client: ioredis 5 or 6 (`Redis` or `Cluster`), or node-redis 5 or later (from `createClient`,
  * `createCluster` or `createSentinel`). dlock only copies its settings to open connections of its own, which is why

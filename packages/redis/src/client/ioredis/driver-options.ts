@@ -1,5 +1,5 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
-import { replyTimeoutMs } from "../sockets/silence-timer.js";
+import { replyTimeoutMs } from "../sockets/reply-timer.js";
 
 /**
  * The ioredis options that we force on every connection. By default ioredis queues commands and resends them after a

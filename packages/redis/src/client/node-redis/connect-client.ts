@@ -2,7 +2,7 @@ import { monotonicNow, withDeadline } from "@dlock/core/adapter";
 import { systemCodeOf } from "../errors/error-reply.js";
 import { plaintextPortError } from "../errors/tls-error.js";
 import type { SocketObserver } from "../sockets/guarded-socket.js";
-import { replyTimeoutError, replyTimeoutMs } from "../sockets/silence-timer.js";
+import { replyTimeoutError, replyTimeoutMs } from "../sockets/reply-timer.js";
 import { detectPlaintext } from "../sockets/probe.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 import { connectTcp } from "./tcp-socket.js";

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
-import { replyTimeoutMs } from "../sockets/silence-timer.js";
+import { replyTimeoutMs } from "../sockets/reply-timer.js";
 import { type DisposableCredentials, disposableCredentials } from "./credentials-subscription.js";
 import { withTcpSocket } from "./tcp-socket.js";
 

@@ -3,9 +3,9 @@ import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driv
 import { isPasswordUnneeded, isReadOnly } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
 import type { SocketObserver } from "../sockets/guarded-socket.js";
-import { replyTimeoutError, ReplyTimer, replyTimeoutMs } from "../sockets/silence-timer.js";
+import { replyTimeoutError, ReplyTimer, replyTimeoutMs } from "../sockets/reply-timer.js";
 import { connectClient, endClient } from "./connect-client.js";
-import { guardReplies } from "./guard-answers.js";
+import { guardReplies } from "./guard-replies.js";
 import { type ClientOptions, type NodeRedisClient, safeOptions } from "./node-redis-client.js";
 import { withTcpSocket } from "./tcp-socket.js";
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { nextTick } from "node:process";
-import type { ReplyTimer } from "./silence-timer.js";
+import type { ReplyTimer } from "./reply-timer.js";
 
 /** Larger batches would make the server and this process take turns idling instead of working in parallel. */
 const maxBatchSize = 8;

@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { isNativeError } from "node:util/types";
 import { catchNowAndInTicks } from "./catch-in-ticks.js";
-import type { FirstReply } from "./first-words.js";
+import type { FirstReply } from "./first-reply.js";
 import { ReplyValidator } from "./reply-validator.js";
-import type { ReplyTimer } from "./silence-timer.js";
+import type { ReplyTimer } from "./reply-timer.js";
 
 type Listener = (this: Socket, data: Buffer) => void;
 type AddListener = (event: string, listener: Listener) => Socket;

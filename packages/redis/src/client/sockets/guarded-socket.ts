@@ -5,9 +5,9 @@ import { tlsOptionsFor } from "@dlock/core/tls";
 import { plaintextPortError } from "../errors/tls-error.js";
 import { batchWrites } from "./batched-writes.js";
 import { containReplies } from "./contained-replies.js";
-import { FirstReply } from "./first-words.js";
+import { FirstReply } from "./first-reply.js";
 import type { ConnectorOptions } from "./server-connector.js";
-import { replyTimeoutError, ReplyTimer, replyTimeoutMs } from "./silence-timer.js";
+import { replyTimeoutError, ReplyTimer, replyTimeoutMs } from "./reply-timer.js";
 import { detectPlaintext } from "./probe.js";
 
 /** Receives the socket events of a deployment. Its methods must not throw. */

@@ -2,7 +2,7 @@ import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
 import type { Address } from "@dlock/core/adapter";
 import { askInClear, probe, speaksTls } from "@dlock/core/tls";
 import { tlsLockError, tlsPortError } from "../errors/tls-error.js";
-import { FirstReply } from "./first-words.js";
+import { FirstReply } from "./first-reply.js";
 import { refusingProxyError } from "./proxy-probe.js";
 
 const probeTimeoutMs = 500;

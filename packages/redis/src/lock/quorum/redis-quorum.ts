@@ -1,6 +1,6 @@
 import { checkFields } from "@dlock/core/adapter";
 import { refuseClient } from "../../client/driver/redis-client.js";
-import { renameDeprecated } from "../../config/former-names.js";
+import { renameDeprecated } from "../../config/deprecated-options.js";
 import { quorumServerFields, type RedisServer } from "../../config/redis-server.js";
 import { parseQuorumUrl } from "../../config/server-url.js";
 import { openQuorum } from "./open-quorum.js";

@@ -1,6 +1,6 @@
 import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement } from "../../families/contract/database.js";
-import type { QueryRows, TableSearch } from "../../families/contract/table-place.js";
+import type { QueryRows, TableSearch } from "../../families/contract/table-search.js";
 import type { OpenConnection } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
 import { bindStatement } from "./bound-statement.js";

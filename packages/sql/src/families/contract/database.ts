@@ -1,5 +1,12 @@
 import type { Signal } from "@dlock/core";
 
+/** A table that dlock keeps in addition to the lease table. */
+export interface AuxiliaryTable {
+  readonly name: string;
+  /** Idempotent DDL that creates the table. */
+  readonly schema: readonly string[];
+}
+
 /** Values for a statement's `:name` placeholders. An array expands to one value per element. */
 export type Bindings = Readonly<Record<string, string | number | readonly string[]>>;
 /** A result row, keyed by column name. */

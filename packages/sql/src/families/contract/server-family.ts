@@ -1,6 +1,5 @@
 import type { Finding, ProviderNotice } from "@dlock/core";
-import type { ServerDriver } from "./driver/server-driver.js";
-import type { UrlRules } from "./driver/url-rules.js";
+import type { ServerDriver, UrlRules } from "./driver/server-driver.js";
 import type { FailureCodes } from "./failure-codes.js";
 import type { Strategy } from "./strategy.js";
 import type { RowFamily } from "./row-family.js";
@@ -11,7 +10,7 @@ import type { ServerLeaseStatements } from "./statements/leases.js";
 import type { LockRowStatements } from "./statements/lock-rows.js";
 import type { QueueStatements } from "./statements/queue.js";
 import type { ReaderStatements } from "./statements/readers.js";
-import type { QueryRows, LocatedTable, TableSearch } from "./table-place.js";
+import type { QueryRows, LocatedTable, TableSearch } from "./table-search.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
 interface NotifyOption {

@@ -1,5 +1,5 @@
 import type { Finding } from "@dlock/core";
-import type { QueryRows } from "../contract/table-place.js";
+import type { QueryRows } from "../contract/table-search.js";
 
 const settings = `SELECT VERSION() AS version, @@innodb_flush_log_at_trx_commit AS flushes,
   CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS frozen`;

@@ -1,4 +1,4 @@
-import { rowPrivileges } from "../tables/row-rights.js";
+import { rowPrivileges } from "../tables/table-name.js";
 
 const migrationAdvice = 'or have an administrator create the tables with the SQL from schema("mysql", …)';
 

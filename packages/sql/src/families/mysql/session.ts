@@ -1,7 +1,9 @@
 import { delay } from "@dlock/core/adapter";
 import type { QuerySession, ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
-import { utc } from "./time-zone.js";
+
+/** The session time zone. In UTC, `SYSDATE` is the same for all clients and never jumps for daylight saving time. */
+export const utc = "+00:00";
 
 /**
  * The error with which MySQL fails to list sessions while any of them runs a statement containing a character, such as

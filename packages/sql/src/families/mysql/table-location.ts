@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import type { LocatedTable, TableSearch } from "../contract/table-place.js";
+import type { LocatedTable, TableSearch } from "../contract/table-search.js";
 import { checkMysqlSchema } from "./names.js";
 
 /**

@@ -4,7 +4,7 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { galeraSize, singlePrimary } from "./cluster.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
-import { isInTransaction } from "./open-check.js";
+import { isInTransaction } from "./transaction-check.js";
 import { now } from "./statements/leases.js";
 
 /** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */

@@ -1,4 +1,4 @@
-import type { UrlRules } from "../contract/driver/url-rules.js";
+import type { UrlRules } from "../contract/driver/server-driver.js";
 import { conflictError, normalizeSslMode, parseTlsParameters } from "./driver/url-settings.js";
 
 /** The URL rules for MySQL and MariaDB. */

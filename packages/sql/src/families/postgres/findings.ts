@@ -1,5 +1,5 @@
 import type { Finding } from "@dlock/core";
-import type { QueryRows } from "../contract/table-place.js";
+import type { QueryRows } from "../contract/table-search.js";
 import { openTableWarning } from "./table-creation.js";
 
 const settings = `SELECT pg_catalog.current_setting('server_version') AS version, pg_catalog.current_setting('fsync') AS fsync,

@@ -1,4 +1,4 @@
-import { rowPrivileges } from "../tables/row-rights.js";
+import { rowPrivileges } from "../tables/table-name.js";
 
 /**
  * Suggests the GRANT or policy that would fix a PostgreSQL permission error. Returns `undefined` if it does not

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import type { QueryRows, TableSearch } from "../contract/table-place.js";
+import type { QueryRows, TableSearch } from "../contract/table-search.js";
 import { codeOf } from "../transport/error-code.js";
 import { advisoryLockId } from "./statements/advisory-locks.js";
 import { locateInPostgres } from "./table-location.js";

@@ -1,5 +1,5 @@
 import { LockConfigError, type ProviderNotice } from "@dlock/core";
-import type { LocatedTable, TableSearch } from "../contract/table-place.js";
+import type { LocatedTable, TableSearch } from "../contract/table-search.js";
 import { checkPostgresSchema } from "./names.js";
 import { chooseSchema, isOnPath, isSystem, parseSearchPath } from "./search-path.js";
 

@@ -5,7 +5,11 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
-import { leaseLockInTransaction, advisoryLockInTransaction, rowLockInTransaction } from "./statements/own-locks.js";
+import {
+  leaseLockInTransaction,
+  advisoryLockInTransaction,
+  rowLockInTransaction,
+} from "./statements/in-transaction-locks.js";
 
 /** The transaction's role and its privileges on the table. The property names are column aliases. */
 interface Privileges {

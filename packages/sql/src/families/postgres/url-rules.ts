@@ -1,4 +1,4 @@
-import type { UrlRules } from "../contract/driver/url-rules.js";
+import type { UrlRules } from "../contract/driver/server-driver.js";
 
 /** Parameter values that request what dlock does anyway, and can therefore be dropped. */
 const redundantValues: readonly (readonly [name: string, values: readonly string[]])[] = [

@@ -1,5 +1,13 @@
 import { createHash } from "node:crypto";
 
+/** By default a decoder strips a leading U+FEFF, but in a key that is an ordinary character. */
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** Converts a column value to a string. MySQL and MariaDB return text columns as bytes. */
+export function textOf(value: unknown): string {
+  return value instanceof Uint8Array ? decoder.decode(value) : String(value);
+}
+
 /** Keys up to this length are stored verbatim. */
 const maxVerbatimBytes = 450;
 

@@ -1,5 +1,8 @@
 import { LockConfigError } from "@dlock/core";
 
+/** The privileges that dlock needs on its tables. */
+export const rowPrivileges = "SELECT, INSERT, UPDATE, DELETE";
+
 /**
  * Validates and returns a table name, or throws `LockConfigError`. `json_each` is rejected because a table of that name
  * would shadow SQLite's function in every statement on the file.

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { onAbort } from "@dlock/core/adapter";
-import { ProtocolError } from "./protocol-error.js";
+import { ProtocolError } from "./error-code.js";
 
 type Done = (error?: Error | null) => void;
 

@@ -2,6 +2,13 @@ import { LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { Codes } from "../contract/failure-codes.js";
 
+/** The peer violated the database protocol: it is broken, malicious, or not a database server at all. */
+export class ProtocolError extends Error {
+  static {
+    this.prototype.name = "ProtocolError";
+  }
+}
+
 /**
  * Returns an error's server code: a SQLSTATE on PostgreSQL, or a number on MySQL and MariaDB. For a `LockError`, it
  * returns the code of the cause.

@@ -1,7 +1,7 @@
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { storedKey } from "../../families/tables/stored-key.js";
-import { afterPendingCallbacks } from "../leases/turn-end.js";
+import { afterPendingCallbacks } from "../leases/lease-batch.js";
 import type { LockStep } from "./lock-primitive.js";
 import type { TokenTable } from "./token-table.js";
 

@@ -7,8 +7,7 @@ import {
   listLocks,
   type SessionClaim,
 } from "@dlock/core/adapter";
-import type { SqlProvider } from "../strategy/sql-provider.js";
-import type { StrategyParts } from "../strategy/strategy-parts.js";
+import type { SqlProvider, StrategyParts } from "../strategy/sql-provider.js";
 import type { Connector } from "../../client/connector.js";
 import { AdvisoryLock } from "./advisory-lock.js";
 import type { ConnectionContext } from "./claim-sessions.js";

@@ -2,7 +2,7 @@ import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/co
 import type { Reply } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import { textOf } from "../leases/column-text.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";

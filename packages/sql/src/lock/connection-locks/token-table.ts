@@ -1,15 +1,13 @@
 import { type FencingToken, type HolderStatus } from "@dlock/core";
 import { defaultBackendTimeout, monotonicNow, tokenTime } from "@dlock/core/adapter";
-import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
+import type { AuxiliaryTable, Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { RunStatement, ServerLeaseStatements } from "../../families/contract/statements/leases.js";
-import type { AuxiliaryTable } from "../../families/contract/statements/own-table.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { TableLocation } from "../../client/database/table-location.js";
-import { textOf } from "../leases/column-text.js";
+import { storedKey, textOf } from "../../families/tables/stored-key.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import type { Connector } from "../../client/connector.js";
-import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { LockStep, LockTarget } from "./lock-primitive.js";
 

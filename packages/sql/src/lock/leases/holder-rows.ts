@@ -10,11 +10,11 @@ import {
 } from "../../families/contract/statements/holders.js";
 import type { RunStatement } from "../../families/contract/statements/leases.js";
 import { parseToken } from "../../families/tables/corrupt-row.js";
-import { textOf } from "./column-text.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
 import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
-import { isRevokedId, revokedId } from "./revoked-claim.js";
+import { isRevokedId, revokedId } from "./hold-table.js";
 
 /** Matches no claim, for queries that are not about a particular claim. */
 const noClaim = "";

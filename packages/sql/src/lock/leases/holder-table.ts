@@ -8,8 +8,7 @@ import { type ClaimKey, HolderRows } from "./holder-rows.js";
 import { KeyBatch } from "./key-batch.js";
 import { LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
-import type { HoldTable, AcquireResult } from "./leases.js";
-import { revokedId } from "./revoked-claim.js";
+import { type AcquireResult, type HoldTable, revokedId } from "./hold-table.js";
 
 /** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
 const maxFailedJoins = 4;

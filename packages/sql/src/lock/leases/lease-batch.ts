@@ -1,5 +1,17 @@
 import { Batch, isRetryable } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
+import { nextTick } from "node:process";
+
+// Capture it at load time: fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
+const realNextTick = nextTick;
+
+/**
+ * Resolves when the pending promise callbacks have run, so callers that got their replies together have sent their next
+ * requests.
+ */
+export function afterPendingCallbacks(): Promise<void> {
+  return new Promise((resolve) => realNextTick(resolve));
+}
 
 /** A lease operation that can run for a single item or for a batch. */
 export interface BatchOperation<Item, Result> {

@@ -1,6 +1,6 @@
 import { type Signal } from "@dlock/core";
 import { monotonicNow, delay, onAbort } from "@dlock/core/adapter";
-import { NotifyRateLimiter } from "./hint-budget.js";
+import { NotifyRateLimiter } from "./notify-rate-limiter.js";
 
 /** The delay between polls of a lease that stays held. It grows exponentially from `minMs` to `maxMs`. */
 export interface PollInterval {

@@ -3,16 +3,13 @@ import { type ClaimRequest, delay, keepProcessAlive, monotonicNow, tokenTime } f
 import type { Bindings, CallLimits, Database } from "../../families/contract/database.js";
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, parseToken } from "../../families/tables/corrupt-row.js";
-import { nameOfTruncated } from "../../families/tables/stored-key.js";
-import { textOf } from "./column-text.js";
+import { nameOfTruncated, textOf } from "../../families/tables/stored-key.js";
 import { isGroup } from "./holder-group.js";
-import { LeaseBatch } from "./lease-batch.js";
-import { type Attempt, acquireOperation } from "./lease-taker.js";
+import { afterPendingCallbacks, LeaseBatch } from "./lease-batch.js";
+import { type Attempt, acquireOperation } from "./lease-acquire.js";
 import { updateOperation, type HeldLease } from "./lease-update.js";
-import type { HoldTable, AcquireResult } from "./leases.js";
+import { type AcquireResult, type HoldTable, isRevokedId, revokedId } from "./hold-table.js";
 import { PreparedTable } from "./prepared-table.js";
-import { isRevokedId, revokedId } from "./revoked-claim.js";
-import { afterPendingCallbacks } from "./turn-end.js";
 
 /** The number of releases between sweeps. A sweep can delete more rows than that many acquisitions add. */
 const sweepEvery = 100;

@@ -2,7 +2,7 @@ import { type FencingToken, LockBackendError } from "@dlock/core";
 import { type ClaimRequest, messageOf, monotonicNow, type Transfer } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { corruptRow, parseToken } from "../../families/tables/corrupt-row.js";
-import { textOf } from "./column-text.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import type { PreparedTable } from "./prepared-table.js";
 
 /** The first attempt may count as late only because the server's clock was set forward. */

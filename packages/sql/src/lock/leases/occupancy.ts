@@ -1,7 +1,7 @@
 import { largestToken } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { corruptRow, isCorruptExpiry } from "../../families/tables/corrupt-row.js";
-import { textOf } from "./column-text.js";
+import { textOf } from "../../families/tables/stored-key.js";
 
 /** A snapshot of a lease and its holder group. Times are in the database's own unit. */
 export interface Occupancy {

@@ -3,7 +3,7 @@ import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { turns } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
-import type { QueueEntry } from "./place.js";
+import type { QueueEntry } from "./queue-entry.js";
 import type { QueueRows, QueueSnapshot } from "./queue-rows.js";
 
 /**

@@ -4,7 +4,7 @@ import type { Bindings, CallLimits, Reply } from "../../families/contract/databa
 import { groupColumnOf, putGroupColumn } from "../../families/contract/statements/holders.js";
 import type { NewQueueEntry, QueueStatements } from "../../families/contract/statements/queue.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
-import { textOf } from "../leases/column-text.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { LeaseBatch } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
 

@@ -1,12 +1,11 @@
 import { keepProcessAlive } from "@dlock/core/adapter";
-import type { SqlOptions } from "../../config/options.js";
+import { resolveSqliteSettings, type SqlOptions } from "../../config/options.js";
 import { withHolders } from "../../families/contract/statements/holders.js";
 import { HolderTable } from "../leases/holder-table.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import { SqliteDatabase } from "../../families/sqlite/database.js";
 import type { FileSource } from "../../families/sqlite/file-source.js";
 import { diagnoseSqlite } from "../../families/sqlite/findings.js";
-import { resolveSqliteSettings } from "../../config/sqlite-options.js";
 import { sqliteHolders } from "../../families/sqlite/statements/holders.js";
 import { sqliteLeases } from "../../families/sqlite/statements/leases.js";
 import { LeaseProvider } from "./lease-provider.js";

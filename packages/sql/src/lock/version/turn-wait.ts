@@ -7,10 +7,10 @@ import { isReaderGroup } from "../leases/holder-group.js";
 import type { HolderTable } from "../leases/holder-table.js";
 import type { LeasePoller } from "../leases/lease-poller.js";
 import type { LeaseTable } from "../leases/lease-table.js";
-import type { AcquireResult } from "../leases/leases.js";
+import type { AcquireResult } from "../leases/hold-table.js";
 import type { Occupancy } from "../leases/occupancy.js";
 import type { LeaseQueues } from "../queue/lease-queues.js";
-import { QueueEntry } from "../queue/place.js";
+import { QueueEntry } from "../queue/queue-entry.js";
 
 /** The tables and pollers that all claims of a provider share. */
 export interface LeaseContext {

@@ -11,8 +11,7 @@ import {
 } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { transferLease } from "../leases/lease-transfer.js";
-import type { HoldTable } from "../leases/leases.js";
-import { revokedId } from "../leases/revoked-claim.js";
+import { type HoldTable, revokedId } from "../leases/hold-table.js";
 import { callTimeoutMs, type LeaseContext, TurnWait } from "./turn-wait.js";
 
 /** The table that stores a claim's hold, and the request as that table knows it. */

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { putGroupColumn, withHolders } from "../../families/contract/statements/holders.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
-import type { StrategyParts } from "../strategy/strategy-parts.js";
+import type { StrategyParts } from "../strategy/sql-provider.js";
 import { HolderTable } from "../leases/holder-table.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import { QueueRows } from "../queue/queue-rows.js";

@@ -4,7 +4,7 @@ import type { RowStore, StoredRow } from "../../families/contract/row-store.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import type { SqlAnswer, SqlExecutor } from "../../families/contract/sql-executor.js";
 import { familyOfDialect } from "../../client/families.js";
-import { numberPlaceholders } from "../../families/tables/placeholders.js";
+import { numberPlaceholders } from "../../families/tables/schema-prefix.js";
 import { SqlFragment } from "./sql-fragment.js";
 
 /**

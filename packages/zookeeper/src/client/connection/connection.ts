@@ -1,6 +1,6 @@
 import { delay, Instant, isError, monotonicNow } from "@dlock/core/adapter";
 import { currentTls } from "@dlock/core/tls";
-import { readReply, readWatchedPath, watchXid } from "../protocol/answer.js";
+import { readReply, readWatchedPath, watchXid } from "../protocol/reply.js";
 import {
   authRequest,
   type Identity,
@@ -13,7 +13,7 @@ import { unavailable, type ZooKeeperError } from "../protocol/zookeeper-error.js
 import { explainDisconnect } from "../transport/connection-error.js";
 import { type ConnectionConfig, readCredentials } from "../transport/credentials.js";
 import type { Server } from "../transport/server.js";
-import { FramedSocket } from "../transport/wire.js";
+import { FramedSocket } from "../transport/framed-socket.js";
 import { PendingCalls } from "./pending-calls.js";
 import { logInWithSasl } from "./sasl-login.js";
 

@@ -1,5 +1,5 @@
 import { Instant, monotonicNow } from "@dlock/core/adapter";
-import type { Reply } from "../protocol/answer.js";
+import type { Reply } from "../protocol/reply.js";
 import type { Operation } from "../protocol/operation.js";
 import { replyError, ZooKeeperError } from "../protocol/zookeeper-error.js";
 

@@ -1,4 +1,4 @@
-import { readReply } from "../protocol/answer.js";
+import { readReply } from "../protocol/reply.js";
 import { respondTo } from "../protocol/digest-md5.js";
 import { type Identity, saslRequest } from "../protocol/login.js";
 

@@ -1,6 +1,5 @@
 import { FrameReader } from "../frames/frame-reader.js";
-import { codes } from "./operation-codes.js";
-import { RequestWriter } from "./request-writer.js";
+import { codes, RequestWriter } from "./request-writer.js";
 
 /** The values with which a client opens or resumes a session. */
 export interface SessionTicket {

@@ -1,7 +1,6 @@
 import { type Acl, writeAcl } from "./acl.js";
 import type { FrameReader } from "../frames/frame-reader.js";
-import { codes } from "./operation-codes.js";
-import { RequestWriter } from "./request-writer.js";
+import { codes, RequestWriter } from "./request-writer.js";
 import { readStat, type Stat } from "./stat.js";
 
 /** An encoded request with the parser for its reply. An operation can be sent only once. */

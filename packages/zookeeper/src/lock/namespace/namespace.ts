@@ -5,7 +5,7 @@ import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { ContainerSweeper } from "./container-sweeper.js";
 import { keyOf, nodeName, offsetName } from "./node-name.js";
-import { AclChecker } from "./ownership.js";
+import { AclChecker } from "./acl-checker.js";
 import { TokenOffset } from "./token-offset.js";
 
 /** The server replaces the scheme `auth` with every identity of the session that creates the node. */

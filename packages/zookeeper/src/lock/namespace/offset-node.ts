@@ -4,7 +4,7 @@ import type { Acl } from "../../client/protocol/acl.js";
 import type { Stat } from "../../client/protocol/stat.js";
 import { ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
-import type { AclChecker } from "./ownership.js";
+import type { AclChecker } from "./acl-checker.js";
 
 /** The cached offset expires after this long, because watches do not fire when an ACL changes. */
 const cacheTtlMs = 10_000;

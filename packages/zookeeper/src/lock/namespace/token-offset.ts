@@ -2,11 +2,11 @@ import { type FencingToken, LockBackendError } from "@dlock/core";
 import { largestToken } from "@dlock/core/adapter";
 import type { Acl } from "../../client/protocol/acl.js";
 import { failedWith } from "../../client/protocol/zookeeper-error.js";
-import type { ServerIncarnation } from "../../client/servers-start.js";
+import type { ServerIncarnation } from "../../client/server-incarnation.js";
 import type { Session } from "../../client/session.js";
 import { markedOffset, markOf, markedIncarnation } from "./offset-mark.js";
 import { OffsetNode, type StoredOffset } from "./offset-node.js";
-import type { AclChecker } from "./ownership.js";
+import type { AclChecker } from "./acl-checker.js";
 
 /** A time in 2001, in Unix microseconds. Tokens start at the current time, so a valid token is never smaller. */
 const minToken = 10n ** 15n;

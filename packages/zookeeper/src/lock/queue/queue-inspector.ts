@@ -6,7 +6,7 @@ import type { Stat } from "../../client/protocol/stat.js";
 import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import { holdersIn } from "./blocker.js";
-import { TokenCache } from "./kept-tokens.js";
+import { TokenCache } from "./token-cache.js";
 import { ownerLabel, type QueueNode, queueNodesIn, revokedMark } from "./queue-node.js";
 import { orderQueue } from "./queue-order.js";
 import { readQueue } from "./queue-snapshot.js";

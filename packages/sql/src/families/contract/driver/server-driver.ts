@@ -1,6 +1,31 @@
 import type { LockConfigError } from "@dlock/core";
 import type { DriverConnection } from "./driver-connection.js";
-import type { ServerConfig } from "./named-server.js";
+import type { ReadSecret } from "@dlock/core/adapter";
+
+/** Describes the URLs of one database family. */
+export interface UrlRules {
+  /** The URL schemes, without the colon. */
+  readonly schemes: readonly string[];
+  /**
+   * The query parameters that configure the connection. Any other parameter is a dlock option, a typo, or a driver
+   * setting that is only available through the application's own knex instance.
+   */
+  readonly parameters: readonly string[];
+  /**
+   * Rewrites other tools' query parameters, in place, to the form that dlock reads. Throws `LockConfigError` if they
+   * contradict each other.
+   */
+  readonly normalize: (query: Record<string, string>) => void;
+}
+
+/** A server's URL, with the TLS options and credentials that were configured separately. */
+export interface ServerConfig {
+  readonly url: string;
+  /** Validated `node:tls` options. The type is `object` because users may not have `@types/node` installed. */
+  readonly tls?: object | undefined;
+  /** Fetches the current password. By default, the password in the URL is used. */
+  readonly password?: ReadSecret | undefined;
+}
 
 /** Opens connections to one database family, using the driver package that the application installed. */
 export interface ServerDriver {

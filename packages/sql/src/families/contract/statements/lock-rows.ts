@@ -1,6 +1,6 @@
 import type { LockMode } from "@dlock/core";
 import type { Codes } from "../failure-codes.js";
-import type { AuxiliaryTable } from "./own-table.js";
+import type { AuxiliaryTable } from "../database.js";
 
 /**
  * The statements of the `for-update` strategy. Each key has a row that is never updated: holding the row lock is

@@ -1,4 +1,4 @@
-import type { AuxiliaryTable } from "./own-table.js";
+import type { AuxiliaryTable } from "../database.js";
 
 /**
  * The statements for the readers table, which lets `inspect` list the holders of a shared lock. The bindings are

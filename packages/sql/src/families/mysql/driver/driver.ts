@@ -1,7 +1,7 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import type { ServerDriver } from "../../contract/driver/server-driver.js";
 import { MysqlDriverConnection } from "./driver-connection.js";
-import { mysqlLoginError } from "./login-refusal.js";
+import { mysqlLoginError } from "./login-error.js";
 import type { MysqlDriver } from "./mysql2.js";
 import { mysqlSettings } from "./url-settings.js";
 

@@ -1,4 +1,4 @@
-import { ProtocolError } from "../../transport/protocol-error.js";
+import { ProtocolError } from "../../transport/error-code.js";
 
 const headerLength = 4;
 const errorMarker = 0xff;

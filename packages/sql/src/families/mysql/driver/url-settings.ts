@@ -2,7 +2,7 @@ import type { ConnectionOptions } from "node:tls";
 import { LockConfigError } from "@dlock/core";
 import { checkFields } from "@dlock/core/adapter";
 import { currentTls, withSecureContext, tlsFields } from "@dlock/core/tls";
-import type { ServerConfig } from "../../contract/driver/named-server.js";
+import type { ServerConfig } from "../../contract/driver/server-driver.js";
 
 /**
  * mysql2's `ssl` option: the `node:tls` options plus `verifyIdentity`, which requires the certificate to match the

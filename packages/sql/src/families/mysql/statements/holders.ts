@@ -11,8 +11,7 @@ import {
 import { queueGroup as queued } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
-import { hexColumn, encodeForJson } from "./json-text.js";
-import { dayAgo, beforeDeadline, now, tableExists, today, ttl } from "./leases.js";
+import { beforeDeadline, dayAgo, encodeForJson, hexColumn, now, tableExists, today, ttl } from "./leases.js";
 
 /**
  * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the

@@ -3,7 +3,7 @@ import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
 import { codeOf } from "../../transport/error-code.js";
-import { utc } from "../time-zone.js";
+import { utc } from "../session.js";
 
 const layout = 1;
 const duplicateKey = 1062;
@@ -162,4 +162,17 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
 /** Swallows the error for a row that another session has locked, and rethrows any other error. */
 function ignoreLockTimeout(error: unknown): undefined {
   if (codeOf(error) !== lockWaitTimeout) throw error;
+}
+
+/**
+ * Hex-encodes a string for use in a JSON binding. In older MariaDB versions, such as 10.11.5, `JSON_TABLE` does not
+ * unescape strings, which would alter keys and labels.
+ */
+export function encodeForJson(text: string): string {
+  return Buffer.from(text).toString("hex");
+}
+
+/** Returns the `JSON_TABLE` column definition for a hex-encoded property. Use `UNHEX` to decode its value. */
+export function hexColumn(name: string, member: string): string {
+  return `${name} TEXT CHARACTER SET ascii PATH '$.${member}'`;
 }

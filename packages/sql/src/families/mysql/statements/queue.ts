@@ -7,8 +7,7 @@ import {
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { hexColumn, encodeForJson } from "./json-text.js";
-import { now } from "./leases.js";
+import { encodeForJson, hexColumn, now } from "./leases.js";
 
 /** The queue statements for MySQL and MariaDB. */
 export function mysqlQueue(name: string): QueueStatements {

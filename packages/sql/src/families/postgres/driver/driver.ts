@@ -1,7 +1,7 @@
 import { tcpKeepAliveDelay } from "@dlock/core/adapter";
 import type { ServerDriver } from "../../contract/driver/server-driver.js";
 import { PostgresDriverConnection } from "./driver-connection.js";
-import { postgresLoginError } from "./login-refusal.js";
+import { postgresLoginError } from "./login-error.js";
 import type { PgDriver } from "./pg.js";
 import { postgresSettings } from "./url-settings.js";
 

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { ProtocolError } from "../../transport/protocol-error.js";
+import { ProtocolError } from "../../transport/error-code.js";
 import { MessageReader } from "./message.js";
 
 /** The message types that the server may send. dlock uses neither COPY nor cursors, so their messages are excluded. */

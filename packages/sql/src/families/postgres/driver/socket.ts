@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
-import { ProtocolError } from "../../transport/protocol-error.js";
+import { ProtocolError } from "../../transport/error-code.js";
 import { dial, waitForEvent, upgradeToTls, type ServerAddress } from "../../transport/socket.js";
-import { noTls } from "../../transport/tls-refusal.js";
+import { noTls } from "../../transport/tls-error.js";
 
 /** The address and TLS settings of a PostgreSQL server. */
 export interface PostgresAddress extends Omit<ServerAddress, "path"> {

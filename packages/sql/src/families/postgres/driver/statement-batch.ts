@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
-import { ProtocolError } from "../../transport/protocol-error.js";
+import { ProtocolError } from "../../transport/error-code.js";
 import type { PgConnection, PgQuery } from "./pg.js";
 
 /**

@@ -3,7 +3,7 @@ import type { ConnectionOptions } from "node:tls";
 import { LockConfigError } from "@dlock/core";
 import { checkOneOf, checkText, readRenewable } from "@dlock/core/adapter";
 import { checkPem, currentTls, withSecureContext } from "@dlock/core/tls";
-import type { ServerConfig } from "../../contract/driver/named-server.js";
+import type { ServerConfig } from "../../contract/driver/server-driver.js";
 
 const modes = ["disable", "require", "verify-ca", "verify-full", "no-verify"] as const;
 const files = { sslrootcert: "ca", sslcert: "cert", sslkey: "key" } as const;

@@ -1,0 +1,208 @@
+import assert from "node:assert/strict";
+import { createLocks, type FencingToken, type LockProvider, type Locks, type LocksOptions } from "@dlock/core";
+import type { Claim, ClaimRequest } from "@dlock/core/adapter";
+import type { Harness, LinkedPeer, Peer } from "../harness/harness.js";
+import { now, sleep } from "../time/clock.js";
+import { settledWithin } from "../time/deadlines.js";
+import { Stopwatch } from "../time/stopwatch.js";
+import type { Holder } from "../harness/holder.js";
+
+const runId = crypto.randomUUID().slice(0, 8);
+let keyCount = 0;
+
+/** A successful `tryAcquire`. */
+export interface Acquisition {
+  readonly token: FencingToken;
+  /** The `performance.now()` times just before and just after the call that returned the token. */
+  readonly sentAt: number;
+  readonly grantedAt: number;
+}
+
+/** Creates the peers, claims and locks of one test, and closes them when the test ends. */
+export class TestContext {
+  readonly harness: Harness;
+  /** The ttl for holds and queue entries that the test expects to expire. */
+  readonly ttl: number;
+  readonly slackMs: number;
+  readonly deadWaiterMs: number;
+  /** The ttl for holds that must not expire during the test, however slow the machine is. */
+  readonly longTtlMs = 60_000;
+  readonly #peers: Peer[] = [];
+  readonly #claims: Claim[] = [];
+  readonly #locks: Locks[] = [];
+  readonly #cleanups: (() => unknown)[] = [];
+  #failure: { readonly error: unknown } | undefined;
+
+  /** `pace` multiplies all durations, to compensate for a busy machine. */
+  constructor(harness: Harness, pace = 1) {
+    const { ttl = 400, slack: slackMs = 300, deadWaiter: deadWaiterMs = ttl } = harness.timing ?? {};
+    this.harness = harness;
+    // The harness opens a session with a fixed timeout, which `pace` cannot change.
+    this.ttl = ttl * (harness.guarantees.alive === "session" ? 1 : pace);
+    this.slackMs = slackMs * pace;
+    this.deadWaiterMs = deadWaiterMs * pace;
+  }
+
+  /** Returns a new key that no other test uses. */
+  key(): string {
+    keyCount += 1;
+    return `${this.harness.name}-${runId}-${keyCount}`;
+  }
+
+  peer(): Promise<Peer>;
+  peer<Opened extends Peer>(open: () => Promise<Opened>): Promise<Opened>;
+  async peer(open: () => Promise<Peer> = this.harness.open): Promise<Peer> {
+    const peer = await open();
+    this.#peers.push(peer);
+    return peer;
+  }
+
+  async linkedPeer(): Promise<LinkedPeer> {
+    assert.ok(this.harness.openLinked);
+    const peer = await this.harness.openLinked();
+    this.#peers.push(peer);
+    return peer;
+  }
+
+  /** Opens a peer whose holds expire after `simulateCrash`, unless the test renews them. */
+  expiringPeer(): Promise<Peer> {
+    return this.harness.guarantees.alive === "lease" ? this.peer() : this.linkedPeer();
+  }
+
+  /**
+   * Makes the peer look dead to the server. A lease needs no action here, because the test simply stops renewing it.
+   */
+  simulateCrash(peer: Peer): void {
+    if (this.harness.guarantees.alive !== "lease") (peer as LinkedPeer).link.freeze();
+  }
+
+  recover(peer: Peer): void {
+    if (this.harness.guarantees.alive !== "lease") (peer as LinkedPeer).link.heal();
+  }
+
+  claim(peer: { readonly provider: LockProvider }, request: Partial<ClaimRequest> & { readonly key: string }): Claim {
+    const claim = peer.provider.claim({
+      id: crypto.randomUUID(),
+      owner: "conformance",
+      ttl: this.longTtlMs,
+      mode: "exclusive",
+      limit: 1,
+      join: true,
+      ...request,
+    });
+    this.#claims.push(claim);
+    return claim;
+  }
+
+  async locks(peer: { readonly provider: LockProvider }, options?: LocksOptions): Promise<Locks> {
+    const locks = await createLocks(peer.provider, options);
+    this.#locks.push(locks);
+    return locks;
+  }
+
+  /** Registers a function to call when the test ends, before anything is closed. */
+  finally(cleanup: () => unknown): void {
+    this.#cleanups.push(cleanup);
+  }
+
+  /** Makes the test fail with this error when it ends, even if all its steps succeed. */
+  reportFailure(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Calls the claim's `tryAcquire`, and retries it after retryable errors. */
+  tryAcquire(claim: Claim): Promise<FencingToken | undefined> {
+    return this.retryTransientErrors(() =>
+      settledWithin(5_000 + this.slackMs, claim.tryAcquire(now() + 5_000), "tryAcquire"),
+    );
+  }
+
+  /** Retries the call after retryable errors, for up to `slackMs`. */
+  async retryTransientErrors<Value>(call: () => Promise<Value>): Promise<Value> {
+    const stopwatch = new Stopwatch();
+    for (;;) {
+      // Check the time before the call, so that a slow call that fails still gets one retry.
+      const isLast = await stopwatch.passed(this.slackMs);
+      try {
+        return await call();
+      } catch (error) {
+        if (isLast || !isRetryable(error)) throw error;
+        await sleep(5);
+      }
+    }
+  }
+
+  /** Polls `tryAcquire` until the claim holds the lock. Rejects with an `AssertionError` after the timeout. */
+  async acquireWithin(claim: Claim, timeoutMs: number = this.slackMs, what = "the lock"): Promise<Acquisition> {
+    const stopwatch = new Stopwatch();
+    for (;;) {
+      const sentAt = now();
+      const token = await this.tryAcquire(claim);
+      const grantedAt = now();
+      if (token !== undefined) return { token, sentAt, grantedAt };
+      assert.ok(!(await stopwatch.passed(timeoutMs)), `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
+      await sleep(5);
+    }
+  }
+
+  /** Resolves with true if the claim reports that it holds the lock. An error counts as false. */
+  async reportsHold(claim: Claim): Promise<boolean> {
+    const token = await settledWithin(5_000, claim.tryAcquire(now() + 2_000), "tryAcquire").catch(() => undefined);
+    return token !== undefined;
+  }
+
+  /**
+   * Asserts that a new claim gets the lock within the timeout without queueing. Releases it and resolves with its
+   * token.
+   */
+  async assertFree(peer: Peer, key: string, timeoutMs: number = this.slackMs): Promise<FencingToken> {
+    const outsider = this.claim(peer, { key, join: false });
+    const { token } = await this.acquireWithin(outsider, timeoutMs, "a lock that should be free");
+    await outsider.release();
+    return token;
+  }
+
+  async assertTaken(peer: Peer, key: string): Promise<void> {
+    const outsider = this.claim(peer, { key, join: false });
+    const token = await this.tryAcquire(outsider);
+    await outsider.release();
+    assert.equal(token, undefined, "a held lock was granted to another claim");
+  }
+
+  /** Returns how many milliseconds the server keeps this hold after its holder crashes. */
+  lifetimeMs(claim: Claim, requestedTtl: number = this.ttl): number {
+    return claim.ttl ?? requestedTtl;
+  }
+
+  /** Returns the `performance.now()` time until which the claim may rely on its hold. */
+  certainUntil(claim: Claim, sentAt: number, requestedTtl: number = this.ttl): number {
+    return "certainUntil" in claim ? claim.certainUntil() : sentAt + this.lifetimeMs(claim, requestedTtl);
+  }
+
+  async end(): Promise<void> {
+    for (const cleanup of this.#cleanups) await settled(cleanup());
+    for (const peer of this.#peers) if ("link" in peer) (peer as LinkedPeer).link.heal();
+    await settled(Promise.all(this.#locks.map((locks) => settled(locks.close()))));
+    await settled(Promise.all(this.#claims.map((claim) => settled(claim.release()))));
+    await settled(Promise.all(this.#peers.map((peer) => settled(peer.close()))));
+    if (this.#failure) throw this.#failure.error;
+  }
+}
+
+function isRetryable(error: unknown): boolean {
+  return typeof error === "object" && error !== null && "retryable" in error && error.retryable === true;
+}
+
+/** Waits at most 200 ms and ignores errors, because core undoes attempts with an unknown outcome in the background. */
+async function settled(outcome: unknown): Promise<void> {
+  await settledWithin(200, Promise.resolve(outcome), "cleaning up").catch(() => {});
+}
+
+/** Starts a holder process, which is killed when the test ends. */
+export async function spawn(context: TestContext): Promise<Holder> {
+  assert.ok(context.harness.spawn);
+  const holder = await context.harness.spawn();
+  // An uncaught error in the process fails the test, whatever the test is about.
+  context.finally(() => holder.kill().catch((error: unknown) => context.reportFailure(error)));
+  return holder;
+}

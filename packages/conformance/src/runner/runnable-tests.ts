@@ -1,0 +1,77 @@
+import { TestContext } from "../context/context.js";
+import { skipReason, type ConformanceTest } from "../context/conformance-test.js";
+import type { Harness } from "../harness/harness.js";
+import { settledWithin } from "../time/deadlines.js";
+import { judge } from "../time/judge.js";
+import { allTests } from "./all-tests.js";
+import { TestScheduler } from "./scheduler.js";
+
+/** A conformance test that is bound to one backend and ready to run. */
+export interface LawTest {
+  /** An id such as `tokens/lost-reply`, which stays the same across releases. */
+  readonly id: string;
+  /** The property under test, stated as a sentence. */
+  readonly title: string;
+  /** The reason why the test does not apply to the backend, or `undefined` if it applies. */
+  readonly skip?: string | undefined;
+  /** The timeout in milliseconds for one attempt on an idle machine. */
+  readonly limit: number;
+  /**
+   * Runs the test, and retries it if it failed during a machine stall. Rejects with an `AssertionError` if the provider
+   * does not conform, or with the backend's error. It is safe to run several tests concurrently.
+   */
+  readonly run: () => Promise<void>;
+  /**
+   * Runs the test once, without retrying after a stall. `pace` is an integer that multiplies all durations, to
+   * compensate for a busy machine.
+   */
+  readonly attempt: (pace?: number) => Promise<void>;
+}
+
+/**
+ * All backends share one scheduler, because a test that blocks the event loop would also disturb another backend's
+ * tests.
+ */
+const scheduler = new TestScheduler();
+
+/**
+ * Returns all conformance tests for a backend, in a stable order. Use this instead of `conformance` to run them without
+ * a test runner.
+ *
+ * @example
+ * ```ts
+ * import { laws } from "@dlock/conformance";
+ *
+ * for (const { skip, run } of laws(harness)) {
+ *   if (skip === undefined) await run();
+ * }
+ * ```
+ */
+export function laws(harness: Harness): readonly LawTest[] {
+  return allTests.map((test) => {
+    const { ttl = 400, slack = 300 } = harness.timing ?? {};
+    const limit = 30_000 + 100 * (ttl + slack);
+    const attempt = (pace = 1): Promise<void> =>
+      scheduler.run(test.runsAlone ?? false, () =>
+        settledWithin(limit * pace, runTest(test, harness, pace), test.title),
+      );
+    return {
+      id: test.id,
+      title: test.title,
+      skip: skipReason(test, harness),
+      limit,
+      // Holds are renewed every third of their ttl. No test depends on anything shorter than that or the slack.
+      run: () => judge(Math.min(ttl / 3, slack), test.title, attempt),
+      attempt,
+    };
+  });
+}
+
+async function runTest(test: ConformanceTest, harness: Harness, pace: number): Promise<void> {
+  const context = new TestContext(harness, pace);
+  try {
+    await test.run(context);
+  } finally {
+    await context.end();
+  }
+}

@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import type { LockMode } from "@dlock/core";
+import { hasCode } from "../../context/assertions.js";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { now, sleep } from "../../time/clock.js";
+import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { Stopwatch } from "../../time/stopwatch.js";
+
+/** Tests of `close` and of data that is left behind in the store. */
+export const cleanup: readonly ConformanceTest[] = [
+  {
+    id: "cleanup/close",
+    title: "close rejects waiters immediately, aborts holds before releasing them, and leaves the locks free",
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      const [held, contendedKey] = [context.key(), context.key()];
+      const lock = await locks.acquire(held);
+      const theirs = await other.acquire(contendedKey);
+      const waiter = handledLater(locks.acquire(contendedKey));
+      const next = handledLater(other.acquire(held).then(() => lock.signal.aborted));
+      const closed = locks.close();
+      await assert.rejects(
+        settledWithin(context.slackMs, waiter, "a waiter, when its locks close"),
+        hasCode("LOCK_CLOSED"),
+      );
+      await settledWithin(2 * context.slackMs, closed, "close");
+      assert.equal(
+        await settledWithin(context.slackMs, next, "the next holder"),
+        true,
+        "the lock was granted to another client before the signal aborted",
+      );
+      await assert.rejects(locks.acquire(held), hasCode("LOCK_CLOSED"));
+      assert.equal(await lock.release(), false);
+      await theirs.release();
+      await context.assertFree(remote, contendedKey);
+    },
+  },
+  {
+    id: "cleanup/grace",
+    title: "close lets a running critical section continue for the grace period, and no longer",
+    async run(context) {
+      const locks = await context.locks(await context.peer());
+      let running = 0;
+      const quick = handledLater(
+        locks.withLock(context.key(), async () => {
+          running += 1;
+          await sleep(30);
+        }),
+      );
+      const slow = handledLater(
+        locks.withLock(context.key(), async (lock) => {
+          running += 1;
+          await until(() => lock.signal.aborted, 200 + 2 * context.slackMs, "the signal");
+        }),
+      );
+      await until(() => running === 2, 2 * context.slackMs, "both sections");
+      const since = now();
+      const closed = locks.close({ grace: 100 });
+      await quick;
+      await assert.rejects(slow, hasCode("LOCK_LOST"));
+      assert.ok(now() - since >= 98, "the critical section was aborted before the grace period ended");
+      await settledWithin(100 + 2 * context.slackMs, closed, "close");
+    },
+  },
+  {
+    id: "cleanup/close-twice",
+    title: "closing a provider is idempotent",
+    async run(context) {
+      const peer = await context.peer();
+      const claim = context.claim(peer, { key: context.key() });
+      await context.acquireWithin(claim);
+      await claim.release();
+      await Promise.all([peer.provider.close?.(), peer.provider.close?.()]);
+      await peer.provider.close?.();
+    },
+  },
+  {
+    id: "cleanup/residue",
+    title: "using many keys in many ways leaves no data behind in the store",
+    needs: ["residue"],
+    runsAlone: true,
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      await context.assertFree(local, context.key());
+      const before = (await context.harness.residue?.()) ?? [];
+      for (let round = 0; round < 10; round++) {
+        const key = context.key();
+        // Use a long ttl. If the hold expired during a stall, one of the calls below would get the lock and never
+        // release it.
+        const lock = await locks.acquire(key, { ttl: context.longTtlMs });
+        await other.tryAcquire(key);
+        await other.acquire(key, { waitTimeout: 1 }).catch(() => {});
+        await other.acquire(key, { signal: AbortSignal.timeout(1) }).catch(() => {});
+        const next = handledLater(other.withLock(key, async () => {}));
+        await lock.release();
+        await settledWithin(10_000 + context.slackMs, next, "the waiter behind two cancelled waiters");
+        context.claim(local, { key });
+        await context.claim(local, { key }).release();
+      }
+      for (const options of concurrentModes(context)) {
+        const key = context.key();
+        const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtlMs }));
+        const held = await settledWithin(10_000 + context.slackMs, Promise.all(holding), "two concurrent holders");
+        const extra = await other.acquire(key, { limit: options.limit, waitTimeout: 1 }).catch(() => undefined);
+        await extra?.release();
+        await Promise.all(held.map((lock) => lock.release()));
+      }
+      await until(
+        async () => (await newResidue(context, before)).length === 0,
+        context.ttl + context.slackMs,
+        "an empty store",
+      ).catch(async () => assert.deepEqual(await newResidue(context, before), []));
+    },
+  },
+  {
+    id: "cleanup/dead-residue",
+    title: "a dead holder's data is removed after it expires, at the latest when other clients use the store",
+    needs: ["residue"],
+    needsExpiry: true,
+    runsAlone: true,
+    async run(context) {
+      const [expiring, other] = [await context.expiringPeer(), await context.peer()];
+      await context.assertFree(other, context.key());
+      const before = (await context.harness.residue?.()) ?? [];
+      for (const request of [{}, {}, {}, ...concurrentModes(context)]) {
+        await context.acquireWithin(context.claim(expiring, { key: context.key(), ttl: context.ttl, ...request }));
+      }
+      context.simulateCrash(expiring);
+      const stopwatch = new Stopwatch();
+      while (
+        (await newResidue(context, before)).length > 0 &&
+        !(await stopwatch.passed(2 * context.ttl + 2 * context.slackMs))
+      ) {
+        await context.assertFree(other, context.key());
+        await sleep(5);
+      }
+      assert.deepEqual(await newResidue(context, before), []);
+    },
+  },
+];
+
+/** Returns the supported modes in which several claims can hold a lock together. */
+function concurrentModes({ harness }: TestContext): readonly { readonly mode: LockMode; readonly limit: number }[] {
+  const { modes } = harness.guarantees;
+  return [
+    ...(modes.includes("shared") ? [{ mode: "shared", limit: 1 } as const] : []),
+    ...(modes.includes("semaphore") ? [{ mode: "exclusive", limit: 2 } as const] : []),
+  ];
+}
+
+async function newResidue(context: TestContext, before: readonly string[]): Promise<readonly string[]> {
+  return ((await context.harness.residue?.()) ?? []).filter((name) => !before.includes(name));
+}

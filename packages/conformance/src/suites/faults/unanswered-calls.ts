@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { hasCode } from "../../context/assertions.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { now, sleep } from "../../time/clock.js";
+import { settledWithin } from "../../time/deadlines.js";
+import { Stopwatch } from "../../time/stopwatch.js";
+
+/** Tests of requests that get no reply in time. */
+export const unansweredCalls: readonly ConformanceTest[] = [
+  {
+    id: "faults/late-attempt",
+    title: "an attempt without a reply rejects by its deadline and has no effect afterwards",
+    needs: ["openLinked"],
+    async run(context) {
+      const [peer, other] = [await context.linkedPeer(), await context.peer()];
+      const key = context.key();
+      await context.assertFree(peer, key);
+      const claim = context.claim(peer, { key });
+      peer.link.freeze();
+      const timeout = context.slackMs / 2;
+      const outcome = claim.tryAcquire(now() + timeout).then(
+        (token) => assert.fail(`tryAcquire resolved with ${String(token)} without a reply from the server`),
+        () => {},
+      );
+      await settledWithin(timeout + context.slackMs, outcome, "a tryAcquire that gets no reply");
+      await sleep(20);
+      peer.link.heal();
+      for (const end = now() + context.slackMs; now() < end; await sleep(10)) await context.assertFree(other, key);
+    },
+  },
+  {
+    id: "faults/late-call",
+    title: "a call that times out on an unresponsive backend leaves nothing behind when the backend recovers",
+    needs: ["openLinked"],
+    async run(context) {
+      const [peer, other] = [await context.linkedPeer(), await context.peer()];
+      const locks = await context.locks(peer, { backendTimeout: 2 * context.slackMs });
+      const key = context.key();
+      // Connect first, because on a busy machine connecting may take longer than this `backendTimeout`.
+      await context.assertFree(peer, key);
+      await locks.withLock(key, async () => {});
+      peer.link.freeze();
+      const stopwatch = new Stopwatch();
+      const waitTimeout = context.slackMs;
+      await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
+      assert.ok(
+        (await stopwatch.elapsed()) <= waitTimeout + context.slackMs,
+        "waitTimeout was exceeded while the backend was unresponsive",
+      );
+      peer.link.heal();
+      await context.assertFree(other, key, 1_000 + 3 * context.slackMs);
+      await sleep(context.slackMs);
+      await context.assertFree(other, key);
+    },
+  },
+  {
+    id: "faults/slow-attempt",
+    title: "a release does not overtake an attempt in flight, so the lock is free once both have arrived",
+    needs: ["openLinked"],
+    async run(context) {
+      const [peer, other] = [await context.linkedPeer(), await context.peer()];
+      const key = context.key();
+      await context.assertFree(peer, key);
+      // Cap the delay, because the provider's own timeouts do not scale with the pace.
+      peer.link.delay(Math.min(context.slackMs / 4, 200));
+      const claim = context.claim(peer, { key });
+      const attempt = claim.tryAcquire(now() + 5_000).catch(() => undefined);
+      await sleep(10);
+      // The release may wait for the attempt, whose deadline is five seconds away.
+      await settledWithin(10_000, claim.release(), "release");
+      await settledWithin(10_000, attempt, "tryAcquire");
+      await context.assertFree(other, key);
+    },
+  },
+  {
+    id: "faults/silent-backend",
+    title: "every call to an unresponsive backend rejects with LockBackendError after backendTimeout",
+    needs: ["openLinked"],
+    async run(context) {
+      const peer = await context.linkedPeer();
+      const locks = await context.locks(peer);
+      const [key, options] = [context.key(), { backendTimeout: 150 }];
+      await locks.withLock(key, async () => {});
+      peer.link.freeze();
+      const calls = Promise.all([
+        assert.rejects(locks.acquire(key, options), hasCode("LOCK_BACKEND")),
+        assert.rejects(locks.tryAcquire(context.key(), options), hasCode("LOCK_BACKEND")),
+        assert.rejects(locks.acquire(context.key(), { ...options, waitTimeout: 0 }), hasCode("LOCK_BACKEND")),
+      ]);
+      await settledWithin(150 + context.slackMs, calls, "calls to an unresponsive backend");
+      peer.link.heal();
+      const again = await settledWithin(
+        2_000 + context.slackMs,
+        locks.acquire(key),
+        "acquire, after the backend recovered",
+      );
+      assert.equal(await again.release(), true);
+    },
+  },
+];

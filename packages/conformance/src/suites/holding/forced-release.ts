@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import type { AcquireOptions } from "@dlock/core";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+
+/** Tests of `Locks.forceRelease` and of the provider methods that it uses, `revoke` and `evict`. */
+export const forcedRelease: readonly ConformanceTest[] = [
+  {
+    id: "force/told-first",
+    title: "a forced release notifies the holder first, and the lock is free once the holder releases it",
+    offer: "revoke",
+    async run(context) {
+      const { key, remote, operator, lock, shown } = await setUpHold(context, { ttl: 3 * context.ttl });
+      const forced = handledLater(operator.forceRelease(key, { fencingToken: shown, grace: context.longTtlMs }));
+      await until(() => lock.signal.aborted, lock.ttl / 3 + 2 * context.slackMs, "the abort of the holder's signal");
+      assert.equal(
+        (lock.signal.reason as { readonly revoked?: boolean }).revoked,
+        true,
+        "the abort reason is not marked as revoked",
+      );
+      await context.assertTaken(remote, key);
+      await lock.release();
+      await context.assertFree(remote, key);
+      const { ended, certain } = await settledWithin(250 + 2 * context.slackMs, forced, "forceRelease");
+      assert.deepEqual([ended.map(({ owner }) => owner), certain], [["the holder"], true]);
+    },
+  },
+  {
+    id: "force/other-token",
+    title: "a forced release with an earlier hold's token does not affect the current hold",
+    offer: "revoke",
+    async run(context) {
+      const { key, remote, holder, operator, lock: earlier, shown } = await setUpHold(context, {});
+      await earlier.release();
+      const lock = await holder.acquire(key, { ttl: 2 * context.ttl });
+      const { ended, certain } = await operator.forceRelease(key, { fencingToken: shown });
+      assert.deepEqual(ended, []);
+      const present = await remote.provider.inspect?.(key, { keepTokens: true });
+      assert.ok(certain || present?.holders.some(({ tokenMayDiffer }) => tokenMayDiffer), "the result is not certain");
+      // Simulate requests that arrive late.
+      await remote.provider.revoke?.(key, shown);
+      await remote.provider.evict?.(key, shown);
+      await lock.extend();
+      await context.assertTaken(remote, key);
+      await lock.extend();
+    },
+  },
+  {
+    id: "force/one-reader",
+    title: "a forced release of one reader does not affect the other readers",
+    offer: "revoke",
+    exempt: ({ modes }) => (modes.includes("shared") ? undefined : "modes: no shared"),
+    async run(context) {
+      const { key, remote, holder, operator, lock, shown } = await setUpHold(context, {
+        mode: "shared",
+        ttl: 3 * context.ttl,
+      });
+      const other = await holder.acquire(key, { mode: "shared", owner: "another reader" });
+      lock.signal.addEventListener("abort", () => {
+        void lock.release();
+      });
+      const forced = operator.forceRelease(key, { fencingToken: shown, grace: context.longTtlMs });
+      await settledWithin(lock.ttl / 3 + 250 + 2 * context.slackMs, forced, "forceRelease");
+      await other.extend();
+      const { holders } = await operator.inspect(key);
+      assert.deepEqual(
+        holders.map(({ owner }) => owner),
+        ["another reader"],
+      );
+      await other.release();
+      await context.assertFree(remote, key);
+    },
+  },
+  {
+    id: "force/silent-holder",
+    title: "an unresponsive holder is evicted after the grace period, and the result is reported as uncertain",
+    offer: "evict",
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const operator = await context.locks(remote);
+      for (const mode of context.harness.guarantees.modes.filter((supported) => supported !== "semaphore")) {
+        const key = context.key();
+        const { token } = await context.acquireWithin(context.claim(local, { key, mode }));
+        const { ended, certain } = await operator.forceRelease(key, { any: true, grace: 20 });
+        assert.equal(ended.length, 1);
+        // A session that consists of several members renews them automatically, so it may notice the revocation.
+        if (context.harness.guarantees.alive === "lease") assert.equal(certain, false);
+        assert.ok((await context.assertFree(remote, key)) > token);
+      }
+    },
+  },
+];
+
+/** Acquires a lock in one peer. `shown` is its token as another peer sees it through `inspect`. */
+async function setUpHold(context: TestContext, options: AcquireOptions) {
+  const [local, remote] = [await context.peer(), await context.peer()];
+  const [holder, operator] = [await context.locks(local, { owner: "the holder" }), await context.locks(remote)];
+  const key = context.key();
+  const lock = await holder.acquire(key, options);
+  const [status] = (await operator.inspect(key)).holders;
+  assert.ok(status !== undefined, "inspect shows no holder");
+  return { key, remote, holder, operator, lock, shown: status.fencingToken };
+}

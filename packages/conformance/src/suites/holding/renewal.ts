@@ -1,0 +1,158 @@
+import assert from "node:assert/strict";
+import type { Lock } from "@dlock/core";
+import { countCalls } from "../../context/call-counter.js";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { abortTime, assertKeepsOut } from "../../context/observations.js";
+import { now, sleep } from "../../time/clock.js";
+import { settledWithin } from "../../time/deadlines.js";
+
+/** Tests of automatic renewal. */
+export const renewal: readonly ConformanceTest[] = [
+  {
+    id: "renewal/keeps",
+    title: "a hold lasts for several ttls while its process lives, and excludes other clients throughout",
+    async run(context) {
+      const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
+      const key = context.key();
+      const lock = await holder.acquire(key, { ttl: context.ttl });
+      for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, other);
+      assert.equal(await lock.release(), true);
+    },
+  },
+  {
+    id: "renewal/passing-trouble",
+    title: "a hold survives a network stall that is much shorter than the ttl",
+    needs: ["openLinked"],
+    async run(context) {
+      const peer = await context.linkedPeer();
+      const locks = await context.locks(peer);
+      const lock = await locks.acquire(context.key(), { ttl: 2 * context.ttl });
+      for (let round = 0; round < 2; round++) {
+        peer.link.freeze();
+        await sleep(lock.ttl * 0.4);
+        peer.link.heal();
+        await sleep(lock.ttl);
+        lock.throwIfLost();
+      }
+      assert.equal(await lock.release(), true);
+    },
+  },
+  {
+    id: "renewal/lost-answers",
+    title:
+      "a hold survives briefly lost renewal replies, or its holder is notified if the hold is tied to the connection",
+    needs: ["openLinked"],
+    async run(context) {
+      const { lock, notified } = await holdThrough(context, "dropReplies");
+      // A connection cannot continue after data was dropped from the middle of its stream.
+      if (context.harness.guarantees.alive === "connection") {
+        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
+        return;
+      }
+      await sleep(lock.ttl);
+      lock.throwIfLost();
+      assert.equal(await lock.release(), true);
+    },
+  },
+  {
+    id: "renewal/brief-cut",
+    title: "a hold survives a brief disconnect, or its holder is notified if the hold is tied to the connection",
+    needs: ["openLinked"],
+    async run(context) {
+      const { lock, notified } = await holdThrough(context, "cut");
+      if (context.harness.guarantees.alive === "connection") {
+        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
+      } else {
+        await sleep(lock.ttl);
+      }
+      assert.equal(lock.signal.aborted, context.harness.guarantees.alive === "connection");
+    },
+  },
+  {
+    id: "renewal/late-answer",
+    title:
+      "a hold survives a link on which a renewal takes more than a third of the ttl, or a quarter of a session timeout",
+    needs: ["openLinked"],
+    async run(context) {
+      const [peer, other] = [await context.linkedPeer(), await context.peer()];
+      const [holder, others] = [await context.locks(peer), await context.locks(other)];
+      const key = context.key();
+      // Use a ttl that dwarfs the delays of a busy machine. It does not scale with the pace, because an adapter may
+      // drop a connection whose replies take many seconds. A session keeps the timeout that the harness set.
+      const lock = await holder.acquire(key, { ttl: Math.max(6 * (context.harness.timing?.ttl ?? 0), 5_000) });
+      // Proving that a session is alive may take two round trips.
+      const share = context.harness.guarantees.alive === "session" ? 0.25 : 0.37;
+      peer.link.delay((lock.ttl * share) / 2);
+      for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
+      peer.link.heal();
+      assert.equal(await lock.release(), true);
+    },
+  },
+  {
+    id: "renewal/rate",
+    title: "a tiny ttl does not turn renewal into a busy loop",
+    async run(context) {
+      const counted = countCalls((await context.peer()).provider);
+      const locks = await context.locks(counted);
+      const lock = await locks.acquire(context.key(), { ttl: Math.ceil(context.ttl / 8) });
+      const span = 8 * lock.ttl;
+      await sleep(span);
+      const renewals = counted.calls("renew");
+      assert.ok(renewals <= (5 * span) / lock.ttl, `${renewals} renewals in ${span} ms at a ttl of ${lock.ttl} ms`);
+      await lock.release();
+    },
+  },
+  {
+    id: "renewal/together",
+    title: "when several holds are renewed together, only the hold that ended is reported as lost",
+    offer: "forceRelease",
+    async run(context) {
+      const [locks, other] = [await context.locks(await context.peer()), await context.peer()];
+      const take = () => locks.acquire(context.key(), { ttl: 2 * context.ttl });
+      const [ended, ...kept] = await Promise.all([take(), take(), take(), take()]);
+      const notified = abortTime(ended.signal);
+      assert.equal(await other.provider.forceRelease?.(ended.key), true);
+      await settledWithin(ended.ttl + context.slackMs, notified, "the signal of the hold that ended");
+      await sleep(ended.ttl);
+      for (const lock of kept) assert.equal(await lock.release(), true, "losing one hold also ended another");
+    },
+  },
+  {
+    id: "renewal/in-flight",
+    title: "a renewal that is in flight during the release does not revive the hold",
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const key = context.key();
+      for (let round = 0; round < 10; round++) {
+        const claim = context.claim(local, { key });
+        await context.acquireWithin(claim);
+        const renewal = claim.renew?.(context.longTtlMs).catch(() => undefined);
+        if (round % 2 === 1) await sleep(Math.random() * 3);
+        await claim.release();
+        await renewal;
+        await context.assertFree(remote, key);
+      }
+    },
+  },
+];
+
+/**
+ * Acquires a lock and injects the fault for 45% of the ttl, which covers the first renewal. `notified` resolves if the
+ * holder is notified of a loss.
+ */
+async function holdThrough(
+  context: TestContext,
+  fault: "dropReplies" | "cut",
+): Promise<{ readonly lock: Lock; readonly notified: Promise<number> }> {
+  const peer = await context.linkedPeer();
+  const locks = await context.locks(peer);
+  // The fault and core's subsequent backoff take at most 55% of the ttl. The rest must be enough to acquire, reconnect
+  // and renew, each of which may take the full slack.
+  const lock = await locks.acquire(context.key(), { ttl: Math.max(2 * context.ttl, 7 * context.slackMs) });
+  const notified = abortTime(lock.signal);
+  peer.link[fault]();
+  await sleep(lock.ttl * 0.45);
+  peer.link.heal();
+  return { lock, notified };
+}

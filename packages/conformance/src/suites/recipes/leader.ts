@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import type { HolderStatus, Locks } from "@dlock/core";
+import { leader, type Election, type LeaderOptions, type Term } from "@dlock/core/recipes";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../context/observations.js";
+import { now, sleep } from "../../time/clock.js";
+import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+
+/** Tests of the `leader` recipe. */
+export const leaders: readonly ConformanceTest[] = [
+  {
+    id: "leader/terms",
+    title: "a leader stays the only leader beyond its lease by renewing, and its successor gets a larger token",
+    async run(context) {
+      const key = context.key();
+      const [first, second] = [await candidate(context, key), await candidate(context, key)];
+      const term = await termOf(first);
+      let followed = false;
+      const next = handledLater(
+        termOf(second).finally(() => {
+          followed = true;
+        }),
+      );
+      await sleep(1.3 * context.ttl);
+      term.throwIfOver();
+      assert.equal(followed, false, "there are two leaders at the same time");
+      await term.resign();
+      const { fencingToken } = await settledWithin(context.slackMs, next, "the next term");
+      assert.ok(fencingToken > term.fencingToken, "a term's token is not larger than the previous term's");
+    },
+  },
+  {
+    id: "leader/vanished",
+    title: "a partitioned leader's term ends before the next term, which begins soon after the lease expires",
+    needs: ["openLinked"],
+    async run(context) {
+      const key = context.key();
+      const peer = await context.linkedPeer();
+      const locks = await context.locks(peer);
+      let renewedAt = now();
+      locks.on("renewed", ({ took }) => {
+        renewedAt = now() - took;
+      });
+      const term = await termOf(election(context, locks, key));
+      const notified = abortTime(term.signal);
+      const eventLoop = new EventLoopMonitor(context);
+      const next = handledLater(termOf(await candidate(context, key)).then(() => now()));
+      await sleep(0.4 * context.ttl);
+      peer.link.freeze();
+      const notifiedAt = await settledWithin(
+        context.ttl + context.slackMs,
+        notified,
+        "the end of the term of a leader that is cut off",
+      );
+      const nextAt = await settledWithin(context.deadWaiterMs + context.slackMs, next, "the next term");
+      assertLossReportedFirst(notifiedAt, nextAt, eventLoop);
+      if (context.harness.guarantees.alive !== "lease") return;
+      const early = renewedAt + context.ttl - nextAt;
+      assert.ok(early <= context.ttl / 100 + 2, `the next term began ${Math.round(early)} ms before the lease expired`);
+    },
+  },
+  {
+    id: "leader/seen",
+    title: "an observer sees the leader of each term, and sees when there is no leader",
+    offer: "inspect",
+    async run(context) {
+      const key = context.key();
+      const watcher = await candidate(context, key);
+      const controller = new AbortController();
+      context.finally(() => controller.abort());
+      let seen: HolderStatus | undefined;
+      const watching = async (): Promise<void> => {
+        for await (const holder of watcher.observe({ signal: controller.signal })) seen = holder;
+      };
+      const observed = handledLater(watching());
+      for (const owner of ["one", "another"]) {
+        const term = await termOf(await candidate(context, key, { owner, retry: context.ttl / 2 }));
+        const leads = (holder: HolderStatus | undefined): boolean =>
+          holder?.owner === owner && holder.fencingToken === term.fencingToken;
+        await until(async () => leads(await watcher.current()), 2 * context.slackMs, `current() returning "${owner}"`);
+        await until(() => leads(seen), 2 * context.slackMs, `observe() yielding "${owner}"`);
+        await term.resign();
+      }
+      await until(() => seen === undefined, 2 * context.slackMs, "observe() yielding no leader");
+      controller.abort();
+      await observed;
+    },
+  },
+];
+
+async function candidate(context: TestContext, key: string, options?: LeaderOptions): Promise<Election> {
+  return election(context, await context.locks(await context.peer()), key, options);
+}
+
+function election({ ttl }: TestContext, locks: Locks, key: string, options?: LeaderOptions): Election {
+  return leader(locks, key, { lease: ttl, renewDeadline: 0.97 * ttl, retry: ttl / 20, ...options });
+}
+
+async function termOf(of: Election): Promise<Term> {
+  const { value } = await of.terms().next();
+  assert.ok(value, "the campaign ended without a term");
+  return value;
+}

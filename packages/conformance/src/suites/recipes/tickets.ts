@@ -1,0 +1,168 @@
+import assert from "node:assert/strict";
+import type { Locks } from "@dlock/core";
+import { createTicket, extendTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
+import { hasCode } from "../../context/assertions.js";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { now, sleep } from "../../time/clock.js";
+
+/** Opens the locks of another process. */
+async function openLocks(context: TestContext): Promise<Locks> {
+  return context.locks(await context.peer(), { ttl: context.longTtlMs });
+}
+
+function newTicketId(): string {
+  return crypto.randomUUID().replaceAll("-", "");
+}
+
+/** Conformance tests for tickets, which hand a lock to another process. */
+export const tickets: readonly ConformanceTest[] = [
+  {
+    id: "tickets/round-trip",
+    title: "a ticket keeps the lock held, and another process resumes it with a larger fencing token",
+    offer: "transfer",
+    async run(context) {
+      const [sender, worker, other] = [await openLocks(context), await openLocks(context), await context.peer()];
+      const key = context.key();
+      const lock = await sender.acquire(key);
+      const ticket = await createTicket(lock, { ttl: context.longTtlMs });
+      await lock.release();
+      await sender.close();
+      await context.assertTaken(other, key);
+      const resumed = await resumeTicket(worker, ticket);
+      assert.ok(resumed, "the ticket could not be resumed");
+      assert.ok(resumed.fencingToken > lock.fencingToken, "the fencing token did not grow");
+      await resumed.extend();
+      await context.assertTaken(other, key);
+      await resumed.release();
+      assert.ok((await context.assertFree(other, key)) > resumed.fencingToken, "the next token is not larger");
+    },
+  },
+  {
+    id: "tickets/one-winner",
+    title: "of several processes that resume one ticket, exactly one gets the lock, and the others do not disturb it",
+    offer: "transfer",
+    async run(context) {
+      const workers = [await openLocks(context), await openLocks(context), await openLocks(context)] as const;
+      const key = context.key();
+      let lock = await workers[0].acquire(key);
+      for (let round = 0; round < 5; round++) {
+        const ticket = await createTicket(lock, { ttl: context.longTtlMs });
+        const results = await Promise.all(workers.map((worker) => resumeTicket(worker, ticket)));
+        const [winner, ...others] = results.filter((result) => result !== undefined);
+        assert.ok(winner, "no process resumed the ticket");
+        assert.equal(others.length, 0, "several processes resumed one ticket");
+        assert.equal(await extendTicket(workers[1], ticket, { ttl: context.longTtlMs }), false);
+        assert.equal(await releaseTicket(workers[1], ticket), false);
+        lock = winner;
+      }
+      await lock.extend();
+    },
+  },
+  {
+    id: "tickets/former-holder",
+    title: "a late renewal, transfer or release by the first holder does not affect the ticket or the next holder",
+    offer: "transfer",
+    async run(context) {
+      const [here, there] = [await context.peer(), await context.peer()];
+      const key = context.key();
+      const [first, second] = [context.claim(here, { key }), context.claim(there, { key, join: false })];
+      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtlMs }];
+      const issue = async () => first.transfer?.({ toTicket: ticketId, ...lease }, now() + 5_000);
+      await context.acquireWithin(first);
+      assert.notEqual(await issue(), undefined);
+      assert.equal(await first.renew?.(context.longTtlMs), false, "the first holder renewed the ticket's lease");
+      assert.notEqual(await second.transfer?.({ fromTicket: ticketId, ...lease }, now() + 5_000), undefined);
+      assert.equal(await issue(), undefined, "a repeated transfer revived a used ticket");
+      await first.release();
+      assert.equal(await second.renew?.(context.longTtlMs), true, "the next holder lost the lock");
+    },
+  },
+  {
+    id: "tickets/lost-reply",
+    title: "a transfer that is repeated after a lost reply succeeds with the same fencing token",
+    offer: "transfer",
+    async run(context) {
+      const [here, there] = [await context.peer(), await context.peer()];
+      const key = context.key();
+      const [first, second] = [context.claim(here, { key }), context.claim(there, { key, join: false })];
+      const [ticketId, lease] = [newTicketId(), { owner: "conformance", ttl: context.longTtlMs }];
+      await context.acquireWithin(first);
+      const steps = [
+        async () => first.transfer?.({ toTicket: ticketId, ...lease }, now() + 5_000),
+        async () => second.transfer?.({ fromTicket: ticketId, ...lease }, now() + 5_000),
+      ];
+      for (const step of steps) {
+        const token = await step();
+        assert.notEqual(token, undefined);
+        assert.equal(await step(), token);
+      }
+    },
+  },
+  {
+    id: "tickets/late-request",
+    title: "an attempt to resume that arrives after its deadline leaves the ticket valid",
+    offer: "transfer",
+    needs: ["openLinked"],
+    async run(context) {
+      const [sender, slow] = [await openLocks(context), await context.linkedPeer()];
+      const key = context.key();
+      await context.assertFree(slow, key);
+      const ticket = await createTicket(await sender.acquire(key), { ttl: context.longTtlMs });
+      const slowLocks = await context.locks(slow, { backendTimeout: context.slackMs / 2 });
+      slow.link.freeze();
+      await assert.rejects(resumeTicket(slowLocks, ticket), hasCode("LOCK_BACKEND"));
+      await sleep(20);
+      slow.link.heal();
+      await sleep(context.slackMs);
+      assert.ok(await resumeTicket(sender, ticket), "the late request consumed the ticket");
+    },
+  },
+  {
+    id: "tickets/expiry",
+    title: "a ticket expires after its ttl, and then takes neither the free lock nor that of the next holder",
+    offer: "transfer",
+    async run(context) {
+      const [locks, other] = [await openLocks(context), await context.peer()];
+      const key = context.key();
+      const ticket = await createTicket(await locks.acquire(key), { ttl: context.ttl });
+      await context.assertFree(other, key, context.ttl + context.slackMs);
+      assert.equal(await resumeTicket(locks, ticket), undefined, "an expired ticket took a free lock");
+      const next = context.claim(other, { key });
+      await context.acquireWithin(next);
+      assert.equal(await extendTicket(locks, ticket, { ttl: context.longTtlMs }), false);
+      assert.equal(await releaseTicket(locks, ticket), false);
+      assert.equal(await next.renew?.(context.longTtlMs), true, "an expired ticket affected the next holder");
+    },
+  },
+  {
+    id: "tickets/extension",
+    title: "an extended ticket outlasts its first ttl, is never shortened, and can be released",
+    offer: "transfer",
+    async run(context) {
+      const [sender, worker, other] = [await openLocks(context), await openLocks(context), await context.peer()];
+      const key = context.key();
+      await worker.withLock(key, () => {});
+      const ttl = context.ttl + context.slackMs;
+      const ticket = await createTicket(await sender.acquire(key), { ttl });
+      assert.equal(await extendTicket(worker, ticket, { ttl: context.longTtlMs }), true);
+      assert.equal(await extendTicket(worker, ticket, { ttl: 10 }), true);
+      await sleep(ttl + 50);
+      await context.assertTaken(other, key);
+      assert.equal(await releaseTicket(worker, ticket), true);
+      await context.assertFree(other, key);
+    },
+  },
+  {
+    id: "tickets/unsupported",
+    title: "a backend without tickets refuses to create one, and the lock stays held",
+    async run(context) {
+      const peer = await context.peer();
+      const key = context.key();
+      if (context.claim(peer, { key }).transfer !== undefined) return;
+      const lock = await (await context.locks(peer)).acquire(key, { ttl: context.longTtlMs });
+      await assert.rejects(createTicket(lock, { ttl: context.longTtlMs }), hasCode("LOCK_CONFIG"));
+      lock.throwIfLost();
+    },
+  },
+];

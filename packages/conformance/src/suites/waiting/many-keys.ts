@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import type { TestContext } from "../../context/context.js";
+import type { ConformanceTest } from "../../context/conformance-test.js";
+import { untilContended } from "../../context/observations.js";
+import { now, sleep } from "../../time/clock.js";
+import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { assertExclusive } from "../../time/judge.js";
+
+/** Tests of `acquireAll`, which acquires several keys. */
+export const manyKeys: readonly ConformanceTest[] = [
+  {
+    id: "many-keys/any-order",
+    title: "processes that request the same keys in different orders all get them in turn, without a deadlock",
+    async run(context) {
+      const keys = keysOf(context);
+      const orders = [keys, keys.toReversed(), [...keys.slice(1), ...keys]];
+      let inside = 0;
+      const work = async (order: readonly string[]): Promise<void> => {
+        const locks = await context.locks(await context.peer());
+        for (let round = 0; round < 3; round++) {
+          const set = await locks.acquireAll(order);
+          inside += 1;
+          assertExclusive(inside === 1, "two clients hold the same keys");
+          await sleep(1);
+          set.throwIfLost();
+          inside -= 1;
+          assert.equal(await set.release(), true);
+        }
+      };
+      await settledWithin(3_000 + 10 * context.slackMs, Promise.all(orders.map(work)), "all processes");
+    },
+  },
+  {
+    id: "many-keys/kept",
+    title: "acquireAll keeps the keys that it holds while it waits for the rest, however long that takes",
+    async run(context) {
+      const [locks, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
+      const [first, second] = keysOf(context);
+      const busy = await other.acquire(second);
+      const refused = untilContended(locks);
+      const contendedKey = handledLater(locks.acquireAll([second, first], { ttl: context.ttl }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      for (const end = now() + 1.3 * context.ttl; now() < end; await sleep(context.ttl / 10)) {
+        assert.equal(await other.tryAcquire(first), undefined, "a held key was granted to another client");
+      }
+      await busy.release();
+      const set = await settledWithin(context.slackMs, contendedKey, "all of the keys");
+      set.throwIfLost();
+      assert.equal(await set.release(), true);
+    },
+  },
+  {
+    id: "many-keys/none",
+    title: "an aborted acquireAll leaves no key held and no entry in a queue",
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      const [first, second, last] = keysOf(context);
+      const busy = await other.acquire(last);
+      const refused = untilContended(locks);
+      const controller = new AbortController();
+      const contendedKey = handledLater(locks.acquireAll([first, second, last], { signal: controller.signal }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      controller.abort("enough");
+      await assert.rejects(contendedKey, (reason) => reason === "enough");
+      for (const key of [second, first]) await context.assertFree(remote, key);
+      await busy.release();
+      await context.assertFree(remote, last);
+    },
+  },
+  {
+    id: "many-keys/lost",
+    title: "if acquireAll loses a key while it waits for the rest, it reacquires the key with a larger token",
+    offer: "forceRelease",
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const [locks, other] = [await context.locks(local), await context.locks(remote)];
+      const [first, second] = keysOf(context);
+      const busy = await other.acquire(second);
+      const refused = untilContended(locks);
+      const lost = new Promise<bigint>((resolve) => locks.on("lost", ({ fencingToken }) => resolve(fencingToken)));
+      const contendedKey = handledLater(locks.acquireAll([first, second], { ttl: context.ttl }));
+      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      assert.equal(await remote.provider.forceRelease?.(first), true);
+      const token = await settledWithin(context.ttl + context.slackMs, lost, "the lost event");
+      await busy.release();
+      const set = await settledWithin(2 * context.slackMs, contendedKey, "all of the keys");
+      set.throwIfLost();
+      await context.assertTaken(remote, first);
+      assert.ok((set.locks[0]?.fencingToken ?? 0n) > token, "the reacquired key does not have a larger token");
+      assert.equal(await set.release(), true);
+    },
+  },
+];
+
+/** Returns three new keys, sorted. */
+function keysOf(context: TestContext): [string, string, string] {
+  const key = context.key();
+  return [`${key}-a`, `${key}-b`, `${key}-c`];
+}

@@ -1,0 +1,110 @@
+import type { InTransactionLock } from "../../contract/transaction-family.js";
+import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
+import { now, today } from "./leases.js";
+
+/** Returns an SQL expression for the value of a duration setting, in milliseconds. */
+const settingMs = (name: string) =>
+  `CAST(extract(epoch FROM CAST(pg_catalog.current_setting('${name}') AS interval)) * 1000 AS bigint)`;
+
+/**
+ * Builds the statement that stores the lock and the wait time in transaction-local settings. Longer waits last twice
+ * the `deadlock_timeout`, because the server checks for deadlocks only after that time. Waits are also capped at half
+ * of the application's `statement_timeout`.
+ */
+const prepare = (columns: string, condition: string) =>
+  `SELECT ${columns}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.gate', gate, true) AS gate,
+  pg_catalog.set_config('dlock.wait', CAST(greatest(1, least(rest, CASE WHEN enough < 1000 THEN enough ELSE 2 * ${settingMs("deadlock_timeout")} END,
+    ${settingMs("statement_timeout")} / 2 + CASE ${settingMs("statement_timeout")} WHEN 0 THEN rest ELSE 0 END)) AS text), true) AS ms
+FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS gate, CAST(? AS bigint) AS rest, CAST(? AS bigint) AS enough) AS asked
+WHERE EXISTS (SELECT 1 FROM pg_catalog.pg_language WHERE lanname = 'plpgsql' AND pg_catalog.has_language_privilege(oid, 'USAGE'))${condition}`;
+
+/**
+ * Builds a DO block that waits for a lock. It catches the lock timeout, which would otherwise abort the transaction. It
+ * reads its parameters from settings so that its SQL is the same for all keys, because servers keep statistics for each
+ * distinct statement.
+ */
+const wait = (work: string) =>
+  `DO '${`DECLARE
+  dlock_timeout text := pg_catalog.current_setting('lock_timeout');
+  dlock_wanted text := pg_catalog.current_setting('dlock.wanted');
+  dlock_end timestamptz := pg_catalog.clock_timestamp() + CAST(pg_catalog.current_setting('dlock.wait') || ' ms' AS interval);
+  dlock_pause double precision := 0.005;
+BEGIN
+  PERFORM pg_catalog.set_config('lock_timeout', pg_catalog.current_setting('dlock.wait'), true);
+  ${work}
+  PERFORM pg_catalog.set_config('lock_timeout', dlock_timeout, true);
+EXCEPTION WHEN lock_not_available THEN
+END`.replaceAll("'", "''")}'`;
+
+const noHolderColumns = "NULL AS holder, NULL AS odd";
+
+/**
+ * Tries to acquire an advisory lock, whose ID must be bound twice. It also acquires the lock in shared mode, which
+ * tells `inspect` that the last token does not belong to this holder. For that, the blocking function succeeds
+ * immediately, whereas the `try` variant would fail while a writer is waiting.
+ */
+const tryAdvisoryLock = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
+  THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
+
+/** Returns the in-transaction lock for the `advisory` strategy. */
+export function advisoryLockInTransaction(id: string): InTransactionLock {
+  return {
+    take: `SELECT 1 AS taken WHERE ${tryAdvisoryLock}`,
+    values: [id, id],
+    prepare: prepare(noHolderColumns, ""),
+    wait: wait("PERFORM pg_catalog.pg_advisory_xact_lock(CAST(dlock_wanted AS bigint));"),
+  };
+}
+
+/**
+ * Returns the in-transaction lock for the `for-update` strategy: the key's row and its gate. If the row does not exist
+ * yet, the gate alone is enough, because any claim that inserts the row must acquire the gate too. Inserting the row
+ * here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified name.
+ */
+export function rowLockInTransaction(table: string, key: string, gate: string): InTransactionLock {
+  return {
+    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryAdvisoryLock} FOR UPDATE SKIP LOCKED) AS locked
+UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryAdvisoryLock}`,
+    values: [key, gate, gate, key, gate, gate],
+    prepare: prepare(noHolderColumns, ""),
+    wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
+  PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
+  };
+}
+
+/**
+ * Returns the in-transaction lock for the `version` strategy: a row lock on the key's free lease. Other claims skip the
+ * locked row, and find it unchanged once the transaction ends. A lease that is held is never locked, so that its holder
+ * can still renew it. `table` is a quoted, schema-qualified name.
+ */
+export function leaseLockInTransaction(table: string, key: string): InTransactionLock {
+  const free = (keyExpression: string) =>
+    `FROM ${table} WHERE key = ${keyExpression} AND expires <= ${now} AND ${canIncrement("version")} FOR UPDATE`;
+  const tableLiteral = `'${table.replaceAll("'", "''")}'`;
+  return {
+    take: `SELECT 1 AS taken ${free("?")} SKIP LOCKED`,
+    values: [key],
+    prepare: prepare(
+      `(SELECT claim FROM ${table} WHERE key = wanted AND expires > ${now}) AS holder,
+  (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE key = wanted) AS odd`,
+      ` AND pg_catalog.has_table_privilege(${tableLiteral}, 'INSERT') AND NOT pg_catalog.row_security_active(${tableLiteral})`,
+    ),
+    // If another claim has just acquired the lease, the server locks the row before it notices that the lease is no
+    // longer free. Raising an exception rolls back the inner block, which releases that row lock.
+    wait: wait(`LOOP
+    BEGIN
+      PERFORM 1 ${free("dlock_wanted")};
+      EXIT WHEN FOUND;
+      RAISE no_data_found;
+    EXCEPTION WHEN no_data_found THEN
+      NULL;
+    END;
+    INSERT INTO ${table} (key, claim, owner, version, expires, day)
+    SELECT dlock_wanted, '', 'a transaction', ${now}, 0, ${today} WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = dlock_wanted)
+    ON CONFLICT DO NOTHING;
+    EXIT WHEN FOUND OR pg_catalog.clock_timestamp() >= dlock_end;
+    PERFORM pg_catalog.pg_sleep(dlock_pause);
+    dlock_pause := least(2 * dlock_pause, 0.05);
+  END LOOP;`),
+  };
+}

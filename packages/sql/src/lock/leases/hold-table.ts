@@ -1,0 +1,43 @@
+import type { FencingToken } from "@dlock/core";
+import type { ClaimRequest } from "@dlock/core/adapter";
+import type { CallLimits } from "../../families/contract/database.js";
+import type { Turn } from "../../families/contract/statements/leases.js";
+
+const revokedPrefix = "revoked/";
+
+/**
+ * Returns the id under which a revoked claim is stored. Renewals no longer match the row, not even those of older
+ * releases.
+ */
+export function revokedId(id: string): string {
+  return revokedPrefix + id;
+}
+
+export function isRevokedId(id: string): boolean {
+  return id.startsWith(revokedPrefix);
+}
+
+/** A table that stores holds: the lease table for exclusive holds, or the holders table for shared ones. */
+export interface HoldTable {
+  /**
+   * Acquires the lease if it is available or the claim already holds it. Rejects with `LockConfigError` if the current
+   * holders use a different limit.
+   */
+  acquire(request: ClaimRequest, limits: CallLimits, turn: Turn): Promise<AcquireResult>;
+  /**
+   * Resolves with false if the hold is definitely gone. `isShorter` means that the new expiry may be earlier than the
+   * old one.
+   */
+  renew(request: ClaimRequest, ttl: number, limits: CallLimits, how: { readonly isShorter: boolean }): Promise<boolean>;
+  /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
+  raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
+  release(request: ClaimRequest, limits: CallLimits): Promise<void>;
+}
+
+/** The result of an attempt to acquire a lease. */
+export interface AcquireResult {
+  /** Undefined if the lease is not available. */
+  readonly token: FencingToken | undefined;
+  /** The claim or holder group that holds the lease, if known. */
+  readonly holder?: string | undefined;
+}

@@ -1,0 +1,3 @@
+import { sqliteConformance } from "../helpers/sqlite-conformance.js";
+
+sqliteConformance("libsql");

@@ -1,3 +1,0 @@
-import { sqliteConformance } from "../helpers/sqlite-laws.js";
-
-sqliteConformance("libsql");

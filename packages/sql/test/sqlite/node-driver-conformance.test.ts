@@ -1,0 +1,7 @@
+import { describe } from "vitest";
+import { sqliteConformance } from "../helpers/sqlite-conformance.js";
+import { hasNodeSqlite } from "../helpers/store.js";
+
+describe.skipIf(!hasNodeSqlite)("on node:sqlite", () => {
+  sqliteConformance("node:sqlite");
+});

@@ -1,0 +1,215 @@
+import { type ClaimRequest, limitConflict, type WakeUp } from "@dlock/core/adapter";
+import type { Deployment } from "./namespace/deployment.js";
+import type { Namespace } from "./namespace/namespace.js";
+import { otherLibraryOf } from "./queue/markers.js";
+import { type QueueNode, soleNodeName } from "./queue/queue-node.js";
+import { type QueueSnapshot, readQueue } from "./queue/queue-snapshot.js";
+import { findPosition } from "./queue/position.js";
+import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
+import type { NodeAcl } from "../client/node-client.js";
+import type { Session } from "../client/session.js";
+import type { ClaimNode } from "./claim-node.js";
+import { QueueWatch } from "./queue-watch.js";
+
+/** Signals that the queue changed during the read, so the claim must read it again. */
+export const readAgain: unique symbol = Symbol("read again");
+const lockNodeMissing = Symbol("the lock node is missing");
+
+/**
+ * A claim's entry in the queue of its lock. It joins the queue, determines whether the claim holds the lock, and
+ * otherwise watches the node that blocks it.
+ */
+export class QueueEntry {
+  readonly #deployment: Deployment;
+  readonly #wakeUp: WakeUp;
+  readonly #namespace: Namespace;
+  readonly #lockPath: string;
+  readonly #request: ClaimRequest;
+  readonly #node: ClaimNode;
+  readonly #watch: QueueWatch;
+  /** The czxid of the claim's node for which the lock node's ACL has passed the check. */
+  #checkedFor: bigint | undefined;
+
+  constructor(deployment: Deployment, lockPath: string, request: ClaimRequest, node: ClaimNode, wakeUp: WakeUp) {
+    const { namespace } = deployment;
+    const { key } = request;
+    this.#deployment = deployment;
+    this.#namespace = namespace;
+    this.#lockPath = lockPath;
+    this.#request = request;
+    this.#node = node;
+    this.#wakeUp = wakeUp;
+    this.#watch = new QueueWatch(lockPath, this.#wakeUp, (path) => {
+      const message = `"${key}" waits for ${path}, which belongs to no session and never expires. Use forceRelease if that node holds the lock, or run "delete ${path}" in ZooKeeper's shell`;
+      deployment.notice("NODE_WITHOUT_SESSION", message, key, path);
+    });
+  }
+
+  /**
+   * Joins or rereads the queue. Resolves with the snapshot if the claim holds the lock, or with `undefined` if it must
+   * wait until `wakeUp` fires. Rejects with `NO_NODE` if the claim's node is gone, and with a `LockConfigError` if the
+   * lock is in use with a different limit.
+   */
+  async poll(session: Session): Promise<QueueSnapshot | undefined | typeof readAgain> {
+    this.#wakeUp.asking();
+    const { isSole } = this.#node;
+    const snapshot = await (this.#node.location === undefined ? this.#enter(session) : this.#read(session));
+    if (snapshot === readAgain) return readAgain;
+    // Another claim owns the sole node.
+    if (snapshot === undefined) return this.#waitFor(session, soleNodeName);
+    const position = await findPosition(session, this.#lockPath, snapshot.nodes, {
+      ...this.#request,
+      name: this.#node.location?.name,
+      isSole,
+    });
+    if (position === undefined) {
+      throw new ZooKeeperError("NO_NODE", `${this.#node.path} is gone`, { noEffect: true });
+    }
+    const { before, behind, blocker } = position;
+    const { join, limit } = this.#request;
+    // Checking the neighbours is enough: if a queue mixes naming schemes, two adjacent nodes differ somewhere.
+    for (const neighbour of [before.at(-1), behind[0]]) {
+      if (neighbour?.limit === 1) this.#warnOfMixedNames(neighbour.name);
+    }
+    if (blocker === undefined) {
+      // Wake the next claim, which may now be the first waiter for a permit and must then watch all holders.
+      if (limit > 1 && behind.length > 0) this.#node.touch(session).catch(() => {});
+      return snapshot;
+    }
+    if (isSole || !join || blocker.limit !== undefined) await this.leave(session);
+    if (blocker.limit !== undefined) throw limitConflict(this.#request, blocker.limit);
+    return this.#waitFor(session, blocker.node?.name, limit > 1 ? before : undefined);
+  }
+
+  /** Resolves with a lower bound for the czxids of all claims that may hold the lock together with this claim. */
+  async oldestCzxid(session: Session): Promise<bigint> {
+    const { mode, limit } = this.#request;
+    const own = this.#node.location?.czxid ?? 0n;
+    if (mode === "exclusive" && limit === 1) return own;
+    return (await session.exists(this.#lockPath))?.czxid ?? own;
+  }
+
+  /** Removes the claim's node and its watch. */
+  async leave(session: Session): Promise<void> {
+    this.#watch.remove(session);
+    await this.#node.remove(session);
+    this.vacate();
+  }
+
+  /** Tells the sweeper that this claim no longer needs the lock node. */
+  vacate(): void {
+    this.#deployment.sweeper.vacated(this.#lockPath);
+  }
+
+  /**
+   * Joins the queue. Empty lock nodes count towards a quota, so after `QUOTA_EXCEEDED` this sweeps them and retries
+   * once.
+   */
+  async #enter(session: Session, mayRetry = true): Promise<QueueSnapshot | undefined | typeof readAgain> {
+    try {
+      return await this.#createNodes(session);
+    } catch (error) {
+      if (!failedWith(error, "QUOTA_EXCEEDED")) throw error;
+      const swept = await this.#deployment.sweeper.sweepVacated();
+      if (mayRetry && swept.some((path) => path !== this.#lockPath)) return this.#enter(session, false);
+      throw error;
+    }
+  }
+
+  /**
+   * Creates the claim's node and reads the queue, in one round trip if the lock node exists. Creates the lock node if
+   * it is missing. Resolves with `undefined` if another claim owns the sole node.
+   *
+   * Even a claim that will not wait creates its node first. Reading first would cost an uncontended lock two round
+   * trips, and a lagging server could show a free lock as taken.
+   */
+  async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof readAgain> {
+    const first = await this.#createNode(session);
+    if (first !== lockNodeMissing) return first;
+    const created = this.#namespace.createLockNode(session, this.#lockPath);
+    created.catch(() => {});
+    try {
+      const second = await this.#createNode(session);
+      if (second !== lockNodeMissing) return second;
+    } finally {
+      // A claim without a node may never call `leave`, so notify the sweeper here.
+      if (this.#node.location === undefined) this.vacate();
+    }
+    await created;
+    return readAgain;
+  }
+
+  async #createNode(session: Session): Promise<QueueSnapshot | undefined | typeof lockNodeMissing> {
+    const [creation, acl, snapshot] = await Promise.allSettled([
+      this.#node.create(session),
+      this.#readAcl(session),
+      readQueue(session, this.#lockPath, this.#namespace.tokenOffset.node),
+    ]);
+    if (creation.status === "rejected") {
+      if (failedWith(creation.reason, "NO_NODE")) return lockNodeMissing;
+      if (this.#node.isSole && failedWith(creation.reason, "NODE_EXISTS")) return undefined;
+      throw creation.reason;
+    }
+    if (acl.status === "rejected") throw acl.reason;
+    if (snapshot.status === "rejected") throw snapshot.reason;
+    await this.#checkAcl(session, acl.value);
+    return snapshot.value;
+  }
+
+  /**
+   * Rereads the queue and verifies the claim's node. The connected server may lag behind the leader, and the session
+   * may have expired, so the check through the leader is sent after the reads.
+   */
+  async #read(session: Session): Promise<QueueSnapshot> {
+    const [acl, snapshot] = await Promise.all([
+      this.#readAcl(session),
+      readQueue(session, this.#lockPath, this.#namespace.tokenOffset.node),
+      this.#node.verify(session),
+    ]);
+    await this.#checkAcl(session, acl);
+    return snapshot;
+  }
+
+  /** Reads the lock node's ACL if `acl: "creator"` requires a check. The request is sent synchronously. */
+  async #readAcl(session: Session): Promise<NodeAcl | undefined> {
+    const isKnown = this.#checkedFor !== undefined && this.#checkedFor === this.#node.location?.czxid;
+    return this.#namespace.aclChecker === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
+  }
+
+  async #checkAcl(session: Session, acl: NodeAcl | undefined): Promise<void> {
+    const { path, location } = this.#node;
+    if (acl === undefined || location === undefined) return;
+    await this.#namespace.aclChecker?.checkLockNode(session, { path, czxid: location.czxid }, acl, this.#request.key);
+    this.#checkedFor = location.czxid;
+  }
+
+  /**
+   * Warns if a node follows another library's naming scheme. dlock waits for all nodes, but that library may not wait
+   * for this claim's node.
+   */
+  #warnOfMixedNames(name: string): void {
+    const { curator } = this.#deployment.settings;
+    const other = otherLibraryOf(name, curator);
+    if (other === undefined) return;
+    // A kazoo lock object fails once its lock node is gone, so the sweeper must not delete that node.
+    if (other === "kazoo") this.#deployment.sweeper.forget(this.#lockPath);
+    const { key } = this.#request;
+    const message = `"${key}" is also used with the node names of curator: "${other}" (${name}), but this process uses "${curator}". Curator and kazoo wait only for their own node names, so mutual exclusion may be violated. Set curator in all processes to the value that matches the other library`;
+    this.#deployment.notice("MIXED_NODE_NAMES", message, key);
+  }
+
+  /** Watches `node`, or all children if it is `undefined`. A semaphore claim also passes the nodes `before` its own. */
+  async #waitFor(
+    session: Session,
+    node: string | undefined,
+    before?: readonly QueueNode[],
+  ): Promise<undefined | typeof readAgain> {
+    if (!this.#request.join) return undefined;
+    // A semaphore waiter relies on its predecessor to wake it, but that process may have crashed. As a fallback, the
+    // waiter also polls, less often the further back it is in the queue.
+    const waiters = before && node !== undefined ? Math.max(1, before.length - this.#request.limit) : 0;
+    if (waiters > 0) this.#wakeUp.in(((waiters * session.timeoutMs) / 6) * (0.5 + Math.random() / 2));
+    const isSet = await (before ? this.#watch.setForPermit(session, node, before) : this.#watch.set(session, node));
+    return isSet ? undefined : readAgain;
+  }
+}
