@@ -9,7 +9,7 @@ import { root } from "./run.mjs";
 import { onServer, snippetsIn } from "./snippets/printed.mjs";
 
 /** With fewer, some installations were not found in the pages. */
-const minInstallations = 7;
+const minInstallations = 8;
 
 const work = mkdtempSync(join(tmpdir(), "dlock-commands-"));
 const [home, clone] = [join(work, "home"), join(work, "dlock")];

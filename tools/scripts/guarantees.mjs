@@ -1,6 +1,6 @@
-// Writes what each backend guarantees, read from the providers themselves, into docs/guarantees.md and into core, for `recommend`; and how long
-// a free lock takes, from the results of the benchmarks, into the README. `--check` writes nothing and fails when any of them is stale. No provider
-// connects.
+// Generates the guarantees table in docs/guarantees.md and its copy in core, for `recommend`, from the providers
+// themselves; none of them connects. Also generates the README's table of backends, with latencies from the benchmark
+// results. With `--check`, it writes nothing and fails if a file is out of date.
 import { readFileSync } from "node:fs";
 import { createLocks } from "@dlock/core";
 import { csvParse } from "d3-dsv";
@@ -69,27 +69,97 @@ export const knownBackends: readonly { readonly name: string; readonly guarantee
 await update("packages/core/src/backends/known-backends.ts", () => data);
 await update("docs/guarantees.md", between("guarantees", table));
 
-const choices = [
-  ["Redis or Valkey", "`redis://`", "redis", "fast, and fair: first come, first served"],
-  ["PostgreSQL", "`postgres://`", "postgres-version", "nothing new to run; locks inside your transactions too"],
-  ["MySQL or MariaDB", "`mysql://`", "mariadb-version", "nothing new to run; locks inside your transactions too"],
-  ["ZooKeeper", "`zookeeper://`", "zookeeper", "fair, and no lock is forgotten when a server fails"],
-  ["one machine", "`sqlite:./locks.db`", "sqlite", "a file, and no server"],
-  ["a test", "`memory:`", "memory", "one process"],
+const medians = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8"));
+const sqlTradeOffs = {
+  strengths: "Locks can join your transactions. Exclusive waiters queue.",
+  weaknesses: "Waiters poll by default, and their order is not guaranteed. Adds writes to your database.",
+};
+const tradeOffs = [
+  {
+    backend: "[Redis, Valkey](docs/redis.md) `redis://`",
+    useCase: "You need high throughput, or keys are contended.",
+    strengths: "The fastest server. Waiters queue in FIFO order and are notified.",
+    weaknesses: "Eviction or a restart without persistence loses locks.",
+    failover: "Can lose a lock.",
+    latency: latencyOf("redis"),
+  },
+  {
+    backend: "[Redis quorum](docs/combinators.md#quorum) (Redlock) `redis+quorum://`",
+    useCase: "Locking on Redis must continue while a server is down.",
+    strengths: "Needs only a majority of the servers.",
+    weaknesses: "Three or more servers. Waiters poll in no order. No semaphores or tickets.",
+    failover: "Keeps locks, unless a server rejoins too soon without its data.",
+    latency: latencyOf("redis-quorum"),
+  },
+  {
+    backend: "[PostgreSQL](docs/sql.md) `postgres://`",
+    useCase: "The data that you protect is in PostgreSQL.",
+    ...sqlTradeOffs,
+    failover: "Can lose a lock, unless replication is synchronous.",
+    latency: latencyOf("postgres-version"),
+  },
+  {
+    backend: "[MySQL, MariaDB](docs/sql.md) `mysql://`",
+    useCase: "The data that you protect is in MySQL or MariaDB.",
+    ...sqlTradeOffs,
+    failover: "Can lose a lock.",
+    latency: `${latencyOf("mariadb-version")} (MariaDB)`,
+  },
+  {
+    backend: "[MongoDB](docs/mongodb.md) `mongodb://`",
+    useCase: "You already run MongoDB.",
+    strengths: "A majority confirms every lock. Waiters queue in FIFO order.",
+    weaknesses: "Waiters poll. Every write waits for the journal. No sharded clusters.",
+    failover: "A replica set keeps locks.",
+    latency: latencyOf("mongodb"),
+  },
+  {
+    backend: "[ZooKeeper](docs/zookeeper.md) `zookeeper://`",
+    useCase: "A lock must survive the loss of a server.",
+    strengths: "A majority confirms every lock. Waiters queue in FIFO order and are notified.",
+    weaknesses: "An ensemble to operate. Lower throughput. No `ttl` per lock, and no tickets.",
+    failover: "Keeps locks.",
+    latency: `${latencyOf("zookeeper")}; ensemble ${latencyOf("zookeeper-ensemble")}`,
+  },
+  {
+    backend: "[SQLite](docs/sqlite.md) `sqlite:./locks.db`",
+    useCase: "All processes run on one machine.",
+    strengths: "No server.",
+    weaknesses: "Needs a local disk. Waiters poll in no order.",
+    failover: "No failover.",
+    latency: latencyOf("sqlite"),
+  },
+  {
+    backend: "[Memory](docs/testing.md) `memory:`",
+    useCase: "You are writing tests.",
+    strengths: "No setup. Waiters queue in FIFO order.",
+    weaknesses: "Works within one process only.",
+    failover: "No failover.",
+    latency: latencyOf("memory"),
+  },
 ];
+const headings = {
+  backend: "Backend and URL",
+  useCase: "Choose it when",
+  strengths: "Strengths",
+  weaknesses: "Weaknesses",
+  failover: "On failover",
+  latency: "Latency",
+};
+const cellsOf = (row) => Object.keys(headings).map((column) => row[column]);
+const lines = [cellsOf(headings), cellsOf(headings).fill("---"), ...tradeOffs.map(cellsOf)];
 await update(
   "README.md",
-  between("choice", [
-    "| you have | URL | what you get | a free lock takes |",
-    "| --- | --- | --- | --- |",
-    ...choices.map(([have, url, result, get]) => `| ${have} | ${url} | ${get} | ${timeOf(result)} |`),
-  ]),
+  between(
+    "choice",
+    lines.map((cells) => `| ${cells.join(" | ")} |`),
+  ),
 );
 
-/** Returns the median time until an uncontended lock is held, as the benchmarks measured it. */
-function timeOf(name) {
-  const { p50 } = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8")).find(
+/** Returns the median time to acquire an uncontended lock, as the benchmarks measured it. */
+function latencyOf(name) {
+  const row = medians.find(
     ({ comparison, workload, subject }) => comparison === name && workload === "uncontended-1" && subject === "dlock",
   );
-  return `${Number(Number(p50).toPrecision(1))} ms`;
+  return row === undefined ? "not measured" : `${Number(Number(row.p50).toPrecision(1))} ms`;
 }
