@@ -5,7 +5,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const root = import.meta.dirname;
 const testbed = `${root}/packages/testbed/dist`;
-const packages = ["core", "redis", "sql", "zookeeper", "testbed"];
+const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "testbed"];
 if (!packages.every((name) => existsSync(`${root}/packages/${name}/dist/index.js`))) {
   console.error("The tests run the built packages, so build them first: npm run build");
   process.exit(1);

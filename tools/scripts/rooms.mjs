@@ -16,9 +16,10 @@ const rooms = {
     lock/strategy lock/leases lock/queue lock/version lock/connection-locks lock
     transactions/executors transactions transactions/rows`,
   "packages/zookeeper": "client config lock/namespace lock/queue lock",
+  "packages/mongodb": "client config lock",
   "examples/file-adapter": "client config lock",
   "packages/nestjs": "",
-  "packages/conformance": "time harness context laws runner released",
+  "packages/conformance": "time harness proxy context laws runner released",
   "packages/cli": "terminal processes checks commands",
   "packages/testbed": "kit processes machine network engine servers fuzz model verdict",
   "tools/chaos": "history workers checkers faults environments run report soak",

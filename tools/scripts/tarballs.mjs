@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { root, run } from "./run.mjs";
 
 /** The folders in `packages` that are published, each after those that it imports. */
-export const published = ["core", "conformance", "redis", "sql", "zookeeper", "nestjs", "cli"];
+export const published = ["core", "conformance", "redis", "sql", "zookeeper", "mongodb", "nestjs", "cli"];
 
 /** Packs the built packages into a folder. Resolves with the path of each tarball, by the folder of its package. */
 export async function pack(folder, names = published) {

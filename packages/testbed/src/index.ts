@@ -38,6 +38,8 @@ export { zookeeperKerberos, zookeeperSasl } from "./servers/zookeeper/zookeeper-
 export { zookeeperTls, type TlsPort, type ZooKeeperTls } from "./servers/zookeeper/zookeeper-tls.js";
 export type { ZooKeeperInspector } from "./servers/zookeeper/zookeeper-inspector.js";
 export { startZooKeeperEnsemble, type ZooKeeperEnsemble } from "./servers/zookeeper/zookeeper-ensemble.js";
+export { openMongoDB, startMongoDB, type MongoDB, type StartedMongoDB } from "./servers/mongodb/mongodb.js";
+export { startMongoDBReplicaSet, type MongoDBReplicaSet } from "./servers/mongodb/mongodb-replica-set.js";
 export type { LinkGroup } from "./network/link-group.js";
 export { curator } from "./machine/curator.js";
 export { ensureInstalled, type InstallableSoftware } from "./machine/ensure-installed.js";

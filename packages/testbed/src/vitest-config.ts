@@ -13,7 +13,7 @@ export interface RunPlan {
 }
 
 /** Each of these has a package whose tests do not check `isSelected`. */
-const backendsWithPackage: readonly Backend[] = ["redis", "zookeeper"];
+const backendsWithPackage: readonly Backend[] = ["redis", "zookeeper", "mongodb"];
 
 /**
  * Decides from the arguments of Vitest which backends a run tests. A backend whose server is missing is left out,

@@ -1,4 +1,5 @@
 import { hasApt, installWithApt, waitForApt } from "../machine/apt.js";
+import { hasConda, installWithConda } from "../machine/conda.js";
 import type { Engine } from "./engine.js";
 import { findLocalEngine } from "./local-engine.js";
 import type { Software } from "./software.js";
@@ -25,6 +26,7 @@ export async function canProvide(software: Software): Promise<boolean> {
 }
 
 function canInstall({ packages }: Software): boolean {
+  if (packages.conda !== undefined) return hasConda();
   return hasApt() && packages.apt.length > 0 && process.getuid?.() === 0;
 }
 
@@ -51,9 +53,10 @@ export async function chooseEngine(software: Software): Promise<Engine> {
       const docker = wanted === "auto" ? await findDockerEngine(software) : "DLOCK_TEST_ENGINE is local";
       if (typeof docker !== "string") return docker;
       if (!canInstall(software)) throw new Error(`there is no ${command} and ${docker}; ${remedy([software])}`);
-      await installWithApt(software);
+      const { apt, conda } = software.packages;
+      await (conda === undefined ? installWithApt(software) : installWithConda(conda));
       const installed = findLocalEngine(software);
-      if (!installed) throw new Error(`${software.packages.apt.join(" ")} brought no ${command}`);
+      if (!installed) throw new Error(`${conda ?? apt.join(" ")} brought no ${command}`);
       return installed;
     }
     default:
@@ -66,8 +69,14 @@ export function remedy(missing: readonly Software[]): string {
   const brew = missing.flatMap(({ packages }) => packages.brew);
   const apt = missing.flatMap(({ packages }) => packages.apt);
   if (process.platform === "darwin") return `run: brew install ${brew.join(" ")}`;
-  if (hasApt() && apt.length > 0) {
-    return `run: sudo apt-get update && sudo apt-get install --no-install-recommends ${apt.join(" ")}`;
+  const others = missing.filter(({ packages }) => !hasApt() || packages.apt.length === 0);
+  const steps: string[] = [];
+  if (others.length < missing.length) {
+    steps.push(`run: sudo apt-get update && sudo apt-get install --no-install-recommends ${apt.join(" ")}`);
   }
-  return `install ${missing.map(({ commands }) => commands[0]).join(", ")}, or start Docker`;
+  if (others.length > 0) {
+    const names = others.map(({ commands, packages }) => `${commands[0]}${packages.conda ? " (or micromamba)" : ""}`);
+    steps.push(`install ${names.join(", ")}, or start Docker`);
+  }
+  return steps.join("\nAlso ");
 }

@@ -1,3 +1,5 @@
+import { condaProgram } from "../machine/conda.js";
+
 /** The software that a machine needs to run servers of a backend. */
 export interface Software {
   readonly backend: Backend;
@@ -10,11 +12,16 @@ export interface Software {
   readonly image: string;
   /** The user inside an image if the server refuses to run as root. Every image has `nobody`. */
   readonly imageUser?: string;
-  readonly packages: { readonly apt: readonly string[]; readonly brew: readonly string[] };
+  readonly packages: {
+    readonly apt: readonly string[];
+    readonly brew: readonly string[];
+    /** The package of conda-forge, for software that Debian lacks. */
+    readonly conda?: string | undefined;
+  };
 }
 
 /** Names of all backends that the testbed can start. */
-export const backends = ["redis", "zookeeper", "postgres", "pgbouncer", "mariadb", "mysql"] as const;
+export const backends = ["redis", "zookeeper", "postgres", "pgbouncer", "mariadb", "mysql", "mongodb"] as const;
 /** The name of a backend. */
 export type Backend = (typeof backends)[number];
 
@@ -77,5 +84,16 @@ export function software(backend: Backend): Software {
         imageUser: "nobody",
         packages: { apt: [], brew: ["mysql"] },
       };
+    case "mongodb": {
+      const chosen = process.env["DLOCK_BIN_MONGODB"]?.split(",");
+      return {
+        backend,
+        commands: chosen ?? ["mongod", condaProgram("mongodb", "mongod")],
+        users: ["mongodb", "nobody"],
+        image: process.env["DLOCK_IMAGE_MONGODB"] ?? "mongo:8",
+        // An installation would not bring the program that the variable names.
+        packages: { apt: [], brew: ["mongodb/brew/mongodb-community"], conda: chosen ? undefined : "mongodb" },
+      };
+    }
   }
 }

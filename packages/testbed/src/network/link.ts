@@ -1,5 +1,6 @@
-/** The direction of data: from client to server, or from server to client. */
-export type Direction = "requests" | "replies";
+import type { Direction } from "@dlock/conformance";
+
+export type { Direction };
 
 /** A connection to a server that a test can disturb. A disturbance affects connections that are open and new ones. */
 export interface Link {

@@ -26,7 +26,7 @@ describe("the choice of backends", () => {
   it("is never a misspelt one", () => {
     vi.stubEnv("DLOCK_TEST_BACKENDS", "redis,etcd");
     expect(selectedBackends).toThrow(
-      'DLOCK_TEST_BACKENDS names "etcd"; there are: redis, zookeeper, postgres, pgbouncer, mariadb, mysql, or none',
+      'DLOCK_TEST_BACKENDS names "etcd"; there are: redis, zookeeper, postgres, pgbouncer, mariadb, mysql, mongodb, or none',
     );
   });
 });

@@ -10,7 +10,7 @@ const withoutServers = {
   DLOCK_TEST_ENGINE: "local",
   NODE_OPTIONS: "--import=data:text/javascript,process.getuid=()=>1000",
   ...Object.fromEntries(
-    ["REDIS", "ZOOKEEPER", "POSTGRES", "PGBOUNCER", "MARIADB"].flatMap((backend) => [
+    ["REDIS", "ZOOKEEPER", "POSTGRES", "PGBOUNCER", "MARIADB", "MONGODB"].flatMap((backend) => [
       [`DLOCK_BIN_${backend}`, `no-${backend.toLowerCase()}`],
       [`DLOCK_TEST_${backend}_URL`, ""],
     ]),
@@ -22,12 +22,13 @@ const plainTest = `${imports} test("needs no server", () => {});`;
 const redisTest = `${plainTest} test.runIf(isSelected("redis"))("needs Redis", { retry: 0 }, () => startRedis());`;
 
 describe("on a machine without servers", () => {
-  test("a run passes, and ends with the backends that it left out and one command that installs them", async () => {
+  test("a run passes, and ends with the backends that it left out and how to install them", async () => {
     const { status, output } = await runVitest(redisTest, withoutServers);
-    expect(output.trimEnd().split("\n").slice(-3)).toEqual([
+    expect(output.trimEnd().split("\n").slice(-4)).toEqual([
       "1 passed, 0 failed; the rest",
-      "Not tested, because their servers are not installed: redis, zookeeper, postgres, pgbouncer, mariadb.",
+      "Not tested, because their servers are not installed: redis, zookeeper, postgres, pgbouncer, mariadb, mongodb.",
       expect.stringMatching(/^To test them, .*install .*redis.*zookeeper.*postgres.*pgbouncer.*mariadb/),
+      "Also install no-mongodb, or start Docker",
     ]);
     expect(status).toBe(0);
   });

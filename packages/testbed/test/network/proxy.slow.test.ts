@@ -265,7 +265,7 @@ describe("a proxy", () => {
   });
 
   it("can have a server hear something else first, and only first", async () => {
-    const rewriteGreeting = (first: Buffer) => Buffer.from(String(first).toUpperCase());
+    const rewriteGreeting = (first: Uint8Array) => Buffer.from(String(first).toUpperCase());
     const greeting = await Proxy.start((server.address() as AddressInfo).port, "127.0.0.1", { rewriteGreeting });
     const one = new Client(greeting.port);
     clients.push(one);

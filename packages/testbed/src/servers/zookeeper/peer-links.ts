@@ -79,9 +79,9 @@ export class PeerLinks {
     // Of two servers, the one with the greater id makes the connection for elections: it closes a connection that the other one made, and connects
     // to the address that this one sent. So that address must be a link too. All ports have five digits, so the length of the message does not
     // change.
-    const rewriteGreeting = (first: Buffer): Buffer => {
+    const rewriteGreeting = (first: Uint8Array): Buffer => {
       const back = this.#link(to, from)?.election.port;
-      return Buffer.from(first.toString("latin1").replace(`:${caller.election}`, `:${back}`), "latin1");
+      return Buffer.from(Buffer.from(first).toString("latin1").replace(`:${caller.election}`, `:${back}`), "latin1");
     };
     this.#links.push({
       from,

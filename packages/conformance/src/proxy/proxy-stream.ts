@@ -1,6 +1,5 @@
 import type { Socket } from "node:net";
-import type { LinkConditions } from "./link-conditions.js";
-import type { Direction } from "./link.js";
+import type { Direction, LinkConditions } from "./link-conditions.js";
 
 /** Something that one side did: it sent data, it closed its half of the connection, or its socket is closed. */
 type Event = { readonly data: Buffer } | "end" | "close";

@@ -1,0 +1,53 @@
+import { isLockError, LockBackendError, type LockError } from "@dlock/core";
+import { messageOf } from "@dlock/core/adapter";
+
+/** Returns the code with which the server refused a request, such as 13 for `Unauthorized`. */
+export function serverCode(error: unknown): number | undefined {
+  const { code } = Object(error) as { readonly code?: unknown };
+  return typeof code === "number" ? code : undefined;
+}
+
+/** Errors are told apart by name, because `instanceof` fails for those of another copy of the driver. */
+export function errorName(error: unknown): unknown {
+  return Object(error).name;
+}
+
+export const authenticationFailed = 18;
+const unauthorized = 13;
+/** Atlas reports both a failed login and a missing privilege with this code. */
+const atlasError = 8000;
+/** `CommandNotFound`, `CommandNotSupported`, `InvalidPipelineOperator`, and "not supported" or "unknown stage". */
+const unsupported = new Set([59, 115, 168, 303, 40_324]);
+/** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
+const unusableCollection = new Set([73, 121, 166, 167]);
+
+/** Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. */
+export function lockError(error: unknown, namespace: string): LockError {
+  if (isLockError(error)) return error;
+  const problem = permanentProblem(error, namespace);
+  // Any other failure may pass, and a write whose reply or majority acknowledgement is missing may have taken effect.
+  const options = { cause: error, retryable: problem === undefined };
+  return new LockBackendError(problem ?? `The request to MongoDB failed: ${messageOf(error)}`, options);
+}
+
+/** Explains a failure that a retry cannot fix. Returns `undefined` for all others. */
+function permanentProblem(error: unknown, namespace: string): string | undefined {
+  const code = serverCode(error) ?? 0;
+  const name = errorName(error);
+  const reason = messageOf(error);
+  if (code === authenticationFailed || name === "MongoMissingCredentialsError") {
+    return "MongoDB rejected the login. Check the user, the password and authSource.";
+  }
+  if (code === unauthorized) {
+    // The server's own message quotes the whole command.
+    return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.`;
+  }
+  if (code === atlasError) return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.`;
+  if (unsupported.has(code) || name === "MongoCompatibilityError") {
+    return `This server is not supported (${reason}). Use MongoDB 4.4 or later, in a version that your driver supports.`;
+  }
+  if (unusableCollection.has(code)) return `${namespace} cannot store locks (${reason}). Choose another collection.`;
+  if (name === "MongoNotConnectedError") return "The MongoDB client is closed. Close the locks before their client.";
+  if (name === "MongoMissingDependencyError") return `The MongoDB driver needs another package: ${reason}`;
+  return undefined;
+}

@@ -1,0 +1,32 @@
+import { LockConfigError } from "@dlock/core";
+import { checkFields, checkText, type ProviderContext } from "@dlock/core/adapter";
+
+/** The options of `mongodbProvider`. */
+export interface MongoDBOptions {
+  /** The collection that stores the locks. Processes exclude each other only within one. Default: `"dlock"`. */
+  readonly collection?: string | undefined;
+  /** Receives the provider's notices, such as `NO_TTL_INDEX`. Must not throw. Default: notices are dropped. */
+  readonly emit?: ProviderContext["emit"] | undefined;
+}
+
+/** The options with their defaults. */
+export interface Settings {
+  readonly collection: string;
+  readonly emit: ProviderContext["emit"];
+}
+
+/** MongoDB allows 255 bytes for the names of a database and a collection together, and 63 for the database. */
+const maxCollectionBytes = 191;
+
+/** Throws `LockConfigError` for an unknown or invalid option. */
+export function readOptions(options: MongoDBOptions): Settings {
+  checkFields("options", options, ["collection", "emit"]);
+  const { collection = "dlock", emit = () => {} } = options;
+  checkText("collection", collection, undefined, maxCollectionBytes);
+  if (/\$|^system\.|^\.|\.$|\.\./.test(collection)) {
+    const accepted = 'a collection name without "$", the prefix "system." or an empty part between dots';
+    throw new LockConfigError("collection", collection, accepted);
+  }
+  if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
+  return { collection, emit };
+}

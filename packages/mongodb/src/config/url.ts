@@ -1,0 +1,35 @@
+import { LockConfigError } from "@dlock/core";
+import { type Password, queryOf, type ReadSecret, refuseUrl, takePassword } from "@dlock/core/adapter";
+
+/** A server or a cluster that dlock opens its own client for. */
+export interface MongoDBServer extends Password {
+  /** A `mongodb://` or `mongodb+srv://` connection string, with the driver's options and dlock's `collection`. */
+  readonly url: string;
+}
+
+interface ParsedUrl {
+  /** The URL without `collection`, which the driver would reject. */
+  readonly driverUrl: string;
+  readonly collection: string | undefined;
+  readonly readPassword: ReadSecret | undefined;
+}
+
+/** Separates what dlock reads from what the driver parses. Throws `LockConfigError`. */
+export function parseUrl(server: MongoDBServer): ParsedUrl {
+  const { url, password: readPassword } = takePassword(server.url, server);
+  if (typeof url !== "string" || !/^mongodb(?:\+srv)?:\/\//.test(url)) {
+    refuseUrl(url, "a URL that starts with mongodb:// or mongodb+srv://");
+  }
+  if (readPassword !== undefined && !/^[^/]*\/\/[^/?@:]+:?@/.test(url)) {
+    throw new LockConfigError("url", url, "a user for the password, as in mongodb://user@host");
+  }
+  const [address = ""] = url.split("?", 1);
+  const options = url.slice(address.length + 1).split("&");
+  const own = options.filter((option) => option.startsWith("collection="));
+  const driverQuery = options.filter((option) => !own.includes(option)).join("&");
+  return {
+    driverUrl: driverQuery === "" ? address : `${address}?${driverQuery}`,
+    collection: queryOf(own.join("&"))["collection"],
+    readPassword,
+  };
+}

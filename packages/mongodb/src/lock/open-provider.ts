@@ -1,0 +1,57 @@
+import type { Guarantees, LockStatus } from "@dlock/core";
+import { checkKey, checkRequest, listLocks } from "@dlock/core/adapter";
+import { Connection } from "../client/connection.js";
+import type { DatabaseSource } from "../client/database-source.js";
+import type { Settings } from "../config/options.js";
+import { evict, revoke } from "./changes.js";
+import { diagnose } from "./diagnose.js";
+import { type LockDocument, statusOf } from "./lock-document.js";
+import { LockStore } from "./lock-store.js";
+import { MongoDBClaim } from "./mongodb-claim.js";
+import { Renewals } from "./renewals.js";
+import type { MongoDBProvider } from "./provider.js";
+
+export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
+  const connection = new Connection<LockDocument>(source, collection);
+  const store = new LockStore(connection, emit);
+  const renewals = new Renewals(store);
+  // Guarantees are needed before any connection exists. Unless the settings rule it out, the server may be a standalone.
+  const guarantees: Guarantees = {
+    exclusion: source.isReplicated ? "consensus" : "server",
+    failover: source.isReplicated ? "keeps" : "none",
+    fencing: "unless-data-and-clock-lost",
+    alive: "lease",
+    order: "fifo",
+    waiting: "poll",
+    modes: ["exclusive", "shared", "semaphore"],
+  };
+  const inspect = async (key: string): Promise<LockStatus> => statusOf(key, await store.read(checkKey(key)));
+
+  return {
+    guarantees,
+    claim(request) {
+      checkRequest(guarantees, request);
+      return new MongoDBClaim(store, renewals, request);
+    },
+    inspect,
+    list: (pattern) => listLocks(store.keys(), pattern, inspect),
+    async forceRelease(key) {
+      // Naming the holds by token keeps a delayed request from ending a later hold.
+      const tokens = (await inspect(key)).holders.map(({ fencingToken }) => fencingToken);
+      if (tokens.length > 0) await store.update(key, evict(tokens));
+      return tokens.length > 0;
+    },
+    async revoke(key, token) {
+      await store.update(checkKey(key), revoke(token));
+    },
+    async evict(key, token) {
+      await store.update(checkKey(key), evict([token]));
+    },
+    diagnose: () => diagnose(connection),
+    async connect() {
+      // `hello` needs no login, but a read does.
+      await store.read("dlock");
+    },
+    close: () => connection.close(),
+  };
+}

@@ -1,0 +1,50 @@
+import { LockConfigError } from "@dlock/core";
+import { checkFields, passwordFields, type ProviderContext, type ProviderEntry } from "@dlock/core/adapter";
+import { existingClient } from "./client/existing-client.js";
+import { OwnClient } from "./client/own-client.js";
+import { type MongoDBOptions, readOptions } from "./config/options.js";
+import { type MongoDBServer, parseUrl } from "./config/url.js";
+import { openProvider } from "./lock/open-provider.js";
+import type { MongoDBProvider } from "./lock/provider.js";
+
+/** A `MongoClient` or a `Db` of the driver, a Mongoose connection, or the Mongoose instance. */
+export type MongoDBClient =
+  | { db(): unknown; startSession(): unknown }
+  | { readonly databaseName: string; listCollections(): unknown }
+  | { getClient(): unknown; asPromise(): Promise<unknown> }
+  | { readonly connection: { getClient(): unknown } };
+
+/**
+ * Creates a provider that stores locks in MongoDB. It connects on first use, and never closes a client that you pass.
+ * A `MongoClient` selects the database of its URL. Throws `LockConfigError` for an invalid argument.
+ *
+ * ```ts
+ * const locks = await createLocks(mongodbProvider(client.db("shop")));
+ * await locks.withLock("order:42", () => ship(42));
+ * ```
+ */
+export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: MongoDBOptions = {}): MongoDBProvider {
+  const settings = readOptions(options);
+  const source = existingClient(where);
+  if (source !== undefined) return openProvider(source, settings);
+  if (!isServer(where)) {
+    const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
+    throw new LockConfigError("where", where, `{ url }, a MongoClient, a Db or a Mongoose connection${awaitHint}`);
+  }
+  checkFields("where", where, ["url", ...passwordFields]);
+  const { driverUrl, readPassword, collection } = parseUrl(where);
+  const merged = readOptions({ ...options, collection: options.collection ?? collection });
+  return openProvider(new OwnClient(driverUrl, readPassword), merged);
+}
+
+/** Creates the provider for a `mongodb:` or `mongodb+srv:` URL in dlock's configuration. Throws `LockConfigError`. */
+export function createProvider(entry: ProviderEntry, context: ProviderContext): MongoDBProvider {
+  checkFields("entry", entry, ["url", "collection", ...passwordFields]);
+  // `mongodbProvider` checks the types of the values.
+  const { collection, ...server } = entry as MongoDBServer & MongoDBOptions;
+  return mongodbProvider(server, { collection, emit: (notice) => context.emit(notice) });
+}
+
+function isServer(where: unknown): where is MongoDBServer {
+  return typeof where === "object" && where !== null && "url" in where;
+}

@@ -1,0 +1,69 @@
+import { inspect } from "node:util";
+import type { ProviderNotice } from "@dlock/core";
+import { startMongoDB } from "@dlock/testbed";
+import { name } from "@dlock/testbed/kit";
+import { MongoClient } from "mongodb";
+import { afterAll, expect, test } from "vitest";
+import { locksFor, providerFor } from "./support.js";
+
+const password = "hunter2/@:$&";
+const mongodb = await startMongoDB(["--auth"]);
+const urlOf = (login: string): string => mongodb.url.replace("//", () => `//${login}@`);
+const urlAs = (user: string, secret = password): string => urlOf(`${user}:${encodeURIComponent(secret)}`);
+
+await mongodb.client.db("admin").command({ createUser: "root", pwd: password, roles: ["root"] });
+const root = new MongoClient(`${urlAs("root")}?authSource=admin`);
+afterAll(async () => {
+  await root.close();
+  await mongodb.stop();
+});
+
+async function createUser(actions: readonly string[]): Promise<string> {
+  const user = name();
+  const privileges = [{ resource: { db: "locks", collection: "dlock" }, actions }];
+  await root.db().command({ createRole: user, privileges, roles: [] });
+  await root.db().command({ createUser: user, pwd: password, roles: [user] });
+  return user;
+}
+
+async function expectRefusal(url: string, message: RegExp): Promise<void> {
+  const locks = await locksFor(url);
+  const error = await locks.acquire("k").catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, message: expect.stringMatching(message) });
+  expect(inspect(error, { depth: null })).not.toContain("hunter");
+}
+
+test("a wrong password, a missing login and a missing action each give one clear error", async () => {
+  await expectRefusal(urlAs(await createUser(["find"]), "hunter3"), /rejected the login/);
+  await expectRefusal(mongodb.url, /denied access to locks\.dlock/);
+  await expectRefusal(urlAs(await createUser(["find", "update"])), /denied access to locks\.dlock.*insert/);
+  await expect(providerFor({ url: mongodb.url }).connect()).rejects.toThrow(/denied access/);
+});
+
+test("find, insert and update are enough, and the missing TTL index is reported once", async () => {
+  const notices: ProviderNotice[] = [];
+  const url = urlAs(await createUser(["find", "insert", "update"]));
+  const provider = providerFor({ url }, { emit: (notice) => notices.push(notice) });
+  const locks = await locksFor(provider);
+  await locks.withLock("a", (lock) => lock.extend());
+  await expect
+    .poll(() => notices)
+    .toMatchObject([{ code: "NO_TTL_INDEX", message: expect.stringMatching(/createIndex/) }]);
+  await locks.withLock("b", () => locks.inspect("b"));
+  expect(await provider.diagnose()).toMatchObject([{ level: "ok" }, { check: "ttl-index", level: "warn" }]);
+  expect(notices).toHaveLength(1);
+});
+
+test("a password function is called again after a rejected login", async () => {
+  const user = await createUser(["find", "insert", "update"]);
+  let current = password;
+  const link = await mongodb.link();
+  const locks = await locksFor({ url: link.url.replace("//", `//${user}@`), password: () => current });
+  await locks.withLock("k", () => {});
+
+  current = "rotated";
+  await root.db().command({ updateUser: user, pwd: current });
+  link.cut();
+  link.heal();
+  await expect.poll(() => locks.withLock("k", () => true).catch(() => false)).toBe(true);
+});

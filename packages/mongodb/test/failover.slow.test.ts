@@ -1,0 +1,48 @@
+import { startMongoDBReplicaSet } from "@dlock/testbed";
+import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
+import { clientFor, locksFor, providerFor } from "./support.js";
+
+const set = await startMongoDBReplicaSet();
+afterAll(() => set.stop());
+afterEach(() => set.settle());
+
+test("a client that prefers secondaries still reads from the primary", async () => {
+  const { client, commands } = clientFor(set.url, { readPreference: "secondary" });
+  const provider = providerFor(client);
+  await provider.claim(requestFor(name())).tryAcquire(soon(30_000));
+  await provider.inspect("any");
+  expect(commands.map(({ commandName }) => commandName)).toContain("find");
+  expect(new Set(commands.map(({ address }) => address)).size).toBe(1);
+  expect(await provider.diagnose()).toContainEqual(
+    expect.objectContaining({ message: expect.stringMatching(/^Replica set dlock/) }),
+  );
+});
+
+test("a primary that is cut off neither grants nor renews, even for a client with w: 1", async () => {
+  const old = await set.primary();
+  const isolated = providerFor(clientFor(`${old.url}?directConnection=true&w=1`).client);
+  const [heldKey, freeKey] = [name(), name()];
+  const holders = [heldKey, name()].map((key) => isolated.claim(requestFor(key, { ttl: 600_000 })));
+  const [token = 0n] = await Promise.all(holders.map((holder) => holder.tryAcquire(soon(30_000))));
+
+  const partition = set.around(old);
+  partition.freeze();
+  onTestFinished(() => partition.heal());
+  const outcomes = await Promise.allSettled([
+    isolated.claim(requestFor(freeKey)).tryAcquire(soon(2_000)),
+    ...holders.map((holder) => holder.tryAcquire(soon(2_000))),
+    ...holders.map((holder) => holder.renew(600_000)),
+  ]);
+  for (const outcome of outcomes) {
+    expect(outcome).toMatchObject({ status: "rejected", reason: { retryable: true, noEffect: false } });
+  }
+
+  await set.primary(set.members.filter((member) => member !== old));
+  const locks = await locksFor(set.url, { backendTimeout: 60_000 });
+  expect(await locks.tryAcquire(freeKey)).toBeDefined();
+  expect(await locks.tryAcquire(heldKey)).toBeUndefined();
+  await locks.forceRelease(heldKey, { fencingToken: token, grace: 0 });
+  expect((await locks.acquire(heldKey)).fencingToken).toBeGreaterThan(token);
+  partition.heal();
+});

@@ -1,0 +1,42 @@
+import { inspect } from "node:util";
+import { createLocks } from "@dlock/core";
+import { mongodbProvider } from "@dlock/mongodb";
+import { expect, test } from "vitest";
+import { replicaSetGuarantees, standaloneGuarantees } from "./harness.js";
+
+// No test here sends a request: a provider connects on first use.
+
+test.each([
+  ["mongodb://127.0.0.1/shop", standaloneGuarantees],
+  ["mongodb://127.0.0.1/shop?directConnection=true", standaloneGuarantees],
+  ["mongodb://127.0.0.1/shop?replicaSet=rs0", replicaSetGuarantees],
+  ["mongodb://127.0.0.1:1,127.0.0.1:2/shop", replicaSetGuarantees],
+  ["mongodb+srv://cluster.example.invalid/shop", replicaSetGuarantees],
+])("%s declares consensus only if it rules out a standalone server", async (url, guarantees) => {
+  await using locks = await createLocks(url);
+  expect(locks.guarantees).toEqual(guarantees);
+});
+
+test.each([
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop?colection=a" }, /option colection is not supported/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop?collection=a&collection=b" }, /each option once/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop?collection=" }, /collection/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop", collection: "system.locks" }, /collection name/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop", table: "locks" }, /table/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop", password: "hunter2" }, /single place/],
+  [{ url: "mongodb://127.0.0.1/shop", password: "hunter2" }, /a user for the password/],
+  [{ url: "mongodb://app:hunter2/hunter2@127.0.0.1/shop" }, /%2F/],
+  [{ url: "mongodb://app:hunter2?hunter2@127.0.0.1/shop" }, /%3F/],
+  [{ url: "mongodb://app:hunter2@hunter2@127.0.0.1/shop" }, /%40/],
+  [{ url: "mongodb://app:hunter2%@127.0.0.1/shop" }, /connection string/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1:port/shop" }, /connection string/],
+  [{ url: "mongodb+srv://app:hunter2@cluster.example.invalid:27017/shop" }, /port number/],
+])("%j is refused without showing the password", async (entry, message) => {
+  const error = await createLocks(entry).catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringMatching(message) });
+  expect(inspect(error, { depth: null })).not.toContain("hunter2");
+});
+
+test("a pool size in the URL replaces dlock's default", () => {
+  expect(() => mongodbProvider({ url: "mongodb://127.0.0.1/shop?maxPoolSize=1" })).not.toThrow();
+});
