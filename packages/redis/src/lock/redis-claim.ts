@@ -16,6 +16,7 @@ import { Lease } from "./lease.js";
 import type { Standing } from "./names/claim-name.js";
 import { claimError, isOtherType, scriptError } from "./script-error.js";
 import { downgradeScript } from "./scripts/downgrade.js";
+import { transferHold } from "./transfer.js";
 
 /** ms that calls without a deadline may wait for a connection. */
 const connectTimeout = 4_000;
@@ -85,6 +86,15 @@ export class RedisClaim implements LeaseClaim {
     });
   }
 
+  get transfer(): LeaseClaim["transfer"] {
+    // Redisson's layouts store a hash, which the script does not read.
+    if (this.#deployment.settings.layout !== "dlock") return undefined;
+    return (transfer, deadline) =>
+      this.#steps.tryAcquire(deadline, () =>
+        transferHold(this.#deployment, this.acquisition, this.#request.key, transfer, deadline).catch(this.#fail),
+      );
+  }
+
   release(): Promise<void> {
     this.acquisition.leave();
     return this.#steps.release(() => this.#free());
@@ -113,8 +123,9 @@ export class RedisClaim implements LeaseClaim {
   #handOver(next: Claim, deadline: number): Promise<FencingToken | undefined> {
     const canTake = #alone in next && next.#alone && !next.#steps.released.aborted;
     // An attempt that is under way needs another release after it.
-    if (!canTake || this.#steps.isBusy || !next.acquisition.joins(this.acquisition.standing.layout))
+    if (!canTake || this.#steps.isBusy || !next.acquisition.joins(this.acquisition.standing.layout)) {
       return withDeadline(() => this.release().then(() => undefined), deadline, this.#late, { background: false });
+    }
     this.acquisition.leave();
     // One request is the release of this claim, and an attempt of the next one.
     const take = () => this.#releaseTo(next, deadline).catch(next.#fail);
