@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { conformance, type Peer, spawnHolder } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { createProvider } from "dlock-file";
-import { afterAll, expect, test, vi } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { FileClaim } from "../src/lock/file-claim.js";
 import { Ledger } from "../src/client/ledger.js";
 
@@ -46,6 +46,34 @@ test("whoever was stopped before it looked at the clock does not take a hold tha
   });
   expect(await late.tryAcquire(taken + 5_000)).toBeUndefined();
   await holder.release();
+});
+
+test("a renewal does not wait for a delayed one, and the delayed one does not shorten the lease", async () => {
+  const request = { key: "overlap", owner: "test", ttl: 60_000, mode: "exclusive", limit: 1, join: false } as const;
+  const claim = new FileClaim(folder, { ...request, id: "holder" });
+  const ledger = new Ledger(folder, request.key);
+  await claim.tryAcquire(performance.now() + 10_000);
+
+  let resume: (() => void) | undefined;
+  const restart = vi.spyOn(Ledger.prototype, "restart");
+  onTestFinished(() => restart.mockRestore());
+  restart.mockImplementationOnce(async (token, ttl) => {
+    await new Promise<void>((resolve) => {
+      resume = resolve;
+    });
+    await ledger.restart(token, ttl);
+  });
+  const delayed = claim.renew(request.ttl);
+  await expect.poll(() => resume).toBeDefined();
+  // Outlasts a tick of the file system's clock.
+  await sleep(20);
+  expect(await Promise.race([claim.renew(request.ttl), sleep(10_000, "blocked", { ref: false })])).toBe(true);
+
+  const provenUntil = (await ledger.last())?.expires ?? Number.NaN;
+  resume?.();
+  expect(await delayed).toBe(true);
+  expect((await ledger.last())?.expires).toBeGreaterThanOrEqual(provenUntil);
+  await claim.release();
 });
 
 test("a configuration names it by its package", async () => {

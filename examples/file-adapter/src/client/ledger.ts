@@ -2,7 +2,10 @@ import { createHash, randomUUID } from "node:crypto";
 import { link, mkdir, readdir, readFile, stat, unlink, utimes, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 
-/** One hold, while its file is there: the file's number, its content, and its time of modification. */
+/** A file starts with its ttl, padded so that a renewal can overwrite it in place. The claim's id follows. */
+const ttlDigits = 10;
+
+/** One hold. Its token is the number of its file, and it expires one ttl after that file was last written. */
 export interface Page {
   readonly token: bigint;
   readonly claim: string;
@@ -21,17 +24,15 @@ export class Ledger {
     for (;;) {
       const token = (await this.#numbers()).at(-1);
       if (token === undefined) return undefined;
-      const file = this.#path(token);
-      const found = await Promise.all([readFile(file, "utf8"), stat(file)]).catch(missing);
-      // A file that went in between was not the last any more.
-      if (found !== undefined) return { token, claim: found[0], expires: found[1].mtimeMs };
+      const page = await this.#read(token).catch(missing);
+      // A file that was removed in between was no longer the last one.
+      if (page !== undefined) return page;
     }
   }
 
   /** Adds the page, unless there is one with its number or a larger one. Of several calls for one number, one resolves with true. */
-  append({ token, claim, expires }: Page): Promise<boolean> {
-    return this.#draft(claim, async (draft) => {
-      await utimes(draft, expires / 1_000, expires / 1_000);
+  append(token: bigint, claim: string, ttl: number): Promise<boolean> {
+    return this.#draft(padded(ttl) + claim, async (draft) => {
       if ((await link(draft, this.#path(token)).catch(exists)) === false) return false;
       const numbers = await this.#numbers();
       // A process that was stopped for long may have written a number that was used before, and whose file is gone.
@@ -42,13 +43,25 @@ export class Ledger {
     });
   }
 
-  async expireAt(token: bigint, expires: number): Promise<void> {
-    await utimes(this.#path(token), expires / 1_000, expires / 1_000).catch(missing);
+  /** The file system stamps the write when it happens, so a delayed renewal cannot undo a later one. */
+  async restart(token: bigint, ttl: number): Promise<void> {
+    await writeFile(this.#path(token), padded(ttl), { flag: "r+" }).catch(missing);
+  }
+
+  async expire(token: bigint): Promise<void> {
+    await utimes(this.#path(token), 0, 0).catch(missing);
   }
 
   /** ms on the file system's clock, which all processes share whatever they believe the time to be. */
   now(): Promise<number> {
     return this.#draft("", async (draft) => (await stat(draft)).mtimeMs);
+  }
+
+  async #read(token: bigint): Promise<Page> {
+    // In this order, because a new ttl counted from the old time could make the hold look expired.
+    const text = await readFile(this.#path(token), "utf8");
+    const { mtimeMs } = await stat(this.#path(token));
+    return { token, claim: text.slice(ttlDigits), expires: mtimeMs + Number(text.slice(0, ttlDigits)) };
   }
 
   async #draft<Result>(text: string, work: (file: string) => Promise<Result>): Promise<Result> {
@@ -73,6 +86,10 @@ export class Ledger {
   #path(token: bigint): string {
     return resolve(this.#folder, String(token));
   }
+}
+
+function padded(ttl: number): string {
+  return String(ttl).padStart(ttlDigits, "0");
 }
 
 function missing(error: NodeJS.ErrnoException): undefined {

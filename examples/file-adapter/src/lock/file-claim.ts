@@ -7,6 +7,8 @@ export class FileClaim implements LeaseClaim {
   readonly #ledger: Ledger;
   readonly #request: ClaimRequest;
   readonly #steps = new ClaimSteps("the file system");
+  /** The token of a hold that may have expired before it was renewed. Another claim may be about to replace it. */
+  #lapsedToken: FencingToken | undefined;
 
   constructor(folder: string, request: ClaimRequest) {
     this.#ledger = new Ledger(folder, request.key);
@@ -17,18 +19,23 @@ export class FileClaim implements LeaseClaim {
     return this.#steps.tryAcquire(
       deadline,
       () => this.#take(this.#request),
-      (token) => this.#ledger.expireAt(token, 0),
+      (token) => this.#ledger.expire(token),
     );
   }
 
-  renew(ttl: number): Promise<boolean> {
-    return this.#steps.run(async () => this.#extend(await this.#ledger.last(), ttl));
+  async renew(ttl: number): Promise<boolean> {
+    if (this.#steps.released.aborted) return false;
+    // It starts immediately: on a slow link, a renewal that waited for the previous one would come too late.
+    const renewal = this.#ledger.last().then((page) => this.#extend(page, ttl));
+    // A release still has to wait for it, or the renewal would bring the hold back.
+    this.#steps.run(() => renewal).catch(() => {});
+    return renewal;
   }
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
       const page = await this.#ledger.last();
-      if (page?.claim === this.#request.id) await this.#ledger.expireAt(page.token, 0);
+      if (page?.claim === this.#request.id) await this.#ledger.expire(page.token);
     });
   }
 
@@ -37,18 +44,17 @@ export class FileClaim implements LeaseClaim {
     const now = await this.#ledger.now();
     const page = await this.#ledger.last();
     if (await this.#extend(page, ttl)) return page?.token;
-    if (page !== undefined && page.expires > now) return undefined;
-    const next: Page = { token: (page?.token ?? 0n) + 1n, claim: id, expires: now + ttl };
-    return (await this.#ledger.append(next)) ? next.token : undefined;
+    if (page !== undefined && page.expires >= now) return undefined;
+    const token = (page?.token ?? 0n) + 1n;
+    return (await this.#ledger.append(token, id, ttl)) ? token : undefined;
   }
 
-  /** Only before a hold expires is it certain that nobody else has found it expired. */
+  /** Only a write that is complete before the hold expires proves that no other claim has found it expired. */
   async #extend(page: Page | undefined, ttl: number): Promise<boolean> {
     const now = await this.#ledger.now();
-    if (page?.claim !== this.#request.id || now >= page.expires) return false;
-    await this.#ledger.expireAt(page.token, now + ttl);
-    if ((await this.#ledger.now()) < page.expires) return true;
-    await this.#ledger.expireAt(page.token, 0);
-    return false;
+    if (page?.claim !== this.#request.id || page.token === this.#lapsedToken || now >= page.expires) return false;
+    await this.#ledger.restart(page.token, ttl);
+    if ((await this.#ledger.now()) >= page.expires) this.#lapsedToken = page.token;
+    return page.token !== this.#lapsedToken;
   }
 }
