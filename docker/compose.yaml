@@ -121,6 +121,15 @@ services:
     healthcheck:
       <<: *healthcheck
       test: ["CMD-SHELL", "MYSQL_PWD=$$MYSQL_PASSWORD mysqladmin ping -h 127.0.0.1 -u app"]
+  mongodb:
+    image: ${DLOCK_IMAGE_MONGODB:-mongo:8.0}
+    environment:
+      MONGO_INITDB_ROOT_USERNAME: app
+      MONGO_INITDB_ROOT_PASSWORD: ${MONGODB_PASSWORD:-locks}
+    ports: ["127.0.0.1:27017:27017"]
+    healthcheck:
+      <<: *healthcheck
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/$$HOSTNAME/27017"]
 
   # docker compose --profile monitoring up: what `npm run example -- metrics` counts, as a dashboard.
   prometheus:

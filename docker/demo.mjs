@@ -9,7 +9,12 @@ import { root, run } from "../tools/scripts/run.mjs";
 const folder = join(root, "docker");
 const settings = join(folder, ".env");
 if (!existsSync(settings)) copyFileSync(join(folder, ".env.example"), settings);
-const { REDIS_PASSWORD, POSTGRES_PASSWORD, MYSQL_PASSWORD } = parseEnv(readFileSync(settings, "utf8"));
+const {
+  REDIS_PASSWORD,
+  POSTGRES_PASSWORD,
+  MYSQL_PASSWORD,
+  MONGODB_PASSWORD = "locks",
+} = parseEnv(readFileSync(settings, "utf8"));
 
 const host = "127.0.0.1";
 const hosts = (...ports) => ports.map((port) => `${host}:${port}`).join(",");
@@ -22,6 +27,7 @@ const backends = {
   postgres: `postgres://app:${POSTGRES_PASSWORD}@${host}:5432/app`,
   pgbouncer: `postgres://app:${POSTGRES_PASSWORD}@${host}:6432/app`,
   mysql: `mysql://app:${MYSQL_PASSWORD}@${host}:3306/app?allowPublicKeyRetrieval=true`,
+  mongodb: `mongodb://app:${MONGODB_PASSWORD}@${host}:27017/app?authSource=admin`,
 };
 
 /** The services of compose.yaml that each needs, without those that compose starts before them. */
@@ -33,6 +39,7 @@ const services = {
   postgres: ["postgres"],
   pgbouncer: ["pgbouncer"],
   mysql: ["mysql"],
+  mongodb: ["mongodb"],
 };
 
 /** Returns the command that this machine has: the plugin of docker, or the older program. */

@@ -16,6 +16,11 @@ const adapters = {
     tests: ["laws/", "connection/", "sockets/", "servers/", "errors/", "notifications/", "ioredis/", "node-redis/"],
     except: ["laws/model", "laws/quorum-laws"],
   },
+  mongodb: {
+    drivers: { mongodb: "6.13.0" },
+    tests: ["laws", "clients", "layout", "options", "access"],
+    except: [],
+  },
   sql: {
     drivers: {
       pg: "8.2.0",

@@ -19,6 +19,8 @@ const known = [
   ...sql("mysql", "advisory"),
   ...sql("mysql", "for-update"),
   ...sql("mysql", "version"),
+  { name: "mongodb", url: "mongodb://localhost/db" },
+  { name: "mongodb replica set", url: "mongodb://localhost/db?replicaSet=rs0" },
   { name: "sqlite", url: "sqlite:./locks.db" },
 ];
 
@@ -73,6 +75,7 @@ const choices = [
   ["Redis or Valkey", "`redis://`", "redis", "fast, and fair: first come, first served"],
   ["PostgreSQL", "`postgres://`", "postgres-version", "nothing new to run; locks inside your transactions too"],
   ["MySQL or MariaDB", "`mysql://`", "mariadb-version", "nothing new to run; locks inside your transactions too"],
+  ["MongoDB", "`mongodb://`", "mongodb", "nothing new to run; fair, and a replica set keeps locks in a failover"],
   ["ZooKeeper", "`zookeeper://`", "zookeeper", "fair, and no lock is forgotten when a server fails"],
   ["one machine", "`sqlite:./locks.db`", "sqlite", "a file, and no server"],
   ["a test", "`memory:`", "memory", "one process"],
@@ -88,8 +91,8 @@ await update(
 
 /** Returns the median time until an uncontended lock is held, as the benchmarks measured it. */
 function timeOf(name) {
-  const { p50 } = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8")).find(
+  const row = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8")).find(
     ({ comparison, workload, subject }) => comparison === name && workload === "uncontended-1" && subject === "dlock",
   );
-  return `${Number(Number(p50).toPrecision(1))} ms`;
+  return row === undefined ? "not measured" : `${Number(Number(row.p50).toPrecision(1))} ms`;
 }

@@ -13,11 +13,15 @@ const backends = [
   { title: "MySQL and MariaDB", url: "mysql://host/database", options: ["mysql", "mysqlUrl"] },
   { title: "SQLite", url: "sqlite:./locks.db", options: ["sqlite"] },
   { title: "ZooKeeper", url: "zookeeper://host", options: ["zookeeper"] },
+  { title: "MongoDB", url: "mongodb://host/database", options: ["mongodb"] },
 ];
 
 const [{ url, adapter }, { quorum, memberTimeout }, { migrate }] = definitions.entry.anyOf.map(
   ({ properties }) => properties,
 );
+
+/** The other options in a MongoDB URL belong to its driver, which does not list them. */
+const refusedByDriver = /^a MongoDB connection string/;
 
 /** The section in which each meaning stands. Later sections link to it. */
 const explained = new Map();
@@ -40,7 +44,9 @@ await update(
 async function optionsOf({ url: address, options }) {
   const properties = Object.assign({}, ...options.map((name) => definitions[name].properties));
   for (const where of [`${address}?unknown=x`, { url: address, unknown: "x" }]) {
-    const [, names] = /^only (.+)/.exec(await refusalOf(where));
+    const refusal = await refusalOf(where);
+    if (refusedByDriver.test(refusal)) continue;
+    const [, names] = /^only (.+)/.exec(refusal);
     for (const name of names.split(", "))
       if (!(name in properties)) fail(`config.schema.json of core lacks the option ${name} of ${address}`);
   }
@@ -52,8 +58,10 @@ async function optionsOf({ url: address, options }) {
 async function placesOf(address, name) {
   const places = { URL: `${address}?${name}=x`, entry: { url: address, [name]: "x" } };
   const found = [];
-  for (const [place, where] of Object.entries(places))
-    if (!/^(?:only |no \w+ here)/.test(await refusalOf(where))) found.push(place);
+  for (const [place, where] of Object.entries(places)) {
+    const refusal = await refusalOf(where);
+    if (!/^(?:only |no \w+ here)/.test(refusal) && !refusedByDriver.test(refusal)) found.push(place);
+  }
   if (found.length === 0) fail(`${address} has no option ${name}, but config.schema.json of core does`);
   return found.join(", ");
 }

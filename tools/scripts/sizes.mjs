@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { packInto } from "./tarballs.mjs";
 import { root, run } from "./run.mjs";
 
-const names = ["core", "redis", "sql", "zookeeper", "nestjs", "cli"];
+const names = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "cli"];
 const tolerance = 0.1;
 const unreachable = /EAI_AGAIN|ENOTFOUND|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|EHOSTUNREACH|ERR_SOCKET/;
 const line = /^(\| `npm install ([^`]+)` +\| +)(\d+)( +\| +)([\d.]+) MB/gm;

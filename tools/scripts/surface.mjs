@@ -10,13 +10,15 @@ import { root } from "./run.mjs";
 // The compiler of the root has no API.
 const ts = createRequire(join(root, "docs", "package.json"))("typescript");
 const record = join(root, "tools/scripts/released.txt");
-const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "conformance"];
 const ownFile = /\/packages\/\w+\/dist\//;
 
 /** Returns the declarations of the entry points below a folder, by the names that programs import. */
 function entryPoints(home) {
   return packages.flatMap((name) => {
     const folder = join(home, "packages", name);
+    // An earlier release has fewer packages.
+    if (home !== root && !existsSync(folder)) return [];
     const { exports } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
     return Object.entries(exports)
       .map(([path, entry]) => [join("@dlock", name, path), resolve(folder, entry.import ?? entry)])

@@ -81,7 +81,7 @@ function variablesFor(backend, program) {
 /** Returns the files with the laws of a server; without one, those of all backends. */
 function lawsOf(backend) {
   if (backend === undefined) return ["laws.test.ts", "laws.slow.test.ts"];
-  const folder = `packages/${backend === "redis" || backend === "zookeeper" ? backend : "sql"}/test`;
+  const folder = `packages/${["redis", "zookeeper", "mongodb"].includes(backend) ? backend : "sql"}/test`;
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((path) => /laws(?:\.slow)?\.test\.ts$/.test(path) && !path.startsWith("sqlite"))
     .filter((path) => backend === "postgres" || !path.startsWith("postgres"))

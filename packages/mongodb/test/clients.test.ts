@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { freePort, openMongoDB } from "@dlock/testbed";
-import { name } from "@dlock/testbed/kit";
+import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { MongoClient } from "mongodb";
 import { createConnection, Mongoose } from "mongoose";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -85,6 +85,27 @@ describe("the application's client", () => {
       message: expect.stringMatching(/client is closed/),
       retryable: false,
     });
+  });
+
+  test("a request to a silent server gives its connection back to the pool", async () => {
+    const link = await mongodb.link();
+    onTestFinished(() => link.close());
+    const { client } = clientFor(link.url);
+    let inUse = 0;
+    client.on("connectionCheckedOut", () => {
+      inUse += 1;
+    });
+    client.on("connectionCheckedIn", () => {
+      inUse -= 1;
+    });
+    const claim = providerFor(client).claim(requestFor(name()));
+    await claim.tryAcquire(soon());
+    await expect.poll(() => inUse).toBe(0);
+
+    link.dropReplies();
+    await expect(claim.tryAcquire(soon(1_000))).rejects.toMatchObject({ retryable: true, noEffect: false });
+    expect(inUse).toBe(1);
+    await expect.poll(() => inUse).toBe(0);
   });
 
   test("createLocks says which function takes it", async () => {

@@ -19,6 +19,23 @@ test("a client that prefers secondaries still reads from the primary", async () 
   );
 });
 
+test("a single try that is in flight when the primary steps down succeeds on the next one", async () => {
+  const old = await set.primary();
+  const admin = old.client.db("admin");
+  const locks = await locksFor(providerFor(clientFor(set.url).client), { backendTimeout: 60_000 });
+  await locks.withLock(name(), () => {});
+  const data = { failCommands: ["findAndModify"], blockConnection: true, blockTimeMS: 5_000 };
+  const { count } = await admin.command({ configureFailPoint: "failCommand", mode: { times: 1 }, data });
+
+  const stepDown = async (): Promise<void> => {
+    await admin.command({ waitForFailPoint: "failCommand", timesEntered: count + 1, maxTimeMS: 30_000 });
+    await admin.command({ replSetStepDown: 11 });
+  };
+  const [lock] = await Promise.all([locks.tryAcquire(name()), stepDown()]);
+  expect(lock).toBeDefined();
+  expect(await set.primary()).not.toBe(old);
+});
+
 test("a primary that is cut off neither grants nor renews, even for a client with w: 1", async () => {
   const old = await set.primary();
   const isolated = providerFor(clientFor(`${old.url}?directConnection=true&w=1`).client);

@@ -18,7 +18,7 @@ test.each([
 });
 
 test.each([
-  [{ url: "mongodb://app:hunter2@127.0.0.1/shop?colection=a" }, /option colection is not supported/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop?colection=a" }, /colection.*support/],
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop?collection=a&collection=b" }, /each option once/],
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop?collection=" }, /collection/],
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop", collection: "system.locks" }, /collection name/],

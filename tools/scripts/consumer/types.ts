@@ -1,6 +1,7 @@
 import { createLocks, type Lock, type LockProvider, LockTimeoutError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { conformance, type Harness } from "@dlock/conformance";
+import { type MongoDBProvider, mongodbProvider } from "@dlock/mongodb";
 import { type RedisProvider, redisProvider } from "@dlock/redis";
 import { createProvider, sqlProvider } from "@dlock/sql";
 import { sqlProvider as postgresProvider } from "@dlock/sql/postgres";
@@ -10,7 +11,8 @@ export async function sell(harness: Harness): Promise<string> {
   const provider: LockProvider = memoryProvider({ store: memoryStore() });
   const elsewhere: RedisProvider = redisProvider({ url: "redis://localhost" }, { namespace: "app:" });
   const ensemble: ZooKeeperProvider = zookeeperProvider({ url: "zookeeper://localhost" });
-  await Promise.all([elsewhere.close(), ensemble.close()]);
+  const documents: MongoDBProvider = mongodbProvider({ url: "mongodb://localhost/app" }, { collection: "locks" });
+  await Promise.all([elsewhere.close(), ensemble.close(), documents.close()]);
   await using locks = await createLocks(provider, { ttl: 10_000, require: { exclusion: ["process", "host"] } });
   await using lock: Lock = await locks.acquire("stock:42", { waitTimeout: 5_000 });
   const aborted: boolean = lock.signal.aborted;

@@ -4,6 +4,7 @@ const { memoryProvider } = require("@dlock/core/memory");
 const { sqlProvider } = require("@dlock/sql");
 const { redisProvider } = require("@dlock/redis");
 const { zookeeperProvider } = require("@dlock/zookeeper");
+const { mongodbProvider } = require("@dlock/mongodb");
 const { conformance } = require("@dlock/conformance");
 
 async function main() {
@@ -14,6 +15,7 @@ async function main() {
     await locks.close();
   }
   assert.equal(typeof sqlProvider, "function");
+  assert.throws(() => mongodbProvider({ url: "mongodb://localhost" }), /npm install mongodb/);
   assert.equal(typeof conformance, "function");
   await redisProvider({ url: "redis://localhost" }).close();
   await zookeeperProvider({ url: "zookeeper://localhost" }).close();

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import * as core from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { conformance } from "@dlock/conformance";
+import { mongodbProvider } from "@dlock/mongodb";
 import { redisProvider } from "@dlock/redis";
 import { zookeeperProvider } from "@dlock/zookeeper";
 
@@ -12,6 +13,7 @@ for (const where of ["memory:", "sqlite:./locks.db", memoryProvider()]) {
   assert.equal(sold, true);
   await locks.close();
 }
+assert.throws(() => mongodbProvider({ url: "mongodb://localhost" }), /npm install mongodb/);
 assert.equal(typeof conformance, "function");
 await redisProvider({ url: "redis://localhost" }).close();
 await zookeeperProvider({ url: "zookeeper://localhost" }).close();

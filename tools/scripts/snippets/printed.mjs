@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { startMariadb, startPostgres, startRedis, startZooKeeper } from "@dlock/testbed";
+import { startMariadb, startMongoDB, startPostgres, startRedis, startZooKeeper } from "@dlock/testbed";
 
 /** The servers that printed programs connect to, and how to start one for the test. */
 const servers = [
@@ -8,6 +8,7 @@ const servers = [
   ["postgres://app:secret@localhost/app", startPostgres],
   ["mysql://app:secret@localhost/app", startMariadb],
   ["zookeeper://localhost:2181", startZooKeeper],
+  ["mongodb://localhost:27017/shop", startMongoDB],
 ];
 
 /** Returns the pages that are written by hand: the API reference comes from comments. */

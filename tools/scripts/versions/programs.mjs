@@ -11,6 +11,7 @@ export const installers = {
   MySQL: fromConda("mysql-server", "mysqld"),
   MariaDB: mariadb,
   ZooKeeper: zookeeper,
+  MongoDB: fromConda("mongodb", "mongod"),
 };
 
 async function fromNpm(version, folder) {

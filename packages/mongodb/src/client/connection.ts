@@ -1,15 +1,8 @@
 import { LockBackendError } from "@dlock/core";
-import { defaultBackendTimeout, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
-import type { Collection, CollectionOptions, Db, Document } from "mongodb";
+import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
+import type { Db, Document, FindOptions } from "mongodb";
 import type { DatabaseSource } from "./database-source.js";
-import { lockError } from "./lock-error.js";
-
-/** What a request is sent to. Each call of the driver has to pass `timeoutMS`. */
-export interface Target<Schema extends Document> {
-  readonly database: Db;
-  readonly collection: Collection<Schema>;
-  readonly timeoutMS: number;
-}
+import { isStepDown, lockError } from "./lock-error.js";
 
 /** The fields of the reply to `hello` that dlock reads. */
 export interface Hello {
@@ -21,61 +14,72 @@ export interface Hello {
   readonly msg?: string;
 }
 
-/** Overrides the client's settings for decoding replies. */
-export const plainValues = { raw: false, promoteValues: true, promoteLongs: true, useBigInt64: false } as const;
-
-/** Overrides the client's defaults: only a write that a majority has journaled survives a failover or a crash. */
-const collectionOptions: CollectionOptions = {
-  writeConcern: { w: "majority", journal: true },
-  readConcern: { level: "local" },
-  readPreference: "primary",
-  ...plainValues,
-};
+/** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
+type Request<Reply> = (database: Db, limits: { maxTimeMS: number; signal: AbortSignal }) => Promise<Reply>;
 
 /** MongoDB 4.4, the first version that evaluates expressions in a projection. */
 const minWireVersion = 9;
+/** Aborting a request closes its connection, so a reply that is only a little late gets this long to arrive. */
+const abortDelayMs = 2_000;
 const closeTimeoutMs = 1_000;
+/** Overrides what a query would inherit from the application's client. */
+const findDefaults: FindOptions = {
+  readPreference: "primary",
+  readConcern: { level: "local" },
+  raw: false,
+  promoteValues: true,
+  promoteLongs: true,
+  useBigInt64: false,
+};
 
-/** Sends requests to the collection of locks. Each request settles by its deadline, and rejects with a `LockError`. */
-export class Connection<Schema extends Document> {
+/** Sends requests to the primary. Each settles by its deadline, in monotonic ms, and rejects with a `LockError`. */
+export class Connection {
+  readonly collection: string;
   readonly clock: ServerClock = new ServerClock();
   readonly #source: DatabaseSource;
-  readonly #collectionName: string;
   #handshake: Promise<Hello> | undefined;
   #isClosed = false;
 
-  constructor(source: DatabaseSource, collectionName: string) {
+  constructor(source: DatabaseSource, collection: string) {
     this.#source = source;
-    this.#collectionName = collectionName;
+    this.collection = collection;
   }
 
-  /** Calls `request` once the server has been checked and its clock is known. `deadline` is in monotonic ms. */
-  async send<Reply>(
-    request: (target: Target<Schema>) => Promise<Reply>,
-    deadline: number = monotonicNow() + defaultBackendTimeout,
-  ): Promise<Reply> {
-    this.#handshake ??= this.hello().catch((error: unknown) => {
-      this.#handshake = undefined;
-      throw error;
-    });
-    return this.#send(request, deadline, this.#handshake);
+  /**
+   * Runs a command. Unlike the methods of a collection, it inherits no defaults from the client and can be aborted.
+   * `build` is called right before the command is sent, when `clock` is known.
+   */
+  async command<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
+    const request: Request<Reply> = (database, { maxTimeMS, signal }) =>
+      database.command({ ...build(), maxTimeMS }, { signal }) as Promise<Reply>;
+    try {
+      return await this.#send(request, this.#ready(), deadline);
+    } catch (error) {
+      // Every command is idempotent. After a lost connection, however, the first copy could still overtake later ones.
+      if (!isStepDown((error as Error).cause)) throw error;
+      return this.#send(request, this.#ready(), deadline);
+    }
+  }
+
+  find<Result extends Document>(filter: Document, options: FindOptions): Promise<Result[]> {
+    return this.#send((database, limits) => {
+      const cursor = database
+        .collection(this.collection)
+        .find<Result>(filter, { ...findDefaults, ...options, ...limits });
+      return cursor.toArray();
+    }, this.#ready());
   }
 
   /** Asks the primary to describe itself. Rejects if locks cannot work there as declared. */
   async hello(): Promise<Hello> {
-    const hello = await this.#send(async ({ database, timeoutMS }) => {
+    const hello = await this.#send(async (database, { signal }) => {
       const sentAt = monotonicNow();
-      const reply = (await database.command({ hello: 1 }, { timeoutMS, ...plainValues })) as Hello;
+      const reply = (await database.command({ hello: 1 }, { signal })) as Hello;
       this.clock.learn(reply.localTime.getTime() * 1_000, sentAt);
       return reply;
-    }, monotonicNow() + defaultBackendTimeout);
-    if (hello.maxWireVersion < minWireVersion) {
-      throw new LockBackendError("This server is not supported. Use MongoDB 4.4 or later.", { noEffect: true });
-    }
-    if (this.#source.isReplicated && hello.setName === undefined && hello.msg !== "isdbgrid") {
-      const message = "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
-      throw new LockBackendError(message, { noEffect: true });
-    }
+    });
+    const problem = unsupported(hello, this.#source.isReplicated);
+    if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
     return hello;
   }
 
@@ -86,34 +90,49 @@ export class Connection<Schema extends Document> {
     await withDeadline(() => this.#source.close(), deadline, timeoutError, { background: true }).catch(() => {});
   }
 
-  async #send<Reply>(
-    request: (target: Target<Schema>) => Promise<Reply>,
-    deadline: number,
-    handshake?: Promise<Hello>,
-  ): Promise<Reply> {
-    let namespace = this.#collectionName;
+  #ready(): Promise<Hello> {
+    return (this.#handshake ??= this.hello().catch((error: unknown) => {
+      this.#handshake = undefined;
+      throw error;
+    }));
+  }
+
+  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, callerDeadline = Infinity): Promise<Reply> {
+    // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the next one.
+    const deadline = Math.min(callerDeadline, monotonicNow() + defaultBackendTimeout);
+    const aborter = new AbortController();
+    let namespace = this.collection;
     const call = async (): Promise<Reply> => {
-      await handshake;
+      await ready;
       // Without this check, the request would open a new client.
       if (this.#isClosed) throw new LockBackendError("The MongoDB provider is closed.", { noEffect: true });
       const database = await this.#source.database();
-      const collection = database.collection<Schema>(this.#collectionName, collectionOptions);
-      namespace = collection.namespace;
-      const timeoutMS = Math.ceil(deadline - monotonicNow());
-      // The driver reads 0 as "no timeout".
-      if (timeoutMS <= 0) throw timeoutError();
-      return request({ database, collection, timeoutMS });
+      namespace = `${database.databaseName}.${this.collection}`;
+      const maxTimeMS = Math.ceil(deadline - monotonicNow());
+      if (maxTimeMS <= 0) throw timeoutError();
+      return request(database, { maxTimeMS, signal: aborter.signal });
     };
     try {
-      // `timeoutMS` does not cover the driver's first connection.
       return await withDeadline(call, deadline, timeoutError, { background: true });
     } catch (error) {
+      void delay(abortDelayMs, { background: true }).then(() => aborter.abort());
       void this.#source.recover(error);
       throw lockError(error, namespace);
     }
   }
 }
 
+function unsupported({ maxWireVersion, msg, setName }: Hello, expectsReplicaSet: boolean): string | undefined {
+  if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 4.4 or later.";
+  if (msg === "isdbgrid") {
+    return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
+  }
+  if (expectsReplicaSet && setName === undefined) {
+    return "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
+  }
+  return undefined;
+}
+
 function timeoutError(): LockBackendError {
-  return new LockBackendError("MongoDB did not reply in time.", { retryable: true });
+  return new LockBackendError("MongoDB did not answer in time.", { retryable: true });
 }

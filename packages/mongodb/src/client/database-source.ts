@@ -12,7 +12,7 @@ export interface DatabaseSource {
   close(): Promise<void>;
 }
 
-/** Returns true if the client was configured for a replica set or a sharded cluster. */
+/** Returns true if the client was configured for a replica set. */
 export function expectsReplication({ options }: MongoClient): boolean {
   return Boolean(options.replicaSet) || Boolean(options.srvHost) || options.hosts.length > 1;
 }

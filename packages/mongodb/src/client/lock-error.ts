@@ -13,13 +13,21 @@ export function errorName(error: unknown): unknown {
 }
 
 export const authenticationFailed = 18;
-const unauthorized = 13;
+export const unauthorized = 13;
 /** Atlas reports both a failed login and a missing privilege with this code. */
 const atlasError = 8000;
 /** `CommandNotFound`, `CommandNotSupported`, `InvalidPipelineOperator`, and "not supported" or "unknown stage". */
 const unsupported = new Set([59, 115, 168, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
+
+/** `ShutdownInProgress`, `PrimarySteppedDown`, `NotWritablePrimary`, and the two interruptions that go with them. */
+const stepDown = new Set([91, 189, 10_107, 11_600, 11_602]);
+
+/** True if the server replied that it is no longer primary. The driver sends the next request to its successor. */
+export function isStepDown(error: unknown): boolean {
+  return stepDown.has(serverCode(error) ?? 0);
+}
 
 /** Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. */
 export function lockError(error: unknown, namespace: string): LockError {

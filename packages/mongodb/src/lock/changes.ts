@@ -79,6 +79,15 @@ export function hasRenewable(ids: readonly string[]): Document {
   return { $in: [true, { $map: { input: liveQueue, in: isRenewable(ids) } }] };
 }
 
+/** Hands a hold to another id with a larger token, in place. If the target already holds it, only lengthens its lease. */
+export function transfer(sourceId: string, targetId: string, owner: string, ttlMs: number): Change {
+  const expiresAt = after(ttlMs);
+  const lengthened = updateEntries(isRenewable([targetId]), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
+  const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$$NOW", expiresAt };
+  const moved = { token: nextToken, ...updateEntries(isRenewable([sourceId]), target) };
+  return { $cond: [hasRenewable([targetId]), lengthened, moved] };
+}
+
 export function downgrade(id: string): Change {
   return updateEntries(isHoldOf([id]), { mode: "shared" });
 }

@@ -1,17 +1,21 @@
 import type { Finding } from "@dlock/core";
-import { type Connection, type Hello, plainValues } from "../client/connection.js";
-import { serverCode } from "../client/lock-error.js";
-import type { LockDocument } from "./lock-document.js";
+import type { IndexDescriptionInfo } from "mongodb";
+import type { Connection, Hello } from "../client/connection.js";
+import { serverCode, unauthorized } from "../client/lock-error.js";
 import { retentionSeconds } from "./lock-store.js";
+
+interface IndexList {
+  readonly cursor: { readonly firstBatch: readonly IndexDescriptionInfo[] };
+}
 
 const namespaceNotFound = 26;
 
 /** Reports the settings of the server that matter for locks. Changes nothing. */
-export async function diagnose(connection: Connection<LockDocument>): Promise<readonly Finding[]> {
+export async function diagnose(connection: Connection): Promise<readonly Finding[]> {
   return [replicationFinding(await connection.hello()), await indexFinding(connection)];
 }
 
-function replicationFinding({ setName, arbiters = [], msg }: Hello): Finding {
+function replicationFinding({ setName, arbiters = [] }: Hello): Finding {
   const check = "replication";
   if (arbiters.length > 0) {
     const message = `Replica set ${setName} has an arbiter, so losing a member with data can stop all majority writes, and with them all locks. Replace the arbiter with a member that has data.`;
@@ -19,32 +23,27 @@ function replicationFinding({ setName, arbiters = [], msg }: Hello): Finding {
   }
   if (setName !== undefined)
     return { check, level: "ok", message: `Replica set ${setName}: locks survive a failover.` };
-  if (msg === "isdbgrid") return { check, level: "ok", message: "Sharded cluster: locks survive a failover." };
   return { check, level: "ok", message: "Standalone server: locks survive a restart, and there is no failover." };
 }
 
-function indexFinding(connection: Connection<LockDocument>): Promise<Finding> {
-  const check = "ttl-index";
-  return connection.send(async ({ collection, timeoutMS }): Promise<Finding> => {
-    const { namespace, collectionName } = collection;
-    const remedy = `Run: db.getCollection(${JSON.stringify(collectionName)}).createIndex({ idleAt: 1 }, { expireAfterSeconds: ${retentionSeconds} })`;
-    try {
-      const indexes = await collection.indexes({ timeoutMS, ...plainValues });
-      const ttlIndexes = indexes.filter(({ expireAfterSeconds }) => expireAfterSeconds !== undefined);
-      const foreign = ttlIndexes.find(({ key }) => !("idleAt" in key));
-      if (foreign !== undefined) {
-        const message = `The TTL index ${foreign.name} of ${namespace} may delete locks that are held. Drop it, or choose another collection.`;
-        return { check, level: "fail", message };
-      }
-      if (ttlIndexes.length > 0) return { check, level: "ok", message: `Idle documents expire from ${namespace}.` };
-      return { check, level: "warn", message: `${namespace} has no TTL index, so idle documents pile up. ${remedy}` };
-    } catch (error) {
-      if (serverCode(error) === namespaceNotFound) {
-        return { check, level: "ok", message: `The first lock creates ${namespace} and its TTL index.` };
-      }
-      if (serverCode(error) === undefined) throw error;
-      const message = `The indexes of ${namespace} cannot be listed. If it has no TTL index, create it. ${remedy}`;
-      return { check, level: "warn", message };
-    }
-  });
+async function indexFinding(connection: Connection): Promise<Finding> {
+  const { collection } = connection;
+  const finding = (level: Finding["level"], message: string): Finding => ({ check: "ttl-index", level, message });
+  const remedy = `db.getCollection(${JSON.stringify(collection)}).createIndex({ idleAt: 1 }, { expireAfterSeconds: ${retentionSeconds} })`;
+  let indexes: readonly IndexDescriptionInfo[];
+  try {
+    const reply = await connection.command<IndexList>(() => ({ listIndexes: collection }));
+    indexes = reply.cursor.firstBatch.filter(({ expireAfterSeconds }) => expireAfterSeconds !== undefined);
+  } catch (error) {
+    const code = serverCode((error as Error).cause);
+    if (code === namespaceNotFound) return finding("ok", "The first lock creates the collection and its TTL index.");
+    if (code !== unauthorized) throw error;
+    return finding("warn", `This user lacks the action listIndexes. If there is no TTL index, run: ${remedy}`);
+  }
+  const foreign = indexes.find(({ key }) => !("idleAt" in key));
+  if (foreign !== undefined) {
+    return finding("fail", `The TTL index ${foreign.name} may delete held locks. Drop it, or use another collection.`);
+  }
+  if (indexes.length === 0) return finding("warn", `Without a TTL index, idle documents pile up. Run: ${remedy}`);
+  return finding("ok", "A TTL index removes idle documents.");
 }

@@ -14,17 +14,12 @@ export interface QueueEntry {
   readonly revoked?: true;
 }
 
-/** The stored state of one key. LAYOUT.md describes all fields. */
-export interface LockDocument {
-  readonly _id: Uint8Array;
+/** The document of a key at one moment of the server's clock. LAYOUT.md describes the stored fields. */
+export interface LockState {
   readonly key: string;
   readonly limit: number;
-  /** In order of arrival. */
+  /** The unexpired entries, in order of arrival. */
   readonly queue: readonly QueueEntry[];
-}
-
-/** The unexpired entries of a key at one moment of the server's clock. */
-export interface LockState extends Pick<LockDocument, "key" | "limit" | "queue"> {
   readonly now: Date;
 }
 

@@ -1,14 +1,19 @@
 import { LockBackendError } from "@dlock/core";
-import { Batch, defaultBackendTimeout, monotonicNow, type ProviderContext } from "@dlock/core/adapter";
+import { Batch, monotonicNow, type ProviderContext } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
 import { serverCode } from "../client/lock-error.js";
 import { type Change, hasRenewable, liveQueue, pipeline, renew } from "./changes.js";
-import { documentId, type LockDocument, type LockState } from "./lock-document.js";
+import { documentId, type LockState } from "./lock-document.js";
 
 interface UpdateOptions {
   /** Monotonic ms after which the change must not take effect. Default: it may arrive at any time. */
   readonly deadline?: number;
   readonly upsert?: boolean;
+}
+
+interface Hold {
+  readonly key: string;
+  readonly id: string;
 }
 
 interface Read {
@@ -18,21 +23,23 @@ interface Read {
 
 /** An idle document keeps its token for this long, which covers a new primary whose clock is behind by less. */
 export const retentionSeconds = 600;
-/** The number of documents that fit into the first reply of a cursor. */
-const pageSize = 100;
-const indexOptionsConflict = 85;
+/** Only a write that a majority has journaled survives both a failover and a crash. */
+const writeConcern = { w: "majority", j: true };
 /** Overrides the collection's default, under which different claim ids could compare as equal. */
 const collation = { locale: "simple" };
 const projection = { _id: 0, key: 1, limit: 1, queue: liveQueue, now: "$$NOW" };
+/** The number of documents that fit into the first reply of a cursor. */
+const pageSize = 100;
+const indexOptionsConflict = 85;
 
 /** Reads and changes the documents of the locks. */
 export class LockStore {
-  readonly #connection: Connection<LockDocument>;
+  readonly #connection: Connection;
   readonly #emit: ProviderContext["emit"];
   readonly #reads = new Batch<Read>((reads) => this.#readAll(reads), pageSize);
   #hasRequestedIndex = false;
 
-  constructor(connection: Connection<LockDocument>, emit: ProviderContext["emit"]) {
+  constructor(connection: Connection, emit: ProviderContext["emit"]) {
     this.#connection = connection;
     this.#emit = emit;
   }
@@ -41,37 +48,41 @@ export class LockStore {
   async update(key: string, change: Change, options: UpdateOptions = {}): Promise<LockState | undefined> {
     const { deadline, upsert = false } = options;
     if (upsert) this.#requestIndex();
-    return this.#connection.send(async ({ collection, timeoutMS }) => {
-      const sentAt = monotonicNow();
-      const notAfter = deadline === undefined ? undefined : this.#serverTime(deadline);
-      // The server refuses `$expr` in the filter of an upsert, so all conditions are in the pipeline.
-      const state = (await collection.findOneAndUpdate({ _id: documentId(key) }, pipeline(change, notAfter), {
+    const sentAt = monotonicNow();
+    let notAfter: Date | undefined;
+    const { value: state } = await this.#connection.command<{ value: LockState | null }>(() => {
+      notAfter = deadline === undefined ? undefined : this.#serverTime(deadline);
+      return {
+        findAndModify: this.#connection.collection,
+        // The server refuses `$expr` in the filter of an upsert, so all conditions are in the pipeline.
+        query: { _id: documentId(key) },
+        update: pipeline(change, notAfter),
         upsert,
-        returnDocument: "after",
-        projection,
+        new: true,
+        fields: projection,
         collation,
-        timeoutMS,
-      })) as LockState | null;
-      if (state === null) return undefined;
-      this.#connection.clock.learn(state.now.getTime() * 1_000, sentAt);
-      if (notAfter === undefined || state.now < notAfter) return state;
-      // The reply came before the deadline, so the server's clock has jumped. The retry has the corrected estimate.
-      throw new LockBackendError("The request reached MongoDB after its deadline.", { key, retryable: true });
+        writeConcern,
+      };
     }, deadline);
+    if (state === null) return undefined;
+    this.#connection.clock.learn(state.now.getTime() * 1_000, sentAt);
+    if (notAfter === undefined || state.now < notAfter) return state;
+    // The reply was in time, so the server's clock may have jumped. A retry has the corrected estimate.
+    throw new LockBackendError("The request reached MongoDB after its deadline.", { key, retryable: true });
   }
 
   /** Renews holds of different keys in one majority write. Resolves with true if all of them were renewed. */
-  renewAll(holds: readonly { readonly key: string; readonly id: string }[], ttlMs: number): Promise<boolean> {
-    const deadline = monotonicNow() + defaultBackendTimeout;
+  async renewAll(holds: readonly Hold[], ttlMs: number, deadline: number): Promise<boolean> {
     const ids = holds.map(({ id }) => id);
-    return this.#connection.send(async ({ collection, timeoutMS }) => {
+    const { nModified } = await this.#connection.command<{ nModified: number }>(() => {
       const filter = {
         _id: { $in: holds.map(({ key }) => documentId(key)) },
         $expr: { $and: [{ $lt: ["$$NOW", this.#serverTime(deadline)] }, hasRenewable(ids)] },
       };
-      const result = await collection.updateMany(filter, pipeline(renew(ids, ttlMs)), { collation, timeoutMS });
-      return result.modifiedCount === holds.length;
+      const update = { q: filter, u: pipeline(renew(ids, ttlMs)), multi: true, collation };
+      return { update: this.#connection.collection, updates: [update], writeConcern };
     }, deadline);
+    return nModified === holds.length;
   }
 
   /** Reads the state of a key, which proves no hold. All reads of one turn of the event loop share a request. */
@@ -81,25 +92,19 @@ export class LockStore {
 
   /** Yields the keys that may have a holder or a waiter. Each page is a request, so no cursor stays open. */
   async *keys(): AsyncGenerator<readonly string[]> {
-    let lastKey = "";
-    for (;;) {
+    const options = { projection: { key: 1 }, sort: { _id: 1 }, limit: pageSize } as const;
+    let lastKey: string | undefined = "";
+    while (lastKey !== undefined) {
       const filter = { _id: { $gt: documentId(lastKey) }, "queue.0": { $exists: true } };
-      const page = await this.#connection.send(({ collection, timeoutMS }) => {
-        const options = { projection: { key: 1 }, sort: { _id: 1 }, limit: pageSize, timeoutMS } as const;
-        return collection.find(filter, options).toArray();
-      });
+      const page: readonly { key: string }[] = await this.#connection.find<{ key: string }>(filter, options);
       yield page.map(({ key }) => key);
-      const last = page[pageSize - 1];
-      if (last === undefined) return;
-      lastKey = last.key;
+      lastKey = page[pageSize - 1]?.key;
     }
   }
 
   #readAll(reads: readonly Read[]): void {
     const filter = { _id: { $in: reads.map(({ key }) => documentId(key)) } };
-    const found = this.#connection.send(({ collection, timeoutMS }) =>
-      collection.find<LockState>(filter, { projection, timeoutMS }).toArray(),
-    );
+    const found = this.#connection.find<LockState>(filter, { projection });
     for (const { key, resolve } of reads) {
       resolve(found.then((states) => states.find((state) => state.key === key)));
     }
@@ -109,9 +114,8 @@ export class LockStore {
   #requestIndex(): void {
     if (this.#hasRequestedIndex) return;
     this.#hasRequestedIndex = true;
-    const created = this.#connection.send(({ collection, timeoutMS }) =>
-      collection.createIndex({ idleAt: 1 }, { expireAfterSeconds: retentionSeconds, timeoutMS }),
-    );
+    const index = { name: "idleAt_1", key: { idleAt: 1 }, expireAfterSeconds: retentionSeconds };
+    const created = this.#connection.command(() => ({ createIndexes: this.#connection.collection, indexes: [index] }));
     created.catch((error: LockBackendError) => {
       // The index exists with a retention that an administrator chose.
       if (serverCode(error.cause) === indexOptionsConflict) return;

@@ -8,9 +8,10 @@ import {
   limitConflict,
   monotonicNow,
   PlainSignal,
+  type Transfer,
   WakeUp,
 } from "@dlock/core/adapter";
-import { acquire, type Change, downgrade, raise, release } from "./changes.js";
+import { acquire, type Change, downgrade, raise, release, transfer } from "./changes.js";
 import { countBlockers, holdOf, tokenOf } from "./lock-document.js";
 import type { LockStore } from "./lock-store.js";
 import { PollSchedule } from "./poll-schedule.js";
@@ -79,6 +80,18 @@ export class MongoDBClaim implements LeaseClaim {
   async raise(floor: FencingToken): Promise<boolean> {
     checkFloor(floor, this.#request.key);
     return this.#changeHold(raise(this.#request.id, floor));
+  }
+
+  transfer({ fromTicket, toTicket, owner, ttl }: Transfer, deadline: number): Promise<FencingToken | undefined> {
+    const { key, id } = this.#request;
+    const sourceId = fromTicket === undefined ? id : `ticket/${fromTicket}`;
+    const targetId = toTicket === undefined ? id : `ticket/${toTicket}`;
+    return this.#steps.tryAcquire(deadline, async () => {
+      if (targetId === id) this.#attemptsToUndo += 1;
+      const state = await this.#store.update(key, transfer(sourceId, targetId, owner, ttl), { deadline });
+      const hold = holdOf(state, targetId);
+      return hold?.revoked ? undefined : tokenOf(hold);
+    });
   }
 
   release(): Promise<void> {

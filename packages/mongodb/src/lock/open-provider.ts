@@ -5,14 +5,14 @@ import type { DatabaseSource } from "../client/database-source.js";
 import type { Settings } from "../config/options.js";
 import { evict, revoke } from "./changes.js";
 import { diagnose } from "./diagnose.js";
-import { type LockDocument, statusOf } from "./lock-document.js";
+import { statusOf } from "./lock-document.js";
 import { LockStore } from "./lock-store.js";
 import { MongoDBClaim } from "./mongodb-claim.js";
 import { Renewals } from "./renewals.js";
 import type { MongoDBProvider } from "./provider.js";
 
 export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
-  const connection = new Connection<LockDocument>(source, collection);
+  const connection = new Connection(source, collection);
   const store = new LockStore(connection, emit);
   const renewals = new Renewals(store);
   // Guarantees are needed before any connection exists. Unless the settings rule it out, the server may be a standalone.

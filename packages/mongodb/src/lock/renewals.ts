@@ -28,18 +28,18 @@ export class Renewals {
   }
 
   #send(renewals: readonly Renewal[]): void {
+    const deadline = monotonicNow() + defaultBackendTimeout;
     for (const group of groupForWrites(renewals)) {
       const { ttlMs } = group[0];
-      const areRenewed = group.length === 1 ? Promise.resolve(false) : this.#store.renewAll(group, ttlMs);
+      const areRenewed = group.length === 1 ? Promise.resolve(false) : this.#store.renewAll(group, ttlMs, deadline);
       // The reply to a batch is only a count. If that falls short, separate renewals find out which hold has ended.
       for (const renewal of group) {
-        renewal.resolve(areRenewed.then((renewed) => (renewed ? "renewed" : this.#renewOne(renewal))));
+        renewal.resolve(areRenewed.then((renewed) => (renewed ? "renewed" : this.#renewOne(renewal, deadline))));
       }
     }
   }
 
-  async #renewOne({ key, id, ttlMs }: Renewal): Promise<RenewalOutcome> {
-    const deadline = monotonicNow() + defaultBackendTimeout;
+  async #renewOne({ key, id, ttlMs }: Renewal, deadline: number): Promise<RenewalOutcome> {
     const hold = holdOf(await this.#store.update(key, renew([id], ttlMs), { deadline }), id);
     if (hold === undefined) return "gone";
     return hold.revoked ? "revoked" : "renewed";

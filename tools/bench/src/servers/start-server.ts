@@ -4,6 +4,8 @@ import { join } from "node:path";
 import {
   type Server,
   startMariadb,
+  startMongoDB,
+  startMongoDBReplicaSet,
   startPgbouncer,
   startPostgres,
   startRedis,
@@ -86,6 +88,12 @@ const starters = {
     const version = async () => `ZooKeeper ${/version: ([\d.]+)/.exec(await zookeeper.say("srvr"))?.[1]}`;
     return { ...behindLinks(zookeeper), version, size: liveJavaHeap };
   },
+  mongodb: async (): Promise<BenchServer> => {
+    const mongodb = await startMongoDB();
+    const version = async () => `MongoDB ${String((await mongodb.client.db().admin().buildInfo())["version"])}`;
+    return { ...behindLinks(mongodb), version };
+  },
+  "mongodb-replica-set": (): Promise<BenchServer> => startMongoDBReplicaSet(),
   "redis-quorum": async (): Promise<BenchServer> => {
     const quorum = await startRedisQuorum(5, { appendonly: "no" });
     return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
@@ -96,7 +104,7 @@ const starters = {
   },
 };
 
-/** Starts the server. It keeps its data in memory or without waiting for the disk. */
+/** Starts the server. Only MongoDB waits for the disk, because the write concern of its locks demands that. */
 export function startServer(name: ServerName): Promise<BenchServer> {
   return starters[name]();
 }

@@ -233,4 +233,26 @@ export const comparisons: readonly Comparison[] = [
     workloads: ["callers-64"],
     subjects: [dlock(), dlockWithHandoff()],
   },
+  {
+    name: "mongodb",
+    title: "MongoDB",
+    server: "mongodb",
+    workloads: [
+      "uncontended-1",
+      "uncontended-64",
+      "delayed-8",
+      "clients-16",
+      "callers-64",
+      "holds-10000",
+      "first-lock",
+    ],
+    subjects: [bare("insert + delete", () => import("./mongodb/bare.js")), dlock()],
+  },
+  {
+    name: "mongodb-replica-set",
+    title: "MongoDB, three members",
+    server: "mongodb-replica-set",
+    workloads: ["uncontended-1", "uncontended-64", "clients-16"],
+    subjects: [bare("insert + delete", () => import("./mongodb/bare.js")), dlock()],
+  },
 ];

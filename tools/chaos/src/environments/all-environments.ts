@@ -4,6 +4,7 @@ import { linkFaultsOn } from "../faults/link-faults.js";
 import { processFaults, killedUnheard } from "../faults/process-faults.js";
 import { twoAtOnce } from "../faults/together.js";
 import { asVariant, type Environment, type OpenEnvironment, withHandoffs, withOptions } from "./environment.js";
+import { mongodbEnvironment, replicaSetEnvironment } from "./mongodb/mongodb-environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
@@ -34,6 +35,8 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
     "follower-cut-off",
     "majority-lost",
   ),
+  "mongodb-replica-set": asVariant(replicaSetEnvironment, "primary-killed", "primary-paused", "primary-partitioned"),
+  mongodb: mongodbEnvironment,
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
   zookeeper,

@@ -36,6 +36,7 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
     { nemesis: "two-leaders", seconds: 20 },
     { nemesis: "all", seconds: 20 },
   ],
+  "mongodb-replica-set": [{ nemesis: "primary-killed,primary-paused,primary-partitioned", seconds: 30 }],
   mariadb: [
     { nemesis: "summer-time-ends,summer-time-begins", seconds: 14 },
     { nemesis: "all", seconds: 20 },

@@ -127,7 +127,7 @@ async function roleOf({ client, server }: StartedMongoDB): Promise<"primary" | "
   if (!(await server.isRunning())) return "unavailable";
   const hello = await client
     .db("admin")
-    .command({ hello: 1 }, { timeoutMS: 1_000 })
+    .command({ hello: 1 }, { signal: AbortSignal.timeout(2_000) })
     .catch(() => undefined);
   if (hello?.["isWritablePrimary"]) return "primary";
   return hello?.["secondary"] ? "secondary" : "unavailable";
