@@ -1,5 +1,11 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, passwordFields, type ProviderContext, type ProviderEntry } from "@dlock/core/adapter";
+import {
+  checkFields,
+  type Password,
+  passwordFields,
+  type ProviderContext,
+  type ProviderEntry,
+} from "@dlock/core/adapter";
 import { existingClient } from "./client/existing-client.js";
 import { OwnClient } from "./client/own-client.js";
 import { type MongoDBOptions, readOptions } from "./config/options.js";
@@ -39,10 +45,11 @@ export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: M
 
 /** Creates the provider for a `mongodb:` or `mongodb+srv:` URL in dlock's configuration. Throws `LockConfigError`. */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): MongoDBProvider {
-  checkFields("entry", entry, ["url", "collection", ...passwordFields]);
+  const { url, ...beside } = entry;
+  checkFields("entry", beside, ["collection", ...passwordFields]);
   // `mongodbProvider` checks the types of the values.
-  const { collection, ...server } = entry as MongoDBServer & MongoDBOptions;
-  return mongodbProvider(server, { collection, emit: (notice) => context.emit(notice) });
+  const { collection, ...secret } = beside as Password & MongoDBOptions;
+  return mongodbProvider({ url, ...secret }, { collection, emit: (notice) => context.emit(notice) });
 }
 
 function isServer(where: unknown): where is MongoDBServer {

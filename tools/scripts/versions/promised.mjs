@@ -39,7 +39,7 @@ export const promised = [
     promise: "3.5 and later; 3.5.5 hangs after a failover",
     runs: ["3.5.10", "newest"],
   },
-  { name: "MongoDB", backend: "mongodb", promise: "4.4 and later", runs: ["4.4", "newest"] },
+  { name: "MongoDB", backend: "mongodb", promise: "5.0 and later", runs: ["5.0.3", "newest"] },
   {
     name: "SQLite",
     promise: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",

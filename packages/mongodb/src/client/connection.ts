@@ -2,7 +2,7 @@ import { LockBackendError } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
 import type { Db, Document, FindOptions } from "mongodb";
 import type { DatabaseSource } from "./database-source.js";
-import { isStepDown, lockError } from "./lock-error.js";
+import { lockError } from "./lock-error.js";
 
 /** The fields of the reply to `hello` that dlock reads. */
 export interface Hello {
@@ -17,8 +17,8 @@ export interface Hello {
 /** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
 type Request<Reply> = (database: Db, limits: { maxTimeMS: number; signal: AbortSignal }) => Promise<Reply>;
 
-/** MongoDB 4.4, the first version that evaluates expressions in a projection. */
-const minWireVersion = 9;
+/** MongoDB 5.0, the oldest version that is tested. */
+const minWireVersion = 13;
 /** Aborting a request closes its connection, so a reply that is only a little late gets this long to arrive. */
 const abortDelayMs = 2_000;
 const closeTimeoutMs = 1_000;
@@ -46,19 +46,13 @@ export class Connection {
   }
 
   /**
-   * Runs a command. Unlike the methods of a collection, it inherits no defaults from the client and can be aborted.
-   * `build` is called right before the command is sent, when `clock` is known.
+   * Runs a command. Unlike the methods of a collection, it inherits no defaults from the client, can be aborted,
+   * and leaves retries to core. `build` is called right before the command is sent, when `clock` is known.
    */
-  async command<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
+  command<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
     const request: Request<Reply> = (database, { maxTimeMS, signal }) =>
       database.command({ ...build(), maxTimeMS }, { signal }) as Promise<Reply>;
-    try {
-      return await this.#send(request, this.#ready(), deadline);
-    } catch (error) {
-      // Every command is idempotent. After a lost connection, however, the first copy could still overtake later ones.
-      if (!isStepDown((error as Error).cause)) throw error;
-      return this.#send(request, this.#ready(), deadline);
-    }
+    return this.#send(request, this.#ready(), deadline);
   }
 
   find<Result extends Document>(filter: Document, options: FindOptions): Promise<Result[]> {
@@ -123,7 +117,7 @@ export class Connection {
 }
 
 function unsupported({ maxWireVersion, msg, setName }: Hello, expectsReplicaSet: boolean): string | undefined {
-  if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 4.4 or later.";
+  if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 5.0 or later.";
   if (msg === "isdbgrid") {
     return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
   }

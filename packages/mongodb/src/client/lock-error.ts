@@ -21,14 +21,6 @@ const unsupported = new Set([59, 115, 168, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
 
-/** `ShutdownInProgress`, `PrimarySteppedDown`, `NotWritablePrimary`, and the two interruptions that go with them. */
-const stepDown = new Set([91, 189, 10_107, 11_600, 11_602]);
-
-/** True if the server replied that it is no longer primary. The driver sends the next request to its successor. */
-export function isStepDown(error: unknown): boolean {
-  return stepDown.has(serverCode(error) ?? 0);
-}
-
 /** Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. */
 export function lockError(error: unknown, namespace: string): LockError {
   if (isLockError(error)) return error;
@@ -51,8 +43,9 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
     return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.`;
   }
   if (code === atlasError) return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.`;
-  if (unsupported.has(code) || name === "MongoCompatibilityError") {
-    return `This server is not supported (${reason}). Use MongoDB 4.4 or later, in a version that your driver supports.`;
+  // The driver reports a server that is too old or too new for it as an ordinary failure to select one.
+  if (unsupported.has(code) || /reports (?:maximum|minimum) wire version/.test(reason)) {
+    return `This server is not supported (${reason}). Use MongoDB 5.0 or later, in a version that your driver supports.`;
   }
   if (unusableCollection.has(code)) return `${namespace} cannot store locks (${reason}). Choose another collection.`;
   if (name === "MongoNotConnectedError") return "The MongoDB client is closed. Close the locks before their client.";

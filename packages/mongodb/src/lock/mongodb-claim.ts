@@ -34,6 +34,7 @@ export class MongoDBClaim implements LeaseClaim {
   #attemptsToUndo = 0;
   #blockers = 0;
   #schedule: PollSchedule | undefined;
+  #pollSentAt: number | undefined;
   #holder: string | undefined;
   #revoked = false;
 
@@ -52,6 +53,10 @@ export class MongoDBClaim implements LeaseClaim {
     return this.#revoked;
   }
 
+  get silentSince(): number | undefined {
+    return this.#pollSentAt;
+  }
+
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(deadline, () => this.#attempt(deadline));
   }
@@ -65,6 +70,7 @@ export class MongoDBClaim implements LeaseClaim {
     this.#pollUntilAdmitted(stop.signal).then(wake, wake);
     await this.#wakeUp.wait(signal);
     stop.abort("the wait is over");
+    this.#pollSentAt = undefined;
   }
 
   async renew(ttl: number): Promise<boolean> {
@@ -129,8 +135,10 @@ export class MongoDBClaim implements LeaseClaim {
     while (this.#schedule !== undefined && this.#blockers > 0) {
       await delay(this.#schedule.delayMs(this.#blockers), { signal, background: false });
       if (signal.aborted) return;
+      this.#pollSentAt = monotonicNow();
       const state = await this.#store.read(this.#request.key);
       if (signal.aborted) return;
+      this.#pollSentAt = undefined;
       this.#blockers = countBlockers(state?.queue ?? [], this.#request);
     }
   }
