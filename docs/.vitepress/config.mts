@@ -35,7 +35,8 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path 
 
 export default defineConfig({
   title: "dlock",
-  description: "Distributed locks for Node and TypeScript: one API over Redis, PostgreSQL, MySQL, ZooKeeper and SQLite",
+  description:
+    "Distributed locks for Node and TypeScript: one API over Redis, PostgreSQL, MySQL, MongoDB, ZooKeeper and SQLite",
   // The pages are those of the repository: there is no second copy of any text.
   srcDir: "..",
   srcExclude: ["**/node_modules/**", ".github/**", ".changeset/**", "packages/core/errors.md"],

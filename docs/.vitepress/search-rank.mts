@@ -2,7 +2,7 @@
 export function searchRank(address: string): number {
   // People search for what an error says.
   if (address.startsWith("/docs/errors")) return 1.2;
-  if (address === "/CONTRIBUTING#adding-an-adapter") return 1.5;
+  if (address === "/docs/writing-an-adapter#writing-an-adapter") return 1.5;
   if (/^\/(?:bench|chaos|access|docker|CONTRIBUTING|packages\/testbed|docs\/(?:architecture|design))/.test(address))
     return 0.2;
   if (/^\/docs\/(?:api|configuration-reference|faults|performance|glossary)|^\/examples/.test(address)) return 0.3;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 export const page = (text: string, link: string) => ({ text, link });
-const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "conformance"];
 
 /** Returns the pages that `site/api.mjs` writes: one for each entry point of a package. */
 function apiPages(name: string) {
@@ -58,11 +58,12 @@ export const sidebar = [
       page("Redis and Valkey", "/docs/redis"),
       page("PostgreSQL and MySQL", "/docs/sql"),
       page("SQLite", "/docs/sqlite"),
+      page("MongoDB", "/docs/mongodb"),
       page("ZooKeeper", "/docs/zookeeper"),
       page("Configuration", "/docs/configuration"),
       page("Configuration reference", "/docs/configuration-reference"),
       page("Combinators", "/docs/combinators"),
-      page("Adding a backend", "/CONTRIBUTING#adding-an-adapter"),
+      page("Writing an adapter", "/docs/writing-an-adapter"),
     ],
   },
   {

@@ -5,7 +5,7 @@ import { Application, Comment, Converter, ReflectionKind } from "typedoc";
 import { MarkdownTheme } from "typedoc-plugin-markdown";
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
-const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "conformance"];
 
 /** What each page is about: its first sentence, and its description for search engines. */
 const subjects = {
@@ -27,6 +27,7 @@ const subjects = {
   "@dlock/sql/postgres": "The provider for PostgreSQL alone, for bundles without the other drivers.",
   "@dlock/sql/sqlite": "The provider for SQLite alone, for bundles without the other drivers.",
   "@dlock/zookeeper": "Locks on ZooKeeper, which Apache Curator understands too.",
+  "@dlock/mongodb": "Locks on MongoDB, through a URL, a client of the driver or a Mongoose connection.",
   "@dlock/nestjs": "Locks by injection, methods under a lock, and scheduled jobs that run once, for NestJS.",
   "@dlock/conformance": "The laws that every backend obeys, for the tests of an adapter.",
 };

@@ -1,6 +1,8 @@
 export { conformance, type TestFunction } from "./runner/conformance.js";
 export type { Alias, Harness, Link, LinkedPeer, Offer, Peer, Quorum, Server, Timing } from "./harness/harness.js";
 export { spawnHolder, type Holder } from "./harness/holder.js";
+export type { Direction, TcpProxyOptions } from "./proxy/link-conditions.js";
+export { TcpProxy } from "./proxy/tcp-proxy.js";
 export { portion } from "./harness/portion.js";
 export type { HolderCommands, SectionSpan, HoldReport } from "./harness/holder-commands.js";
 export { laws, type LawTest } from "./runner/law-test.js";

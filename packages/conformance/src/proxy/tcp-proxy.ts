@@ -86,7 +86,9 @@ export class TcpProxy implements Link {
 
   /** Forwards the next request that matches `to`, and resolves when it has broken the connection before the reply. */
   cutAnswer(to: RegExp): Promise<void> {
-    return new Promise((cut) => (this.#conditions.answerToCut = { to, cut }));
+    return new Promise((cut) => {
+      this.#conditions.answerToCut = { to, cut };
+    });
   }
 
   heal(): void {

@@ -34,6 +34,12 @@ const zookeeper: Adapter = {
   provider: "zookeeperProvider({ url })",
   entryPoint: "@dlock/zookeeper",
 };
+const mongodb: Adapter = {
+  package: "@dlock/mongodb",
+  install: "@dlock/mongodb mongodb",
+  provider: "mongodbProvider(client)",
+  entryPoint: "@dlock/mongodb",
+};
 const sql = (driver: string, server: string, provider = "sqlProvider({ url })"): Adapter => ({
   package: "@dlock/sql",
   install: `@dlock/sql ${driver}`,
@@ -56,6 +62,8 @@ const adapters: { readonly [scheme: string]: Adapter } = {
   postgresql: sql("pg", "postgres"),
   mysql: sql("mysql2", "mysql"),
   mariadb: sql("mysql2", "mysql"),
+  mongodb,
+  "mongodb+srv": mongodb,
   sqlite: sql("libsql", "sqlite", "sqlProvider({ filename })"),
 };
 

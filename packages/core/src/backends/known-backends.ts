@@ -14,6 +14,8 @@ const table = [
   ["mysql advisory", "server", "may-forget", "connection", "none", "push", ["exclusive"]],
   ["mysql for-update", "server", "may-forget", "connection", "none", "push", ["exclusive", "shared"]],
   ["mysql version", "server", "may-forget", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
+  ["mongodb", "server", "none", "lease", "fifo", "poll", ["exclusive", "shared", "semaphore"]],
+  ["mongodb replica set", "consensus", "keeps", "lease", "fifo", "poll", ["exclusive", "shared", "semaphore"]],
   ["sqlite", "host", "none", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
 ] as const;
 

@@ -11,6 +11,17 @@ const clients = [
     value: "a ZooKeeper client",
     accepted: "zookeeperProvider(client) from @dlock/zookeeper",
   },
+  {
+    members: ["db", "startSession"],
+    value: "a MongoDB client",
+    accepted: "mongodbProvider(client) from @dlock/mongodb",
+  },
+  { members: ["listCollections"], value: "a MongoDB database", accepted: "mongodbProvider(db) from @dlock/mongodb" },
+  {
+    members: ["createConnection", "model"],
+    value: "Mongoose",
+    accepted: "mongodbProvider(mongoose) from @dlock/mongodb",
+  },
 ] as const;
 
 /** Throws a `LockConfigError` that names the function to write, if `where` is the client of a database. */

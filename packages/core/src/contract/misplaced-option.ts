@@ -16,7 +16,7 @@ const usersPrefix = "what goes in front of every key, on every backend, is creat
 
 /** Options that are easily given in the wrong place, and what to write instead. */
 const rightPlaces: Readonly<Record<string, string>> = {
-  prefix: `no prefix here: ${usersPrefix}; a backend's own space is "namespace" in Redis, the chroot in a URL of ZooKeeper, "schema" and "table" in SQL`,
+  prefix: `no prefix here: ${usersPrefix}; a backend's own space is "namespace" in Redis, the chroot in a URL of ZooKeeper, "schema" and "table" in SQL, "collection" in MongoDB`,
   namespace: `no namespace here: it is Redis' own space, an option in the URL or entry for createLocks, { url, namespace }, and in redisProvider({ url }, { namespace }); ${usersPrefix}`,
 };
 

@@ -207,7 +207,7 @@ test("an error of another copy of the package is one of dlock all the same", asy
 
 describe("a bad backend", () => {
   test.each([
-    ["an unknown scheme", "mongodb://db", "url", /memory:, redis:/],
+    ["an unknown scheme", "couchdb://db", "url", /memory:, redis:/],
     ["a path", "./locks", "where", /a URL such as/],
     ["nothing", undefined, "where", /DLOCK_URL/],
     ["an empty string", "", "where", /DLOCK_URL/],
@@ -238,7 +238,7 @@ describe("a bad backend", () => {
   });
 
   test("never shows the credentials of its URL", async () => {
-    for (const url of ["mongodb://me:secret@db", "MONGODB://me:s@cret@db", "redis//me:secret@db", "me:secret@db"]) {
+    for (const url of ["couchdb://me:secret@db", "COUCHDB://me:s@cret@db", "redis//me:secret@db", "me:secret@db"]) {
       const error = await refusal(() => createLocks(url));
       expect(`${error.message} ${String(error.value)}`).not.toMatch(/secret|cret@/);
     }

@@ -85,10 +85,11 @@ export class Connection {
   }
 
   #ready(): Promise<Hello> {
-    return (this.#handshake ??= this.hello().catch((error: unknown) => {
+    this.#handshake ??= this.hello().catch((error: unknown) => {
       this.#handshake = undefined;
       throw error;
-    }));
+    });
+    return this.#handshake;
   }
 
   async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, callerDeadline = Infinity): Promise<Reply> {

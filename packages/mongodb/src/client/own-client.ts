@@ -24,7 +24,8 @@ export class OwnClient implements DatabaseSource {
   }
 
   database(): Promise<Db> {
-    return (this.#database ??= this.#connect());
+    this.#database ??= this.#connect();
+    return this.#database;
   }
 
   async recover(error: unknown): Promise<void> {
@@ -46,6 +47,8 @@ export class OwnClient implements DatabaseSource {
     try {
       const client = await opening;
       await client.connect();
+      // The driver ignores a `close()` that comes while it still resolves names or reads certificates.
+      if (this.#client !== opening) await client.close();
       return client.db();
     } catch (error) {
       // The driver does not repeat a first connection that failed, so the next request needs a new client.

@@ -21,8 +21,9 @@ function replicationFinding({ setName, arbiters = [] }: Hello): Finding {
     const message = `Replica set ${setName} has an arbiter, so losing a member with data can stop all majority writes, and with them all locks. Replace the arbiter with a member that has data.`;
     return { check, level: "warn", message };
   }
-  if (setName !== undefined)
+  if (setName !== undefined) {
     return { check, level: "ok", message: `Replica set ${setName}: locks survive a failover.` };
+  }
   return { check, level: "ok", message: "Standalone server: locks survive a restart, and there is no failover." };
 }
 
