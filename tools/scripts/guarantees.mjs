@@ -19,6 +19,8 @@ const known = [
   ...sql("mysql", "advisory"),
   ...sql("mysql", "for-update"),
   ...sql("mysql", "version"),
+  { name: "mongodb", url: "mongodb://localhost/db" },
+  { name: "mongodb replica set", url: "mongodb://localhost/db?replicaSet=rs0" },
   { name: "sqlite", url: "sqlite:./locks.db" },
 ];
 

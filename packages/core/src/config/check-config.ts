@@ -7,7 +7,12 @@ import { LockConfigError } from "../errors/errors.js";
 import { childPath } from "./config-path.js";
 import type { BackendConfig, BackendRef, Config } from "./config.js";
 
-const schemesByPort: Readonly<Record<string, string>> = { 2181: "zookeeper", 3306: "mysql", 5432: "postgres" };
+const schemesByPort: Readonly<Record<string, string>> = {
+  2181: "zookeeper",
+  3306: "mysql",
+  5432: "postgres",
+  27017: "mongodb",
+};
 
 /**
  * Suggests a URL for an address without a scheme, such as `localhost:6379`. Returns `undefined` for any other string.

@@ -16,7 +16,7 @@ const prefixAdvice = "to prepend a string to every key on any backend, use creat
 
 /** Advice for options that users often pass to the wrong function. */
 const adviceByOption: Readonly<Record<string, string>> = {
-  prefix: `no prefix here: ${prefixAdvice}; to choose where a backend stores its locks, use "namespace" in Redis, the chroot in a ZooKeeper URL, or "schema" and "table" in SQL`,
+  prefix: `no prefix here: ${prefixAdvice}; to choose where a backend stores its locks, use "namespace" in Redis, the chroot in a ZooKeeper URL, "schema" and "table" in SQL, or "collection" in MongoDB`,
   namespace: `no namespace here: it is a Redis option, so put it in the URL, in createLocks({ url, namespace }) or in redisProvider({ url }, { namespace }); ${prefixAdvice}`,
 };
 

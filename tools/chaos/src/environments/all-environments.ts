@@ -11,6 +11,7 @@ import {
   withOptions,
   withTickets,
 } from "./environment.js";
+import { mongodbEnvironment, replicaSetEnvironment } from "./mongodb/mongodb-environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
@@ -41,6 +42,8 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
     "follower-cut-off",
     "majority-lost",
   ),
+  "mongodb-replica-set": asVariant(replicaSetEnvironment, "primary-killed", "primary-paused", "primary-partitioned"),
+  mongodb: mongodbEnvironment,
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
   zookeeper,

@@ -1,0 +1,133 @@
+import { LockBackendError } from "@dlock/core";
+import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
+import type { Db, Document, FindOptions } from "mongodb";
+import type { DatabaseSource } from "./database-source.js";
+import { lockError } from "./lock-error.js";
+
+/** The fields of the reply to `hello` that dlock reads. */
+export interface Hello {
+  readonly localTime: Date;
+  readonly maxWireVersion: number;
+  readonly setName?: string;
+  readonly arbiters?: readonly string[];
+  /** `"isdbgrid"` on the router of a sharded cluster. */
+  readonly msg?: string;
+}
+
+/** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
+type Request<Reply> = (database: Db, limits: { maxTimeMS: number; signal: AbortSignal }) => Promise<Reply>;
+
+/** MongoDB 5.0, the oldest version that is tested. */
+const minWireVersion = 13;
+/** Aborting a request closes its connection, so a reply that is only a little late gets this long to arrive. */
+const abortDelayMs = 2_000;
+const closeTimeoutMs = 1_000;
+/** Overrides what a query would inherit from the application's client. */
+const findDefaults: FindOptions = {
+  readPreference: "primary",
+  readConcern: { level: "local" },
+  raw: false,
+  promoteValues: true,
+  promoteLongs: true,
+  useBigInt64: false,
+};
+
+/** Sends requests to the primary. Each settles by its deadline, in monotonic ms, and rejects with a `LockError`. */
+export class Connection {
+  readonly collection: string;
+  readonly clock: ServerClock = new ServerClock();
+  readonly #source: DatabaseSource;
+  #handshake: Promise<Hello> | undefined;
+  #isClosed = false;
+
+  constructor(source: DatabaseSource, collection: string) {
+    this.#source = source;
+    this.collection = collection;
+  }
+
+  /**
+   * Runs a command. Unlike the methods of a collection, it inherits no defaults from the client, can be aborted,
+   * and leaves retries to core. `build` is called right before the command is sent, when `clock` is known.
+   */
+  command<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
+    const request: Request<Reply> = (database, { maxTimeMS, signal }) =>
+      database.command({ ...build(), maxTimeMS }, { signal }) as Promise<Reply>;
+    return this.#send(request, this.#ready(), deadline);
+  }
+
+  find<Result extends Document>(filter: Document, options: FindOptions): Promise<Result[]> {
+    return this.#send((database, limits) => {
+      const cursor = database
+        .collection(this.collection)
+        .find<Result>(filter, { ...findDefaults, ...options, ...limits });
+      return cursor.toArray();
+    }, this.#ready());
+  }
+
+  /** Asks the primary to describe itself. Rejects if locks cannot work there as declared. */
+  async hello(): Promise<Hello> {
+    const hello = await this.#send(async (database, { signal }) => {
+      const sentAt = monotonicNow();
+      const reply = (await database.command({ hello: 1 }, { signal })) as Hello;
+      this.clock.learn(reply.localTime.getTime() * 1_000, sentAt);
+      return reply;
+    });
+    const problem = unsupported(hello, this.#source.isReplicated);
+    if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
+    return hello;
+  }
+
+  /** Never rejects. The driver ends its sessions at the server first, which must not delay a shutdown for long. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const deadline = monotonicNow() + closeTimeoutMs;
+    await withDeadline(() => this.#source.close(), deadline, timeoutError, { background: true }).catch(() => {});
+  }
+
+  #ready(): Promise<Hello> {
+    this.#handshake ??= this.hello().catch((error: unknown) => {
+      this.#handshake = undefined;
+      throw error;
+    });
+    return this.#handshake;
+  }
+
+  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, callerDeadline = Infinity): Promise<Reply> {
+    // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the next one.
+    const deadline = Math.min(callerDeadline, monotonicNow() + defaultBackendTimeout);
+    const aborter = new AbortController();
+    let namespace = this.collection;
+    const call = async (): Promise<Reply> => {
+      await ready;
+      // Without this check, the request would open a new client.
+      if (this.#isClosed) throw new LockBackendError("The MongoDB provider is closed.", { noEffect: true });
+      const database = await this.#source.database();
+      namespace = `${database.databaseName}.${this.collection}`;
+      const maxTimeMS = Math.ceil(deadline - monotonicNow());
+      if (maxTimeMS <= 0) throw timeoutError();
+      return request(database, { maxTimeMS, signal: aborter.signal });
+    };
+    try {
+      return await withDeadline(call, deadline, timeoutError, { background: true });
+    } catch (error) {
+      void delay(abortDelayMs, { background: true }).then(() => aborter.abort());
+      void this.#source.recover(error);
+      throw lockError(error, namespace);
+    }
+  }
+}
+
+function unsupported({ maxWireVersion, msg, setName }: Hello, expectsReplicaSet: boolean): string | undefined {
+  if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 5.0 or later.";
+  if (msg === "isdbgrid") {
+    return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
+  }
+  if (expectsReplicaSet && setName === undefined) {
+    return "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
+  }
+  return undefined;
+}
+
+function timeoutError(): LockBackendError {
+  return new LockBackendError("MongoDB did not answer in time.", { retryable: true });
+}
