@@ -61,11 +61,13 @@ export class VotingRounds {
 
   /** Votes again as long as the votes are split. */
   async #rounds(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
+    // A round that the deadline cuts off looks like an outage, so the last one keeps half of the time for its replies.
+    const lastRoundAt = (monotonicNow() + deadline) / 2;
     for (let round = 0; ; round++) {
       const outcome = await (round === 0 ? first : this.#round(deadline));
       if (outcome !== "split") return outcome;
       const pause = firstPause * 2 ** round * Math.random();
-      if (round === moreRounds || monotonicNow() + pause >= deadline) return undefined;
+      if (round === moreRounds || monotonicNow() + pause >= lastRoundAt) return undefined;
       await delay(pause, { background: false });
     }
   }
