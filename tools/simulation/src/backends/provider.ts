@@ -1,0 +1,125 @@
+import type { FencingToken, Guarantees, LockProvider, Signal } from "@dlock/core";
+import { type Claim, type ClaimRequest, ClaimSteps, type LeaseClaim, WakeUp } from "@dlock/core/adapter";
+import type { Link, Operation } from "./link.js";
+import type { Claimant } from "./server.js";
+import { Session } from "./session.js";
+
+/** Notifications get lost, and a queue entry expires, so a waiter also polls. */
+const pollMs = 500;
+
+/** The adapter for a simulated server. */
+export function simulatedProvider(link: Link): LockProvider {
+  const { server } = link;
+  const { alive, hasQueue, tokens, sessionTimeoutMs } = server.options;
+  const guarantees: Guarantees = {
+    exclusion: "server",
+    failover: "none",
+    fencing: "always",
+    alive,
+    order: hasQueue ? "fifo" : "none",
+    waiting: hasQueue ? "push" : "poll",
+    modes: ["exclusive", "shared", "semaphore"],
+  };
+  let claims = 0;
+  let session = new Session(link);
+  return {
+    guarantees,
+    claim(request): Claim {
+      claims += 1;
+      const label = `${request.owner} (claim ${claims})`;
+      if (alive === "lease") {
+        // An adapter knows the server's clock to within a round trip.
+        const tokenClock = tokens === "clock" ? Math.floor((server.machine.wallNow - 2) * 1_000) : undefined;
+        return Object.assign(new SimulatedClaim(link, request, label, undefined), { tokenClock });
+      }
+      if (session.lost.aborted) session = new Session(link);
+      const own = session;
+      const claim = new SimulatedClaim(link, request, label, own);
+      return Object.assign(claim, { ttl: sessionTimeoutMs, lost: own.lost, certainUntil: () => own.certainUntil });
+    },
+    inspect: (key) => link.request("admin", () => server.inspect(key)),
+    revoke: (key, token) => link.request("admin", () => server.revoke(key, token)),
+    evict: (key, token) => link.request("admin", () => server.evict(key, token)),
+  };
+}
+
+class SimulatedClaim implements LeaseClaim {
+  readonly waitTurn: ((signal: Signal) => Promise<void>) | undefined;
+  readonly handOver: ((next: Claim, deadline: number) => Promise<FencingToken | undefined>) | undefined;
+  revoked = false;
+  readonly #link: Link;
+  readonly #session: Session | undefined;
+  readonly #claimant: Claimant;
+  readonly #steps = new ClaimSteps("the simulated server", { pipelined: true });
+  readonly #wakeUp = new WakeUp();
+
+  constructor(link: Link, request: ClaimRequest, label: string, session: Session | undefined) {
+    this.#link = link;
+    this.#session = session;
+    const notify = (): void => link.notify(() => this.#wakeUp.now());
+    this.#claimant = { request, client: link.client, label, session, notify };
+    if (!link.server.options.hasQueue) return;
+    this.waitTurn = (signal) => {
+      this.#wakeUp.in(pollMs);
+      return this.#wakeUp.wait(signal);
+    };
+    // Core passes only claims of the same provider.
+    if (session === undefined) this.handOver = (next, deadline) => this.#handOver(next as SimulatedClaim, deadline);
+  }
+
+  tryAcquire(deadline: number, proposed?: FencingToken): Promise<FencingToken | undefined> {
+    return this.#steps.tryAcquire(deadline, async () => {
+      this.#wakeUp.asking();
+      this.#session?.add(this.#claimant);
+      const token = await this.#send("acquire", () => this.#acquireInTime(deadline, proposed), deadline);
+      // Core need not release a claim that was refused and did not join the queue.
+      if (token === undefined && !this.#claimant.request.join) this.#session?.delete(this.#claimant);
+      return token;
+    });
+  }
+
+  async renew(ttl: number): Promise<boolean> {
+    const outcome = await this.#send("renew", () => this.#link.server.renew(this.#claimant, ttl));
+    if (outcome === "revoked") this.revoked = true;
+    return outcome === "renewed";
+  }
+
+  raise(floor: FencingToken): Promise<boolean> {
+    return this.#send("raise", () => this.#link.server.raise(this.#claimant, floor));
+  }
+
+  downgrade(): Promise<boolean> {
+    return this.#send("downgrade", () => this.#link.server.downgrade(this.#claimant));
+  }
+
+  release(): Promise<void> {
+    this.#session?.release(this.#claimant);
+    return this.#steps.release(() => this.#link.request("release", () => this.#remove()));
+  }
+
+  async #handOver(next: SimulatedClaim, deadline: number): Promise<FencingToken | undefined> {
+    if (next.#steps.released.aborted) {
+      await this.release();
+      return undefined;
+    }
+    const execute = (): FencingToken | undefined => {
+      this.#remove();
+      return next.#acquireInTime(deadline);
+    };
+    return next.#steps.tryAcquire(deadline, () => this.#send("release", execute, deadline));
+  }
+
+  /** Runs on the server, which refuses an attempt after its deadline. The client has stopped waiting for it by then. */
+  #acquireInTime(deadline: number, proposed?: FencingToken): FencingToken | undefined {
+    const { client, server } = this.#link;
+    return client.now < deadline ? server.tryAcquire(this.#claimant, proposed) : undefined;
+  }
+
+  #remove(): void {
+    this.#link.server.remove(this.#claimant, "released");
+  }
+
+  #send<Reply>(operation: Operation, execute: () => Reply, deadline?: number): Promise<Reply> {
+    return (this.#session ?? this.#link).request(operation, execute, deadline);
+  }
+}

@@ -1,0 +1,263 @@
+import type { FencingToken, LockMode, LockStatus } from "@dlock/core";
+import type { ClaimRequest } from "@dlock/core/adapter";
+import type { Random } from "@dlock/testbed/random";
+import type { Machine, Timer } from "../time/scheduler.js";
+import type { Trace } from "../time/trace.js";
+
+/** The time for which a queue entry outlives the last request of its claim, at least. */
+const minQueueTtlMs = 1_500;
+
+export interface ServerOptions {
+  readonly alive: "lease" | "session";
+  readonly sessionTimeoutMs: number;
+  /** Without a queue, waiters poll, and the first request after a release wins. */
+  readonly hasQueue: boolean;
+  /** A counter leaves no gaps, so a token that was not reserved is given twice. Only a clock takes proposals. */
+  readonly tokens: "counter" | "clock";
+}
+
+/** A claim as the server sees it. */
+export interface Claimant {
+  readonly request: ClaimRequest;
+  readonly client: Machine;
+  /** The claim's name in the trace. Its id is random. */
+  readonly label: string;
+  /** The identity of its session, on a server with sessions. */
+  readonly session: object | undefined;
+  /** Sends a notification that the lock may be free. */
+  notify(): void;
+}
+
+export interface Hold {
+  readonly claimant: Claimant;
+  readonly token: FencingToken;
+  readonly since: number;
+  mode: LockMode;
+  isRevoked: boolean;
+  /** By the server's monotonic clock. `undefined` for the hold of a session. */
+  expiresAt: number | undefined;
+  expiry: Timer | undefined;
+}
+
+/** How a hold ended, or stopped being exclusive. */
+export type Change = "released" | "expired" | "downgraded" | "evicted" | "forgotten";
+
+interface KeyState {
+  readonly holds: Map<Claimant, Hold>;
+  /** The waiting claims in their order, each with the timer that removes it. */
+  readonly queue: Map<Claimant, Timer | undefined>;
+  lastToken: FencingToken;
+}
+
+/**
+ * A lock server whose methods are atomic steps. It keeps the provider contract and no more: for example, the renewal that
+ * arrives last decides the lease, even if it was sent first.
+ */
+export class Server {
+  readonly machine: Machine;
+  readonly options: ServerOptions;
+  readonly #random: Random;
+  readonly #trace: Trace;
+  readonly #onChange: (hold: Hold, change: Change) => void;
+  readonly #keys = new Map<string, KeyState>();
+  readonly #sessions = new Map<object, Timer | "expired">();
+
+  constructor(
+    machine: Machine,
+    options: ServerOptions,
+    context: { random: Random; trace: Trace; onChange: (hold: Hold, change: Change) => void },
+  ) {
+    this.machine = machine;
+    this.options = options;
+    this.#random = context.random;
+    this.#trace = context.trace;
+    this.#onChange = context.onChange;
+  }
+
+  holdsOf(key: string): readonly Hold[] {
+    return [...this.#state(key).holds.values()];
+  }
+
+  /** Every later token of the key is larger than this. */
+  lastTokenOf(key: string): FencingToken {
+    return this.#state(key).lastToken;
+  }
+
+  /** All claims that hold a lock or wait for one. */
+  get claimants(): readonly Claimant[] {
+    return [...this.#keys.values()].flatMap(({ holds, queue }) => [...holds.keys(), ...queue.keys()]);
+  }
+
+  tryAcquire(claimant: Claimant, proposed?: FencingToken): FencingToken | undefined {
+    const { key, ttl, join } = claimant.request;
+    const state = this.#state(key);
+    const hold = state.holds.get(claimant) ?? this.#grant(state, claimant, proposed);
+    if (hold !== undefined) {
+      this.#restartLease(hold, ttl);
+      return hold.token;
+    }
+    if (join && this.options.hasQueue) this.#enqueue(state, claimant);
+    return undefined;
+  }
+
+  renew(claimant: Claimant, ttl: number): "renewed" | "revoked" | "gone" {
+    const hold = this.#holdOf(claimant);
+    if (hold === undefined) return "gone";
+    if (hold.isRevoked) return "revoked";
+    this.#restartLease(hold, ttl);
+    return "renewed";
+  }
+
+  raise(claimant: Claimant, floor: FencingToken): boolean {
+    const state = this.#state(claimant.request.key);
+    if (!state.holds.has(claimant)) return false;
+    if (floor > state.lastToken) state.lastToken = floor;
+    this.#log(claimant, `raises tokens above ${floor}`);
+    return true;
+  }
+
+  downgrade(claimant: Claimant): boolean {
+    const hold = this.#holdOf(claimant);
+    if (hold === undefined) return false;
+    hold.mode = "shared";
+    this.#changed(hold, "downgraded");
+    return true;
+  }
+
+  /** Removes the hold or the queue entry of the claim. */
+  remove(claimant: Claimant, change: Change): void {
+    const state = this.#state(claimant.request.key);
+    const hold = state.holds.get(claimant);
+    if (hold !== undefined) {
+      hold.expiry?.cancel();
+      state.holds.delete(claimant);
+      this.#changed(hold, change);
+    } else if (state.queue.has(claimant)) {
+      this.#dequeue(state, claimant);
+      this.#notifyAdmitted(state);
+    }
+  }
+
+  revoke(key: string, token: FencingToken): void {
+    const hold = this.holdsOf(key).find((one) => one.token === token);
+    if (hold === undefined || hold.isRevoked) return;
+    hold.isRevoked = true;
+    this.#log(hold.claimant, "is revoked");
+  }
+
+  evict(key: string, token: FencingToken): void {
+    const hold = this.holdsOf(key).find((one) => one.token === token);
+    if (hold !== undefined) this.remove(hold.claimant, "evicted");
+  }
+
+  /** Loses all holds and queue entries, but not the token counters. */
+  forget(): void {
+    for (const claimant of this.claimants) this.remove(claimant, "forgotten");
+  }
+
+  inspect(key: string): LockStatus {
+    const holders = this.holdsOf(key).map(({ claimant, mode, token, since, expiresAt }) => ({
+      owner: claimant.request.owner,
+      mode,
+      fencingToken: token,
+      since,
+      expiresIn: expiresAt === undefined ? undefined : expiresAt - this.machine.now,
+    }));
+    const waiters = [...this.#state(key).queue.keys()].map(({ request: { owner, mode } }) => ({ owner, mode }));
+    return { key, holders, waiters };
+  }
+
+  /** Opens the session or restarts its timeout. Returns false if it has expired. */
+  touch(session: object): boolean {
+    const timer = this.#sessions.get(session);
+    if (timer === "expired") return false;
+    timer?.cancel();
+    const expire = (): void => {
+      this.#sessions.set(session, "expired");
+      for (const claimant of this.claimants) {
+        if (claimant.session === session) this.remove(claimant, "expired");
+      }
+    };
+    this.#sessions.set(session, this.machine.after(this.options.sessionTimeoutMs, expire));
+    return true;
+  }
+
+  #grant(state: KeyState, claimant: Claimant, proposed: FencingToken | undefined): Hold | undefined {
+    if (!mayEnter(state, claimant)) return undefined;
+    this.#dequeue(state, claimant);
+    const token = this.#nextToken(state.lastToken, proposed);
+    state.lastToken = token;
+    const { mode } = claimant.request;
+    const since = Math.floor(this.machine.wallNow);
+    const hold: Hold = { claimant, token, since, mode, isRevoked: false, expiresAt: undefined, expiry: undefined };
+    state.holds.set(claimant, hold);
+    this.#log(claimant, `is granted, ${mode}, token ${token}`);
+    return hold;
+  }
+
+  #nextToken(last: FencingToken, proposed: FencingToken | undefined): FencingToken {
+    if (this.options.tokens === "counter") return last + 1n;
+    // The contract lets a server ignore any proposal.
+    if (proposed !== undefined && proposed > last && this.#random.chance(0.85)) return proposed;
+    const clock = BigInt(Math.floor(this.machine.wallNow * 1_000));
+    return clock > last ? clock : last + 1n;
+  }
+
+  #restartLease(hold: Hold, ttl: number): void {
+    if (hold.claimant.session !== undefined) return;
+    hold.expiry?.cancel();
+    hold.expiresAt = this.machine.now + ttl;
+    hold.expiry = this.machine.after(ttl, () => this.remove(hold.claimant, "expired"));
+    this.#log(hold.claimant, `has a lease of ${ttl} ms`);
+  }
+
+  #enqueue({ queue }: KeyState, claimant: Claimant): void {
+    queue.get(claimant)?.cancel();
+    const ttl = Math.max(minQueueTtlMs, claimant.request.ttl);
+    const expire = (): void => this.remove(claimant, "expired");
+    queue.set(claimant, claimant.session === undefined ? this.machine.after(ttl, expire) : undefined);
+  }
+
+  #dequeue({ queue }: KeyState, claimant: Claimant): void {
+    queue.get(claimant)?.cancel();
+    queue.delete(claimant);
+  }
+
+  #changed(hold: Hold, change: Change): void {
+    this.#log(hold.claimant, `is ${change}`);
+    this.#onChange(hold, change);
+    this.#notifyAdmitted(this.#state(hold.claimant.request.key));
+  }
+
+  #notifyAdmitted(state: KeyState): void {
+    for (const claimant of state.queue.keys()) {
+      if (!mayEnter(state, claimant)) return;
+      claimant.notify();
+    }
+  }
+
+  #holdOf(claimant: Claimant): Hold | undefined {
+    return this.#state(claimant.request.key).holds.get(claimant);
+  }
+
+  #state(key: string): KeyState {
+    const state = this.#keys.get(key) ?? { holds: new Map(), queue: new Map(), lastToken: 0n };
+    this.#keys.set(key, state);
+    return state;
+  }
+
+  #log({ label, request }: Claimant, text: string): void {
+    this.#trace.add(`${label} ${text}`, request.key);
+  }
+}
+
+/** True if the claim can hold the lock beside all holders, and beside all claims that wait in front of it. */
+function mayEnter({ holds, queue }: KeyState, claimant: Claimant): boolean {
+  const ahead = [...holds.values()].map(({ mode }) => mode);
+  for (const other of queue.keys()) {
+    if (other === claimant) break;
+    ahead.push(other.request.mode);
+  }
+  const { mode, limit } = claimant.request;
+  return mode === "shared" ? ahead.every((other) => other === "shared") : ahead.length < limit;
+}

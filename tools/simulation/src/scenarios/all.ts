@@ -1,0 +1,22 @@
+import type { Scenario } from "../world/scenario.js";
+import { handoff, mutex, readers, semaphore } from "./contention.js";
+import { election } from "./election.js";
+import { extensions } from "./extensions.js";
+import { forceRelease } from "./force-release.js";
+import { jobs } from "./jobs.js";
+import { quorumVotes } from "./quorum-votes.js";
+import { slowLink } from "./slow-link.js";
+
+/** Each seed runs every scenario once. The run depends on the name, but not on the other scenarios. */
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  mutex,
+  readers,
+  semaphore,
+  handoff,
+  extensions,
+  slowLink,
+  quorumVotes,
+  forceRelease,
+  jobs,
+  election,
+};

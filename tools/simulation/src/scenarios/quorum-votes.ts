@@ -1,0 +1,41 @@
+import { sleep } from "../time/globals.js";
+import { startBackend } from "../world/backend.js";
+import { holdsOfOwner } from "../world/monitor.js";
+import { checkedRelease, type Scenario } from "../world/scenario.js";
+
+const ttl = 1_000;
+/** Slower members have joined or were undone by then, and no renewal has added any. */
+const settleMs = 150;
+
+/** Members reply one after the other, with the proposed token or their own. Those that stay in the hold agree on its token. */
+export const quorumVotes: Scenario = async (simulation) => {
+  const { random, linkFaults, monitor } = simulation;
+  const backend = startBackend(simulation, "quorum", { tokens: "clock", memberTimeout: ttl });
+  linkFaults.add((_, operation) => (operation === "release" ? { requestDelayMs: random.next() * 20 } : undefined));
+
+  await simulation.runClients(backend, 1, { ttl }, async (client) => {
+    const { locks, name: owner } = client;
+    for (let round = 0; round < 10; round++) {
+      const lock = await locks.acquire("key");
+      const { key, fencingToken } = lock;
+      const leave = monitor.enter({ holder: client, lock, owner, limit: 1 });
+      await sleep(settleMs);
+      for (const server of backend.servers) {
+        const [hold] = holdsOfOwner(server, key, owner);
+        if (hold === undefined) continue;
+        const { name } = server.machine;
+        if (hold.token > fencingToken) simulation.fail("tokens", `${name} stays with a larger token`, key);
+        if (server.lastTokenOf(key) < fencingToken) simulation.fail("tokens", `${name} stays without a raise`, key);
+      }
+      leave();
+      await checkedRelease(simulation, client, lock, owner);
+      await sleep(settleMs);
+    }
+
+    const replyDelayMs = random.between(0.9, 0.97) * ttl;
+    linkFaults.add((_, operation) => (operation === "acquire" ? { replyDelayMs } : undefined));
+    const late = await locks.tryAcquire("key");
+    if (late !== undefined) simulation.fail("slow link", "a vote counts although its leases are nearly over", "key");
+    linkFaults.clear();
+  });
+};

@@ -1,0 +1,152 @@
+import type { FencingToken, Lock } from "@dlock/core";
+import type { Change, Hold, Server } from "../backends/server.js";
+import type { Machine } from "../time/scheduler.js";
+import type { Trace } from "../time/trace.js";
+
+/** The part of a `Lock` that the monitor reads. A leader's term has it too. */
+export type WatchedLock = Pick<Lock, "key" | "mode" | "fencingToken" | "signal" | "throwIfLost">;
+
+/** A client, and the servers on which its locks rest. */
+export interface Holder {
+  readonly machine: Machine;
+  readonly servers: readonly Server[];
+  /** The number of servers that have to give it a lock. */
+  readonly needed: number;
+}
+
+/** The time in which a client relies on a lock. */
+export interface Section {
+  readonly holder: Holder;
+  readonly lock: WatchedLock;
+  readonly owner: string;
+  readonly limit: number;
+}
+
+/** Ends the run. `check` names the kind of violation. */
+export type Fail = (check: string, message: string, key?: string) => void;
+
+/**
+ * Checks the safety of every section. A lost lock never becomes certain again, so it is enough to check when a section
+ * begins, when a server ends a hold, and when a paused client resumes.
+ */
+export class Monitor {
+  /** The `limit` of each key that has had a section. */
+  readonly limits: Map<string, number> = new Map();
+  readonly #trace: Trace;
+  readonly #fail: Fail;
+  readonly #sections = new Set<Section>();
+  /** The largest tokens that clients have seen for each key: of any lock, and of an exclusive one. */
+  readonly #tokens = new Map<string, { any: FencingToken; exclusive: FencingToken }>();
+  /** The owners whose hold was evicted or forgotten. The manual says that they learn of it at their next renewal. */
+  readonly #exemptOwners = new Set<string>();
+  readonly #releaseListeners = new Map<string, () => void>();
+  /** Whether the scenario causes such losses. It then has to give each call an owner of its own. */
+  #allowsForcedLosses = false;
+  #sectionCount = 0;
+
+  constructor(trace: Trace, fail: Fail) {
+    this.#trace = trace;
+    this.#fail = fail;
+  }
+
+  get sectionCount(): number {
+    return this.#sectionCount;
+  }
+
+  /** Exempts the owners whose hold is evicted or forgotten from now on. */
+  allowForcedLosses(): void {
+    this.#allowsForcedLosses = true;
+  }
+
+  /** Calls back when a server gets the release of a hold of this owner. Returns the function that stops that. */
+  onRelease(owner: string, listener: () => void): () => void {
+    this.#releaseListeners.set(owner, listener);
+    return () => this.#releaseListeners.delete(owner);
+  }
+
+  /** Begins a section, and returns the function that ends it. Call that before the lock is given up. */
+  enter(section: Section): () => void {
+    const { lock, owner, limit } = section;
+    this.#trace.add(`${owner} enters, ${lock.mode}, token ${lock.fencingToken}`, lock.key);
+    this.#sectionCount += 1;
+    this.limits.set(lock.key, limit);
+    if (this.#reliesOnLock(section)) {
+      this.#checkBacking(section);
+      this.#checkExclusion(section);
+      this.#checkToken(section);
+    }
+    this.#sections.add(section);
+    lock.signal.addEventListener("abort", () => {
+      if (this.#sections.has(section)) this.#trace.add(`${owner} is told: ${lock.signal.reason}`, lock.key);
+    });
+    return () => {
+      if (this.#sections.delete(section)) this.#trace.add(`${owner} leaves`, lock.key);
+    };
+  }
+
+  holdChanged({ claimant: { request } }: Hold, change: Change): void {
+    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten"))
+      this.#exemptOwners.add(request.owner);
+    if (change === "released") this.#releaseListeners.get(request.owner)?.();
+    for (const section of this.#sections) {
+      if (section.lock.key === request.key && this.#reliesOnLock(section)) this.#checkBacking(section);
+    }
+  }
+
+  /** No timer has run yet, so the signal may be late. But `throwIfLost` has to be exact. */
+  resumed(machine: Machine): void {
+    for (const section of this.#sections) {
+      const { holder, lock, owner } = section;
+      if (holder.machine !== machine || !this.#reliesOnLock(section) || isBacked(section)) continue;
+      if (isCertain(lock)) this.#fail("certainty", `${owner} is certain of a lock that it lost in a pause`, lock.key);
+    }
+  }
+
+  #reliesOnLock({ holder: { machine }, lock, owner }: Section): boolean {
+    return !lock.signal.aborted && !machine.hasCrashed && !machine.isPaused && !this.#exemptOwners.has(owner);
+  }
+
+  #checkBacking(section: Section): void {
+    if (isBacked(section)) return;
+    const { owner, lock } = section;
+    this.#fail("certainty", `the backend does not give ${owner} its lock, and its signal has not aborted`, lock.key);
+  }
+
+  #checkExclusion({ lock, owner, limit }: Section): void {
+    const others = [...this.#sections].filter((other) => other.lock.key === lock.key && this.#reliesOnLock(other));
+    const fits = lock.mode === "shared" ? others.every((one) => one.lock.mode === "shared") : others.length < limit;
+    if (!fits) this.#fail("exclusion", `${owner} enters beside ${others.map((one) => one.owner).join()}`, lock.key);
+  }
+
+  /** Tokens say nothing about the order among readers, or among permits. */
+  #checkToken({ lock: { key, mode, fencingToken }, owner, limit }: Section): void {
+    if (limit > 1) return;
+    const seen = this.#tokens.get(key) ?? { any: -1n, exclusive: -1n };
+    const floor = mode === "exclusive" ? seen.any : seen.exclusive;
+    if (fencingToken <= floor) this.#fail("tokens", `${owner} gets token ${fencingToken} after ${floor}`, key);
+    if (fencingToken > seen.any) seen.any = fencingToken;
+    if (mode === "exclusive") seen.exclusive = fencingToken;
+    this.#tokens.set(key, seen);
+  }
+}
+
+/** Returns the holds that a server has for an owner. */
+export function holdsOfOwner(server: Server, key: string, owner: string): readonly Hold[] {
+  return server.holdsOf(key).filter(({ claimant }) => claimant.request.owner === owner);
+}
+
+function isBacked({ holder, lock, owner }: Section): boolean {
+  const givesLock = (server: Server): boolean =>
+    holdsOfOwner(server, lock.key, owner).some(({ mode }) => mode === "exclusive" || lock.mode === "shared");
+  return holder.servers.filter(givesLock).length >= holder.needed;
+}
+
+/** Reads the clock, so it has to run on the machine of the holder. */
+function isCertain(lock: WatchedLock): boolean {
+  try {
+    lock.throwIfLost();
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,70 @@
+import { isLockError, type Lock, type LockErrorCode } from "@dlock/core";
+import { sleep } from "../time/globals.js";
+import { holdsOfOwner } from "./monitor.js";
+import type { Client, Simulation } from "./simulation.js";
+
+/** Longer than the longest ttl of any scenario, after which the lock of a crashed client is free. */
+const progressTimeoutMs = 60_000;
+
+/** Starts a backend, runs clients and faults on it, and resolves when the clients are done and the faults are over. */
+export type Scenario = (simulation: Simulation) => Promise<void>;
+
+/** Returns a rejection handler that ignores errors with these codes. Any other error fails the run. */
+export function ignore(...codes: readonly LockErrorCode[]): (error: unknown) => undefined {
+  return (error) => {
+    if (isLockError(error) && codes.includes(error.code)) return undefined;
+    throw error;
+  };
+}
+
+/**
+ * Releases the lock. Once that is confirmed, its signal must stay quiet. With `soleOwner`, an owner that no other call uses,
+ * enough servers must also have removed the hold.
+ */
+export async function checkedRelease(
+  simulation: Simulation,
+  client: Client,
+  lock: Lock,
+  soleOwner?: string,
+): Promise<void> {
+  const { key } = lock;
+  const holds = soleOwner === undefined ? [] : client.servers.flatMap((server) => holdsOfOwner(server, key, soleOwner));
+  if (!(await lock.release())) return;
+  lock.signal.addEventListener("abort", () => simulation.fail("release", `${client.name} loses a released lock`, key));
+  const freed = client.servers.filter((server) => !server.holdsOf(key).some((hold) => holds.includes(hold)));
+  if (freed.length < client.needed) simulation.fail("release", `${soleOwner} gets its confirmation too early`, key);
+}
+
+/** Checks what has to hold after every scenario: the clients clean up, and each of them can get every lock. */
+export async function checkRecovery(simulation: Simulation): Promise<void> {
+  await checkNothingIsLeft(simulation);
+  const { clients, monitor } = simulation;
+  for (const [key, limit] of monitor.limits) {
+    const takeTurns = clients.map((client) =>
+      simulation.runOn(client, async () => {
+        const options = { limit, waitTimeout: progressTimeoutMs };
+        const section = client.locks.withLock(key, options, async (lock) => {
+          const leave = monitor.enter({ holder: client, lock, owner: client.name, limit });
+          await sleep(1);
+          leave();
+        });
+        await section.catch((error: unknown) => {
+          simulation.fail("progress", `${client.name} fails although the faults are over: ${String(error)}`, key);
+        });
+      }),
+    );
+    await Promise.all(takeTurns);
+  }
+  await Promise.all(clients.map((client) => simulation.runOn(client, () => client.locks.close())));
+}
+
+/** With a ttl of 30 seconds, this time is too short for a lease to expire: core has to release it. */
+async function checkNothingIsLeft(simulation: Simulation): Promise<void> {
+  // A request without a reply times out after four seconds, and is then repeated within a second.
+  await sleep(10_000);
+  for (const server of simulation.servers) {
+    const left = server.claimants.find(({ client }) => !client.hasCrashed);
+    if (left === undefined) continue;
+    simulation.fail("cleanup", `${left.label} is left on ${server.machine.name}`, left.request.key);
+  }
+}
