@@ -16,6 +16,7 @@ import { Hold } from "./hold.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import type { Successor } from "./successor.js";
+import { resumingClaim } from "./ticket-transfer.js";
 
 /**
  * Turns claims to one provider into holds, and knows all holds that live. Everything that waits gets its claims and its
@@ -48,7 +49,12 @@ export class HoldRegistry implements HoldContext {
       const accepted = "none: this backend cannot reserve fencing tokens";
       throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key);
     }
-    return new TrackedClaim(claim, request, this.latency);
+    const { ticketId } = request;
+    return new TrackedClaim(
+      ticketId === undefined ? claim : resumingClaim(claim, request, ticketId),
+      request,
+      this.latency,
+    );
   }
 
   /** Reports an attempt that failed and will be made again. */
@@ -60,8 +66,9 @@ export class HoldRegistry implements HoldContext {
   /** Turns a grant into a hold, and returns the first handle of it. */
   grant(request: LockRequest, claim: TrackedClaim, grant: LocalGrant): LockHandle {
     const { key, localHandoffs } = request;
-    if (localHandoffs > 0 && grant.handoff === undefined)
+    if (localHandoffs > 0 && grant.handoff === undefined) {
       grant = { ...grant, handoff: new LocalHandoff(claim.claim, request, grant.token, localHandoffs) };
+    }
     const hold = new Hold(this, request, claim, grant);
     const ofKey = this.#holds.get(key) ?? new Set();
     this.#holds.set(key, ofKey.add(hold));
