@@ -147,6 +147,18 @@ describe("quorum", () => {
     }
   });
 
+  test("a waiter outlasts a holder that has only a majority, and does not blame the members for the split votes", async () => {
+    const members = five().slice(0, 3);
+    const parts = members.slice(0, 2).map(({ inner }) => claimOf(inner, { ttl: 60_000 }));
+    await Promise.all(parts.map((part) => part.tryAcquire(soon())));
+    for (const one of members) one.delay = 10;
+    await using locks = await createLocks(quorum(members), { backendTimeout: 200 });
+    const waiting = locks.acquire("k");
+    await Promise.race([waiting, sleep(10_000)]);
+    await Promise.all(parts.map((part) => part.release()));
+    expect((await waiting).key).toBe("k");
+  });
+
   test("is renewed by a majority, gone when that says so, and unknown else", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { names, memberTimeout: 100 }), { ttl: 60_000 });
