@@ -20,7 +20,10 @@ export interface Disturbance {
 
 export type LinkFault = (link: Link, operation: Operation) => Disturbance | undefined;
 
-/** The network between one client and one server. Each message has a latency of its own, so messages overtake each other. */
+/**
+ * The network between one client and one server. Each message has a latency of its own, so messages overtake each
+ * other.
+ */
 export class Link {
   readonly client: Machine;
   readonly server: Server;
@@ -34,7 +37,9 @@ export class Link {
     this.#faults = faults;
   }
 
-  /** Runs `execute` on the server, and resolves with its result. Rejects at `deadline`, which is on the client's clock. */
+  /**
+   * Runs `execute` on the server, and resolves with its result. Rejects at `deadline`, which is on the client's clock.
+   */
   request<Reply>(
     operation: Operation,
     execute: () => Reply,

@@ -1,7 +1,7 @@
 import type { FencingToken, Guarantees, LockProvider, Signal } from "@dlock/core";
-import { type Claim, type ClaimRequest, ClaimSteps, type LeaseClaim, WakeUp } from "@dlock/core/adapter";
+import { type Claim, type ClaimRequest, ClaimSteps, type LeaseClaim, type Transfer, WakeUp } from "@dlock/core/adapter";
+import type { Claimant } from "./key-state.js";
 import type { Link, Operation } from "./link.js";
-import type { Claimant } from "./server.js";
 import { Session } from "./session.js";
 
 /** Notifications get lost, and a queue entry expires, so a waiter also polls. */
@@ -46,6 +46,7 @@ export function simulatedProvider(link: Link): LockProvider {
 class SimulatedClaim implements LeaseClaim {
   readonly waitTurn: ((signal: Signal) => Promise<void>) | undefined;
   readonly handOver: ((next: Claim, deadline: number) => Promise<FencingToken | undefined>) | undefined;
+  readonly transfer: LeaseClaim["transfer"];
   revoked = false;
   readonly #link: Link;
   readonly #session: Session | undefined;
@@ -58,6 +59,7 @@ class SimulatedClaim implements LeaseClaim {
     this.#session = session;
     const notify = (): void => link.notify(() => this.#wakeUp.now());
     this.#claimant = { request, client: link.client, label, session, notify };
+    if (session === undefined) this.transfer = (transfer, deadline) => this.#transfer(transfer, deadline);
     if (!link.server.options.hasQueue) return;
     this.waitTurn = (signal) => {
       this.#wakeUp.in(pollMs);
@@ -95,6 +97,12 @@ class SimulatedClaim implements LeaseClaim {
   release(): Promise<void> {
     this.#session?.release(this.#claimant);
     return this.#steps.release(() => this.#link.request("release", () => this.#remove()));
+  }
+
+  #transfer(transfer: Transfer, deadline: number): Promise<FencingToken | undefined> {
+    const { client, server } = this.#link;
+    const execute = () => (client.now < deadline ? server.transfer(this.#claimant, transfer) : undefined);
+    return this.#steps.tryAcquire(deadline, () => this.#send("acquire", execute, deadline));
   }
 
   async #handOver(next: SimulatedClaim, deadline: number): Promise<FencingToken | undefined> {

@@ -1,8 +1,9 @@
-import type { FencingToken, LockMode, LockStatus } from "@dlock/core";
-import type { ClaimRequest } from "@dlock/core/adapter";
+import type { FencingToken, LockStatus } from "@dlock/core";
+import type { Transfer } from "@dlock/core/adapter";
 import type { Random } from "@dlock/testbed/random";
 import type { Machine, Timer } from "../time/scheduler.js";
 import type { Trace } from "../time/trace.js";
+import { type Change, type Claimant, type Hold, type KeyState, mayEnter } from "./key-state.js";
 
 /** The time for which a queue entry outlives the last request of its claim, at least. */
 const minQueueTtlMs = 1_500;
@@ -16,42 +17,9 @@ export interface ServerOptions {
   readonly tokens: "counter" | "clock";
 }
 
-/** A claim as the server sees it. */
-export interface Claimant {
-  readonly request: ClaimRequest;
-  readonly client: Machine;
-  /** The claim's name in the trace. Its id is random. */
-  readonly label: string;
-  /** The identity of its session, on a server with sessions. */
-  readonly session: object | undefined;
-  /** Sends a notification that the lock may be free. */
-  notify(): void;
-}
-
-export interface Hold {
-  readonly claimant: Claimant;
-  readonly token: FencingToken;
-  readonly since: number;
-  mode: LockMode;
-  isRevoked: boolean;
-  /** By the server's monotonic clock. `undefined` for the hold of a session. */
-  expiresAt: number | undefined;
-  expiry: Timer | undefined;
-}
-
-/** How a hold ended, or stopped being exclusive. */
-export type Change = "released" | "expired" | "downgraded" | "evicted" | "forgotten";
-
-interface KeyState {
-  readonly holds: Map<Claimant, Hold>;
-  /** The waiting claims in their order, each with the timer that removes it. */
-  readonly queue: Map<Claimant, Timer | undefined>;
-  lastToken: FencingToken;
-}
-
 /**
- * A lock server whose methods are atomic steps. It keeps the provider contract and no more: for example, the renewal that
- * arrives last decides the lease, even if it was sent first.
+ * A lock server whose methods are atomic steps. It keeps the provider contract and no more: for example, the renewal
+ * that arrives last decides the lease, even if it was sent first.
  */
 export class Server {
   readonly machine: Machine;
@@ -61,6 +29,8 @@ export class Server {
   readonly #onChange: (hold: Hold, change: Change) => void;
   readonly #keys = new Map<string, KeyState>();
   readonly #sessions = new Map<object, Timer | "expired">();
+  /** By ticket id. A ticket holds a lock as a claim does. */
+  readonly #tickets = new Map<string, Claimant>();
 
   constructor(
     machine: Machine,
@@ -91,8 +61,8 @@ export class Server {
   tryAcquire(claimant: Claimant, proposed?: FencingToken): FencingToken | undefined {
     const { key, ttl, join } = claimant.request;
     const state = this.#state(key);
-    const hold = state.holds.get(claimant) ?? this.#grant(state, claimant, proposed);
-    if (hold !== undefined) {
+    if (state.holds.has(claimant) || mayEnter(state, claimant)) {
+      const hold = state.holds.get(claimant) ?? this.#grant(state, claimant, proposed);
       this.#restartLease(hold, ttl);
       return hold.token;
     }
@@ -122,6 +92,21 @@ export class Server {
     hold.mode = "shared";
     this.#changed(hold, "downgraded");
     return true;
+  }
+
+  transfer(claimant: Claimant, { fromTicket, toTicket, owner, ttl }: Transfer): FencingToken | undefined {
+    const source = fromTicket === undefined ? claimant : this.#ticket(fromTicket, claimant, owner);
+    const target = toTicket === undefined ? claimant : this.#ticket(toTicket, claimant, owner);
+    const current = this.#holdOf(target) ?? this.#holdOf(source);
+    if (current === undefined || current.isRevoked) return undefined;
+    if (current.claimant === target) {
+      if (this.machine.now + ttl > (current.expiresAt ?? 0)) this.#restartLease(current, ttl);
+      return current.token;
+    }
+    const hold = this.#grant(this.#state(claimant.request.key), target, undefined);
+    this.#restartLease(hold, ttl);
+    this.remove(source, "transferred");
+    return hold.token;
   }
 
   /** Removes the hold or the queue entry of the claim. */
@@ -182,8 +167,7 @@ export class Server {
     return true;
   }
 
-  #grant(state: KeyState, claimant: Claimant, proposed: FencingToken | undefined): Hold | undefined {
-    if (!mayEnter(state, claimant)) return undefined;
+  #grant(state: KeyState, claimant: Claimant, proposed: FencingToken | undefined): Hold {
     this.#dequeue(state, claimant);
     const token = this.#nextToken(state.lastToken, proposed);
     state.lastToken = token;
@@ -193,6 +177,13 @@ export class Server {
     state.holds.set(claimant, hold);
     this.#log(claimant, `is granted, ${mode}, token ${token}`);
     return hold;
+  }
+
+  #ticket(id: string, creator: Claimant, owner: string): Claimant {
+    const label = `ticket ${this.#tickets.size + 1}`;
+    const ticket = this.#tickets.get(id) ?? { ...creator, request: { ...creator.request, owner }, label };
+    this.#tickets.set(id, ticket);
+    return ticket;
   }
 
   #nextToken(last: FencingToken, proposed: FencingToken | undefined): FencingToken {
@@ -249,15 +240,4 @@ export class Server {
   #log({ label, request }: Claimant, text: string): void {
     this.#trace.add(`${label} ${text}`, request.key);
   }
-}
-
-/** True if the claim can hold the lock beside all holders, and beside all claims that wait in front of it. */
-function mayEnter({ holds, queue }: KeyState, claimant: Claimant): boolean {
-  const ahead = [...holds.values()].map(({ mode }) => mode);
-  for (const other of queue.keys()) {
-    if (other === claimant) break;
-    ahead.push(other.request.mode);
-  }
-  const { mode, limit } = claimant.request;
-  return mode === "shared" ? ahead.every((other) => other === "shared") : ahead.length < limit;
 }

@@ -1,7 +1,7 @@
 import { LockBackendError } from "@dlock/core";
 import { driftMargin } from "@dlock/core/adapter";
+import type { Claimant } from "./key-state.js";
 import type { Link, Operation } from "./link.js";
-import type { Claimant } from "./server.js";
 
 /** A session as ZooKeeper has them: all claims of a client share it, and every request restarts its timeout. */
 export class Session {

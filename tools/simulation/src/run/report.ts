@@ -4,7 +4,9 @@ import { run, type RunPlan } from "./run.js";
 
 const maxTraceLines = 40;
 
-/** Describes a failed run: its violation, the command that repeats it, and the end of its trace with the fewest faults. */
+/**
+ * Describes a failed run: its violation, the command that repeats it, and the end of its trace with the fewest faults.
+ */
 export async function describeFailure(plan: RunPlan, failed: Simulation): Promise<string> {
   const faults = await shrinkFaults(plan, failed);
   const { violation, trace } = await run({ ...plan, faults });

@@ -4,8 +4,10 @@ import { election } from "./election.js";
 import { extensions } from "./extensions.js";
 import { forceRelease } from "./force-release.js";
 import { jobs } from "./jobs.js";
+import { permits } from "./permits.js";
 import { quorumVotes } from "./quorum-votes.js";
 import { slowLink } from "./slow-link.js";
+import { tickets } from "./tickets.js";
 
 /** Each seed runs every scenario once. The run depends on the name, but not on the other scenarios. */
 export const scenarios: Readonly<Record<string, Scenario>> = {
@@ -19,4 +21,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   forceRelease,
   jobs,
   election,
+  tickets,
+  permits,
 };

@@ -4,9 +4,11 @@ import { injectFaults } from "../world/faults.js";
 import { ignore, type Scenario } from "../world/scenario.js";
 
 const ttl = 1_000;
-const workMs = 6_000;
+const workMs = 3_000;
 
-/** A holder keeps changing its ttl while renewals overtake each other, so the server may apply the shortest one last. */
+/**
+ * A holder keeps changing its ttl while renewals overtake each other, so the server may apply the shortest one last.
+ */
 export const extensions: Scenario = async (simulation) => {
   const { random, linkFaults, monitor } = simulation;
   const backend = startBackend(

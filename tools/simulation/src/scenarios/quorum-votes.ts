@@ -7,7 +7,10 @@ const ttl = 1_000;
 /** Slower members have joined or were undone by then, and no renewal has added any. */
 const settleMs = 150;
 
-/** Members reply one after the other, with the proposed token or their own. Those that stay in the hold agree on its token. */
+/**
+ * Members reply one after the other, with the proposed token or their own. Those that stay in the hold agree on its
+ * token.
+ */
 export const quorumVotes: Scenario = async (simulation) => {
   const { random, linkFaults, monitor } = simulation;
   const backend = startBackend(simulation, "quorum", { tokens: "clock", memberTimeout: ttl });

@@ -5,7 +5,9 @@ import type { Scenario } from "../world/scenario.js";
 
 const ttl = 1_000;
 
-/** A slow link costs no lease while a round trip takes less than two thirds of the ttl, and neither does a slow connect. */
+/**
+ * A slow link costs no lease while a round trip takes less than two thirds of the ttl, and neither does a slow connect.
+ */
 export const slowLink: Scenario = async (simulation) => {
   const { random, linkFaults, monitor } = simulation;
   const backend = startBackend(simulation, "lease");

@@ -75,6 +75,7 @@ export class Machine {
   readonly #error: ClockError;
   /** The callbacks that became due during the present pause. */
   #backlog: (() => void)[] | undefined;
+  #resumedAt: number | undefined;
   #hasCrashed = false;
 
   constructor(scheduler: Scheduler, name: string, error: ClockError) {
@@ -94,6 +95,11 @@ export class Machine {
 
   get isPaused(): boolean {
     return this.#backlog !== undefined;
+  }
+
+  /** True while it works off what became due in a pause. */
+  get isResuming(): boolean {
+    return this.#resumedAt === this.#scheduler.now;
   }
 
   get hasCrashed(): boolean {
@@ -128,6 +134,7 @@ export class Machine {
     this.#backlog = backlog;
     this.#scheduler.schedule(ms, () => {
       this.#backlog = undefined;
+      this.#resumedAt = this.#scheduler.now;
       if (this.#hasCrashed) return;
       this.#scheduler.current = this;
       onResume();

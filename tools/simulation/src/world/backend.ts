@@ -21,7 +21,9 @@ export const allBackends: readonly BackendKind[] = [
   "mixed migration",
 ];
 
-/** Starts the servers of a backend. A mixed one has both leases and sessions. The seed decides all that is not given. */
+/**
+ * Starts the servers of a backend. A mixed one has both leases and sessions. The seed decides all that is not given.
+ */
 export function startBackend(
   simulation: Simulation,
   kind: BackendKind,

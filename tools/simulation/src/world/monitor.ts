@@ -1,5 +1,6 @@
 import type { FencingToken, Lock } from "@dlock/core";
-import type { Change, Hold, Server } from "../backends/server.js";
+import type { Change, Hold } from "../backends/key-state.js";
+import type { Server } from "../backends/server.js";
 import type { Machine } from "../time/scheduler.js";
 import type { Trace } from "../time/trace.js";
 
@@ -66,11 +67,13 @@ export class Monitor {
 
   /** Begins a section, and returns the function that ends it. Call that before the lock is given up. */
   enter(section: Section): () => void {
-    const { lock, owner, limit } = section;
+    const { holder, lock, owner, limit } = section;
     this.#trace.add(`${owner} enters, ${lock.mode}, token ${lock.fencingToken}`, lock.key);
     this.#sectionCount += 1;
     this.limits.set(lock.key, limit);
-    if (this.#reliesOnLock(section)) {
+    // Right after a pause, the timer of the signal may not have run yet. Only `throwIfLost` is exact then.
+    const isKnownAsLost = holder.machine.isResuming && !isCertain(lock);
+    if (!isKnownAsLost && this.#reliesOnLock(section)) {
       this.#checkBacking(section);
       this.#checkExclusion(section);
       this.#checkToken(section);

@@ -18,8 +18,8 @@ export function ignore(...codes: readonly LockErrorCode[]): (error: unknown) => 
 }
 
 /**
- * Releases the lock. Once that is confirmed, its signal must stay quiet. With `soleOwner`, an owner that no other call uses,
- * enough servers must also have removed the hold.
+ * Releases the lock. Once that is confirmed, its signal must stay quiet. With `soleOwner`, an owner that no other call
+ * uses, enough servers must also have removed the hold.
  */
 export async function checkedRelease(
   simulation: Simulation,

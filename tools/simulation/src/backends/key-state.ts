@@ -1,0 +1,48 @@
+import type { FencingToken, LockMode } from "@dlock/core";
+import type { ClaimRequest } from "@dlock/core/adapter";
+import type { Machine, Timer } from "../time/scheduler.js";
+
+/** A claim as the server sees it. */
+export interface Claimant {
+  readonly request: ClaimRequest;
+  readonly client: Machine;
+  /** The claim's name in the trace. Its id is random. */
+  readonly label: string;
+  /** The identity of its session, on a server with sessions. */
+  readonly session: object | undefined;
+  /** Sends a notification that the lock may be free. */
+  notify(): void;
+}
+
+export interface Hold {
+  readonly claimant: Claimant;
+  readonly token: FencingToken;
+  readonly since: number;
+  mode: LockMode;
+  isRevoked: boolean;
+  /** By the server's monotonic clock. `undefined` for the hold of a session. */
+  expiresAt: number | undefined;
+  expiry: Timer | undefined;
+}
+
+/** How a hold ended, or stopped being exclusive. */
+export type Change = "released" | "expired" | "downgraded" | "transferred" | "evicted" | "forgotten";
+
+/** Everything that a server knows about one key. */
+export interface KeyState {
+  readonly holds: Map<Claimant, Hold>;
+  /** The waiting claims in their order, each with the timer that removes it. */
+  readonly queue: Map<Claimant, Timer | undefined>;
+  lastToken: FencingToken;
+}
+
+/** True if the claim can hold the lock beside all holders, and beside all claims that wait in front of it. */
+export function mayEnter({ holds, queue }: KeyState, claimant: Claimant): boolean {
+  const ahead = [...holds.values()].map(({ mode }) => mode);
+  for (const other of queue.keys()) {
+    if (other === claimant) break;
+    ahead.push(other.request.mode);
+  }
+  const { mode, limit } = claimant.request;
+  return mode === "shared" ? ahead.every((other) => other === "shared") : ahead.length < limit;
+}
