@@ -50,9 +50,11 @@ export const forceRelease: Scenario = async (simulation) => {
     const result = await client.locks.forceRelease(key, { any: true, grace }).catch(ignore("LOCK_BACKEND"));
     simulation.trace.add(`forced ${result?.ended.map(({ owner }) => owner).join()}, certain: ${result?.certain}`, key);
     if (!result?.certain) return;
-    for (const { owner } of result.ended) {
+    for (const { owner, fencingToken } of result.ended) {
       const section = working.get(owner);
       if (section === undefined || section.lock.signal.aborted) continue;
+      // A waiter whose grant was forced before it arrived acquires again. That is a later hold, with a larger token.
+      if (section.lock.fencingToken > fencingToken) continue;
       const { isPaused, hasCrashed } = section.client.machine;
       if (!isPaused && !hasCrashed) simulation.fail("force release", `certain, but ${owner} does not know`, key);
     }

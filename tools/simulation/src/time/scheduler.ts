@@ -5,6 +5,8 @@ import FakeTimers from "@sinonjs/fake-timers";
 const unitsPerMs = 1_000;
 /** The library fires a longer timer immediately, as Node does. This is 35 minutes, and no run lasts that long. */
 const maxUnits = 2 ** 31 - 1;
+/** Node runs all promise reactions between two immediates, also within one turn of its event loop. */
+const stepsPerTurn = 100;
 const realImmediate = setImmediate;
 
 /** A callback that is due on a machine. */
@@ -41,21 +43,25 @@ export class Scheduler {
   }
 
   /** Resolves when no callback is left, or when `shouldStop` returns true. Rejects if a callback throws. */
-  run(shouldStop: () => boolean): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const step = (): void => {
-        if (shouldStop() || (this.#ready.length === 0 && this.#clock.countTimers() === 0)) return resolve();
-        const ready = this.#ready.shift();
-        try {
-          if (ready === undefined) this.#clock.next();
-          else ready();
-          realImmediate(step);
-        } catch (error) {
-          reject(error);
-        }
-      };
-      realImmediate(step);
-    });
+  async run(shouldStop: () => boolean): Promise<void> {
+    const errors: unknown[] = [];
+    const isOver = (): boolean =>
+      errors.length > 0 || shouldStop() || (this.#ready.length === 0 && this.#clock.countTimers() === 0);
+    const step = (): void => {
+      if (isOver()) return;
+      const ready = this.#ready.shift();
+      try {
+        if (ready === undefined) this.#clock.next();
+        else ready();
+      } catch (error) {
+        errors.push(error);
+      }
+    };
+    do {
+      for (let steps = 0; steps < stepsPerTurn; steps++) realImmediate(step);
+      await new Promise((resolve) => realImmediate(resolve));
+    } while (!isOver());
+    if (errors.length > 0) throw errors[0];
   }
 }
 
