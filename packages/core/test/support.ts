@@ -1,52 +1,9 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import type { Lock, LockProvider, Signal } from "@dlock/core";
 import { type Claim, type ClaimRequest, type LeaseClaim, monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
-import { afterEach, aroundEach, beforeEach, vi } from "vitest";
 
-/** The test in whose course something runs. */
-const ownTest = new AsyncLocalStorage<object>();
-
-/**
- * Gives the tests beside it a time of their own: it stands still while anything runs, and jumps to the next timer when all of
- * them wait. Core reads its clocks at call time, so nothing comes too late on a busy machine, and a wait takes no time. Not for
- * what waits for the world outside: a process, a file.
- */
-export function useOwnTime(): void {
-  let current: object | undefined;
-  aroundEach((runTest) => ownTest.run((current = {}), runTest));
-  beforeEach(() => {
-    const machine = timerFunctions();
-    vi.useFakeTimers({ shouldClearNativeTimers: true });
-    vi.setTimerTickMode("nextTimerAsync");
-    // What an earlier test or file left in this process keeps the machine's time: a test counts its own timers.
-    const own = timerFunctions();
-    for (const name of ["setTimeout", "setInterval", "setImmediate"] as const) {
-      const set = (...args: unknown[]) =>
-        Reflect.apply((ownTest.getStore() === current ? own : machine)[name], globalThis, args);
-      globalThis[name] = Object.assign(set, own[name]) as never;
-    }
-  });
-  afterEach(() => {
-    stalled = 0;
-    vi.restoreAllMocks();
-    vi.useRealTimers();
-  });
-}
-
-const timerFunctions = () => ({ setTimeout, setInterval, setImmediate });
-
-let stalled = 0;
-
-/** So much of that time passes in which no timer has a chance, as where the event loop is busy. */
-export function stall(ms: number): void {
-  if (stalled === 0) {
-    const now = performance.now.bind(performance);
-    vi.spyOn(performance, "now").mockImplementation(() => now() + stalled);
-  }
-  stalled += ms;
-}
+export { stall, useOwnTime } from "./virtual-time.js";
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 

@@ -16,7 +16,7 @@ import { serverDefects } from "./server/server-defects.js";
 import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
 import { findSurprises } from "./surprises.js";
-import { inVirtualTime } from "../model/virtual-time.js";
+import { useVirtualTime } from "../model/virtual-time.js";
 import { waitDefects } from "./waiting/wait-defects.js";
 
 const defects = Object.entries({
@@ -37,18 +37,20 @@ const defects = Object.entries({
 const unhandled = "faults/nothing-unhandled";
 
 describe("a provider", () => {
+  useVirtualTime();
+
   for (const [index, [name, defect]] of defects.entries()) {
     test(`that ${name} breaks the law meant for it, and obeys the others`, async () => {
       const [expected, undecided] = [brokenLaws(defect), undecidedLaws(defect)];
       const isOne = portion(index, 12);
       const isChosen = (id: string) => expected.includes(id) || (isOne(id) && !undecided.includes(id));
-      expect(await inVirtualTime(() => findSurprises(defect.harness(), expected, isChosen))).toEqual([]);
+      expect(await findSurprises(defect.harness(), expected, isChosen)).toEqual([]);
     });
   }
 
   for (const [name, harness] of Object.entries(soundProviders)) {
     test(`that is whole and ${name} obeys the laws`, async () => {
-      expect(await inVirtualTime(() => findSurprises(harness(), [], () => true))).toEqual([]);
+      expect(await findSurprises(harness(), [], () => true)).toEqual([]);
     });
   }
 
@@ -58,7 +60,7 @@ describe("a provider", () => {
     process.on("unhandledRejection", () => {});
     try {
       const harness = modelHarness({ client: throwsIntoTheProcess });
-      expect(await inVirtualTime(() => findSurprises(harness, [unhandled], (id) => id === unhandled))).toEqual([]);
+      expect(await findSurprises(harness, [unhandled], (id) => id === unhandled)).toEqual([]);
     } finally {
       process.removeAllListeners("unhandledRejection");
       for (const listener of listeners) process.on("unhandledRejection", listener);

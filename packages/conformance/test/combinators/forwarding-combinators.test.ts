@@ -1,8 +1,8 @@
-import { conformance, type Harness, portion } from "@dlock/conformance";
+import { type Harness, portion } from "@dlock/conformance";
 import type { LockProvider } from "@dlock/core";
 import { observe, prefix, route } from "@dlock/core/combinators";
 import { describe } from "vitest";
-import { virtualTest } from "../model/virtual-time.js";
+import { virtualConformance } from "../model/virtual-time.js";
 import { memoryGuarantees, memoryMembers, members } from "./memory-members.js";
 
 const forwarding = {
@@ -11,34 +11,31 @@ const forwarding = {
 } satisfies Partial<Harness>;
 
 describe("prefix", () =>
-  conformance(
-    virtualTest,
-    {
+  virtualConformance(
+    () => ({
       ...forwarding,
       ...memoryMembers(1, ([only]) => prefix(only as LockProvider, "tenant:")),
       name: "prefix",
       longestKey: 1_024 - "tenant:".length,
       guarantees: memoryGuarantees,
-    },
+    }),
     portion(0, 3),
   ));
 
 describe("observe", () =>
-  conformance(
-    virtualTest,
-    {
+  virtualConformance(
+    () => ({
       ...forwarding,
       ...memoryMembers(1, ([only]) => observe(only as LockProvider, () => {})),
       name: "observe",
       guarantees: memoryGuarantees,
-    },
+    }),
     portion(1, 3),
   ));
 
 describe("route", () =>
-  conformance(
-    virtualTest,
-    {
+  virtualConformance(
+    () => ({
       ...forwarding,
       ...memoryMembers(2, (both) => {
         const [odd, even] = both as readonly [LockProvider, LockProvider];
@@ -46,6 +43,6 @@ describe("route", () =>
       }),
       name: "route",
       guarantees: memoryGuarantees,
-    },
+    }),
     portion(2, 3),
   ));

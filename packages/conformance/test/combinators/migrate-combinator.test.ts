@@ -1,17 +1,16 @@
-import { conformance, portion } from "@dlock/conformance";
+import { portion } from "@dlock/conformance";
 import type { Guarantees, LockProvider } from "@dlock/core";
 import { migrate } from "@dlock/core/combinators";
 import { describe } from "vitest";
-import { virtualTest } from "../model/virtual-time.js";
+import { virtualConformance } from "../model/virtual-time.js";
 import { memoryGuarantees, memoryMembers, members, withSessions } from "./memory-members.js";
 
 const guarantees: Guarantees = { ...memoryGuarantees, order: "none" };
 const names = { from: "old", to: "new" };
 
 describe("migrate, of two leases", () =>
-  conformance(
-    virtualTest,
-    {
+  virtualConformance(
+    () => ({
       ...members,
       ...memoryMembers(2, (both) => {
         const [from, to] = both as readonly [LockProvider, LockProvider];
@@ -19,14 +18,13 @@ describe("migrate, of two leases", () =>
       }),
       name: "migrate",
       guarantees,
-    },
+    }),
     portion(0, 2),
   ));
 
 describe("migrate, of a lease and a session", () =>
-  conformance(
-    virtualTest,
-    {
+  virtualConformance(
+    () => ({
       ...members,
       ...memoryMembers(2, (both) => {
         const [from, to] = both as readonly [LockProvider, LockProvider];
@@ -34,6 +32,6 @@ describe("migrate, of a lease and a session", () =>
       }),
       name: "mixed-migrate",
       guarantees: { ...guarantees, alive: "session" },
-    },
+    }),
     portion(1, 2),
   ));

@@ -1,5 +1,8 @@
 import { ClaimSteps, monotonicNow } from "@dlock/core/adapter";
 import { expect, test, vi } from "vitest";
+import { until, useOwnTime } from "../support.js";
+
+useOwnTime();
 
 const later = () => monotonicNow() + 60_000;
 
@@ -39,7 +42,7 @@ test("a release waits for the attempt that is under way, which gets no token, an
   const taking = vi.fn<typeof take>(take);
   const free = vi.fn<() => Promise<void>>(async () => {});
   const attempt = steps.tryAcquire(later(), taking, async () => {});
-  await vi.waitFor(() => expect(taking).toHaveBeenCalled());
+  await until(() => taking.mock.calls.length > 0);
   const released = steps.release(free);
   await new Promise(setImmediate);
   expect(free).not.toHaveBeenCalled();

@@ -1,6 +1,9 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import { expect, test } from "vitest";
 import { UnansweredAttempts } from "../../src/claims/unanswered-attempts.js";
+import { useOwnTime } from "../support.js";
+
+useOwnTime();
 
 test("once the attempt with the latest deadline was answered, nobody waits for that deadline", async () => {
   const attempts = new UnansweredAttempts();

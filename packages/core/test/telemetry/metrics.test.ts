@@ -3,7 +3,9 @@ import { once } from "@dlock/core/recipes";
 import { telemetry, type TelemetryOptions } from "@dlock/core/telemetry";
 import { MeterProvider, MetricReader } from "@opentelemetry/sdk-metrics";
 import { expect, onTestFinished, test } from "vitest";
-import { sleep } from "../support.js";
+import { sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
 
 class Reader extends MetricReader {
   protected async onForceFlush() {}

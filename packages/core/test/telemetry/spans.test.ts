@@ -5,7 +5,9 @@ import { context, SpanStatusCode } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
 import { expect, onTestFinished, test } from "vitest";
-import { faulty, sleep } from "../support.js";
+import { faulty, sleep, useOwnTime } from "../support.js";
+
+useOwnTime();
 
 async function traced(options: TelemetryOptions = {}, provider: LockProvider = memoryProvider()) {
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());

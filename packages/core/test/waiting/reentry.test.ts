@@ -1,8 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+// Thousands of virtual immediates would take seconds.
+import { setImmediate } from "node:timers";
 import { createLocks, type LockLostError, LockReentryError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { deferred, until } from "../support.js";
+import { deferred, stall, until, useOwnTime } from "../support.js";
+
+useOwnTime();
 
 test("waiting for a lock inside its own section is refused at once", async () => {
   const locks = await createLocks("memory:", { prefix: "p:" });
@@ -64,7 +68,7 @@ test("a section whose hold was lost may take the lock anew", async () => {
 test("a hold that ended while the event loop was stalled is none, before any timer says so", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 30 }, async () => {
-    for (const end = performance.now() + 60; performance.now() < end;);
+    stall(60);
     return locks.withLock("k", { waitTimeout: 5_000 }, () => "in");
   });
   await expect(section).rejects.toMatchObject({ code: "LOCK_LOST", result: "in" });
@@ -73,7 +77,7 @@ test("a hold that ended while the event loop was stalled is none, before any tim
 test("a hold that ended while the event loop was stalled gives its signal to no further lock", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 30 }, (lock) => {
-    for (const end = performance.now() + 60; performance.now() < end;);
+    stall(60);
     const further = locks.acquire("further", { signal: lock.signal });
     return further.then(
       () => "acquired",
@@ -105,7 +109,7 @@ test("a hold does its later work in the async context that asked for it, not in 
     ),
   );
   await locks.withLock("other", async () => (await lock.extend(250), undefined));
-  for (const end = performance.now() + 300; performance.now() < end;);
+  stall(300);
   expect(await inListener).toMatchObject({ code: "LOCK_TIMEOUT" });
   gate.resolve();
   await section;

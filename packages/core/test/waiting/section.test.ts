@@ -1,7 +1,9 @@
 import { createLocks, LockLostError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty } from "../support.js";
+import { faulty, stall, useOwnTime } from "../support.js";
+
+useOwnTime();
 
 test("a section gets its lock and hands its result through", async () => {
   const locks = await createLocks("memory:");
@@ -77,7 +79,7 @@ test("a task that returned although the hold was lost rejects with the loss and 
 test("a stalled event loop is noticed when the task returns, before any timer had a chance", async () => {
   const locks = await createLocks("memory:");
   const stalled = locks.withLock("k", { ttl: 30 }, (lock) => {
-    for (const end = performance.now() + 50; performance.now() < end;);
+    stall(50);
     expect(lock.signal.aborted).toBe(false);
     expect(() => lock.throwIfLost()).toThrow(LockLostError);
     expect(lock.signal.aborted).toBe(true);
