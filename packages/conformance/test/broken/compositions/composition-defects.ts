@@ -50,8 +50,11 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
   "sends only the last of the releases of one moment": {
     harness: behind(broken.releasesTheLatest),
     breaks: "many-keys/none",
-    also: { "they give up several at once as well": ["many-keys/any-order", "striped/side-by-side"] },
-    sometimes: { "several processes release side by side": ["text/held-at-once", "text/shown", "text/prefixes"] },
+    also: { "they give up several at once as well": ["many-keys/any-order"] },
+    sometimes: {
+      "several processes release side by side": ["text/held-at-once", "text/shown", "text/prefixes"],
+      "the timers of two sections fire in one turn of the event loop": ["striped/side-by-side"],
+    },
   },
   "cuts keys at a #": {
     harness: over(broken.TakesKeysForUrls),
