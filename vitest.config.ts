@@ -56,6 +56,7 @@ const shared = {
 const exclude = [...configDefaults.exclude, ...excluded];
 const slowFiles = "**/*.slow.test.ts";
 const fileAdapter = "examples/file-adapter/test/**/*.test.ts";
+const simulation = "tools/simulation/test/**/*.test.ts";
 
 /** The conformance suites are short files that take long. If one started last, it would run alone at the end. */
 class ConformanceFirst extends BaseSequencer {
@@ -73,7 +74,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: "quick",
-          include: ["packages/*/test/**/*.test.ts", fileAdapter],
+          include: ["packages/*/test/**/*.test.ts", fileAdapter, simulation],
           exclude: [...exclude, slowFiles],
         },
       },
@@ -82,7 +83,7 @@ export default defineConfig({
           ...shared,
           name: "slow",
           include: [`packages/*/test/${slowFiles}`, "{examples,tools}/*/test/**/*.test.ts"],
-          exclude: [...exclude, fileAdapter, "tools/interop/**"],
+          exclude: [...exclude, fileAdapter, simulation, "tools/interop/**"],
         },
       },
     ],

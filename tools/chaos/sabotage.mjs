@@ -12,9 +12,14 @@ const { values } = parseArgs({
     // A regular expression for the names of the lines.
     only: { type: "string", default: "" },
     seed: { type: "string", default: "1,2,3" },
+    // Tries the lines of core with the default seeds of the simulator instead.
+    simulation: { type: "boolean", default: false },
   },
 });
-const chosen = lines.filter(({ name }) => new RegExp(values.only).test(name));
+// The simulated clients get a provider, and read no configuration.
+const isSimulated = ({ file }) => file.startsWith("packages/core/") && !file.startsWith("packages/core/src/config/");
+const candidates = values.simulation ? lines.filter(isSimulated) : lines;
+const chosen = candidates.filter(({ name }) => new RegExp(values.only).test(name));
 if (chosen.length === 0) throw new Error(`--only: no line has ${values.only} in its name`);
 
 /** What the checkers found that no guarantee announces, by checker. */
@@ -54,6 +59,12 @@ function byTests(copy, { test, title }) {
   return { what: test, found: failed.length === 0 ? "" : `failed: ${failed[0].fullName}${others}`, said };
 }
 
+/** The first run of the simulator that fails. */
+function bySimulation(copy) {
+  const { said } = run(copy, "tools/simulation/dist/main.js", []);
+  return { what: "simulation", found: /^FAILED (.*)/m.exec(said)?.[1] ?? "", said };
+}
+
 function run(copy, program, args) {
   const options = { cwd: copy, encoding: "utf8" };
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(copy, program), ...args], options);
@@ -87,8 +98,9 @@ const missed = [];
 await inWorkingCopy((copy) => {
   for (const line of chosen) {
     const repair = sabotage(copy, line.file, line.edits);
-    for (const seed of values.seed.split(",")) {
-      const { what, found, said } = line.test === undefined ? byFaults(copy, line, seed) : byTests(copy, line);
+    const usual = line.test === undefined ? byFaults : byTests;
+    for (const seed of values.simulation ? ["default"] : values.seed.split(",")) {
+      const { what, found, said } = values.simulation ? bySimulation(copy) : usual(copy, line, seed);
       if (found === "") missed.push({ name: line.name, seed });
       console.log(`${line.name} (${what}, seed ${seed}): ${found === "" ? `NOT NOTICED\n${said}` : found}`);
     }

@@ -3,7 +3,15 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { root } from "../scripts/run.mjs";
 
-const copied = ["packages", "tools/chaos", "tools/scripts", "package.json", "tsconfig.base.json", "vitest.config.ts"];
+const copied = [
+  "packages",
+  "tools/chaos",
+  "tools/scripts",
+  "tools/simulation",
+  "package.json",
+  "tsconfig.base.json",
+  "vitest.config.ts",
+];
 
 /** Calls `work` with a copy of the built packages in which it may break sources, and removes the copy afterwards. */
 export async function inWorkingCopy(work) {

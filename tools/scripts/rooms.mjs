@@ -22,6 +22,7 @@ const rooms = {
   "packages/cli": "terminal processes checks commands",
   "packages/testbed": "kit processes machine network engine servers fuzz model verdict",
   "tools/chaos": "history workers checkers faults environments run report soak",
+  "tools/simulation": "time backends world scenarios run",
 };
 const planted = "tools/scripts/planted-circle";
 

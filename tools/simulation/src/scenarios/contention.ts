@@ -60,11 +60,20 @@ function contention(workload: Workload): Scenario {
             await sleep(own.next() ** 2 * maxStepMs);
           }
           leave();
-          if (client.locks.guarantees.alive === "lease" && own.chance(0.1)) await lock.expireIn(own.pick([50, 500]));
-          else await checkedRelease(simulation, client, lock, owner === client.name ? undefined : owner);
+          await giveUp(client, own, lock, owner === client.name ? undefined : owner);
         }
         await sleep(own.next() * 200);
       }
+    }
+
+    async function giveUp(client: Client, own: Random, lock: Lock, soleOwner: string | undefined): Promise<void> {
+      const isQuorum = backend.kind === "quorum";
+      const mayExpire = client.locks.guarantees.alive === "lease" && own.chance(0.1);
+      // On a quorum, the cleanup check has to tell these leases from all others by their owner.
+      if (!mayExpire || (isQuorum && soleOwner === undefined))
+        return checkedRelease(simulation, client, lock, soleOwner);
+      const isConfirmed = await lock.expireIn(own.pick([50, 500]));
+      if (isConfirmed && isQuorum && soleOwner !== undefined) simulation.leftToExpire.add(soleOwner);
     }
 
     await Promise.all([

@@ -63,7 +63,9 @@ async function checkNothingIsLeft(simulation: Simulation): Promise<void> {
   // A request without a reply times out after four seconds, and is then repeated within a second.
   await sleep(10_000);
   for (const server of simulation.servers) {
-    const left = server.claimants.find(({ client }) => !client.hasCrashed);
+    const left = server.claimants.find(
+      ({ client, request }) => !client.hasCrashed && !simulation.leftToExpire.has(request.owner),
+    );
     if (left === undefined) continue;
     simulation.fail("cleanup", `${left.label} is left on ${server.machine.name}`, left.request.key);
   }

@@ -47,6 +47,8 @@ export class Simulation {
   readonly plannedFaults: number[] = [];
   /** The indexes of the planned faults that take place; `undefined`: all do. */
   readonly chosenFaults: readonly number[] | undefined;
+  /** The owners whose leases were given up with `expireIn`, which a quorum confirms without its minority. */
+  readonly leftToExpire: Set<string> = new Set();
   readonly #clients: Client[] = [];
   readonly #onCrash = new Map<Machine, () => void>();
   #clientCount = 0;
