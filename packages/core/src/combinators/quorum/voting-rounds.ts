@@ -69,13 +69,15 @@ export class VotingRounds {
     return this.#retrySplitVotes(deadline, this.#decide(first));
   }
 
-  /** Retries while the vote is split, up to the retry limit or the deadline. */
+  /** Retries while the vote is split, up to the retry limit or half of the time to the deadline. */
   async #retrySplitVotes(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
+    // A round that the deadline cuts off looks like an outage, so the last one keeps half of the time for its replies.
+    const lastRoundAt = (monotonicNow() + deadline) / 2;
     for (let round = 0; ; round++) {
       const outcome = await (round === 0 ? first : this.#runRound(deadline));
       if (outcome !== "split") return outcome;
       const delayMs = initialBackoffMs * 2 ** round * Math.random();
-      if (round === maxRetries || monotonicNow() + delayMs >= deadline) return undefined;
+      if (round === maxRetries || monotonicNow() + delayMs >= lastRoundAt) return undefined;
       await delay(delayMs, { background: false });
     }
   }
