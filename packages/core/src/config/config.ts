@@ -1,8 +1,12 @@
 import type { ProviderEntry } from "../contract/provider.js";
 import type { Requirements } from "../contract/requirements.js";
+import type { BackendOptions } from "./backend-options.js";
 
-/** A single backend: its URL, plus any options that its adapter accepts. */
-export interface BackendEntry extends ProviderEntry {
+/** Lets editors suggest the built-in options and their values. Any other value compiles too, as with `unknown`. */
+type SuggestedOptions = { readonly [Name in keyof BackendOptions]?: BackendOptions[Name] | {} | null | undefined };
+
+/** A single backend: its URL, plus any options that its adapter accepts. `defineConfig` type-checks them. */
+export interface BackendEntry extends ProviderEntry, SuggestedOptions {
   /**
    * The package or file that exports `createProvider`, for a URL scheme that is not built in. It is resolved from the
    * directory of the configuration file.
@@ -24,7 +28,12 @@ export interface QuorumEntry {
 /** A backend that holds each lock on two backends, while a fleet migrates from one to the other. */
 export interface MigrateEntry {
   /** The backend that the fleet is leaving, and the backend that it is moving to. */
-  readonly migrate: { readonly from: BackendRef; readonly to: BackendRef };
+  readonly migrate: {
+    /** The old backend. */
+    readonly from: BackendRef;
+    /** The new backend. */
+    readonly to: BackendRef;
+  };
   /** The guarantees that the two backends must provide together. */
   readonly require?: Requirements | undefined;
 }
