@@ -1,13 +1,14 @@
 // Checks the examples of the documentation as they are printed: TypeScript compiles, and a program marked `run` prints what stands below it.
+// The `@example` blocks of doc comments must compile too.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { onServer, snippetsIn, writtenPages } from "./snippets/printed.mjs";
 
 /** With fewer, some were not found. */
-const least = { typescript: 30, programs: 15 };
+const least = { typescript: 30, programs: 15, inComments: 30 };
 
 /** ms after which a program hangs. In `.ci/run` it shares the processors with the tests, which have priority. */
 const timeout = 300_000;
@@ -28,6 +29,21 @@ async function problemOf({ name, code: printed, output }) {
   return output === undefined || output === stdout ? undefined : `${name} printed:\n${stdout}`;
 }
 
+/** Returns the code blocks in the doc comments of a package. */
+function examplesIn(folder) {
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+  return files.flatMap((file) => {
+    const text = readFileSync(join(folder, file), "utf8");
+    return [...text.matchAll(/^ *\* @example\b(.*?)(?=^ *\* @[a-z]|\*\/$)/gms)].map(({ index, 1: tag }) => {
+      const name = `${join(folder, file).replaceAll(/\W+/g, "-")}-line-${text.slice(0, index).split("\n").length}`;
+      const [, code] = /^```ts\n(.*)^```$/ms.exec(tag.replaceAll(/^ *\* ?/gm, "")) ?? [];
+      if (code === undefined) throw new Error(`${name}: an @example needs a code block that starts with \`\`\`ts`);
+      return { name, code };
+    });
+  });
+}
+
+const inComments = readdirSync("packages").flatMap((name) => examplesIn(join("packages", name, "src")));
 const snippets = writtenPages().flatMap(snippetsIn);
 const typescript = snippets.filter(({ language }) => language === "ts");
 const programs = snippets.filter(({ runs }) => runs);
@@ -45,8 +61,9 @@ mkdirSync(generated, { recursive: true });
 try {
   if (typescript.length < least.typescript || programs.length < least.programs)
     report(`only ${typescript.length} examples and ${programs.length} programs were found`);
+  if (inComments.length < least.inComments) report(`only ${inComments.length} examples were found in doc comments`);
   // Programs are printed as JavaScript that TypeScript accepts too.
-  for (const { name, code } of [...typescript, ...programs])
+  for (const { name, code } of [...typescript, ...inComments, ...programs])
     writeFileSync(join(generated, `${name}.ts`), `${code}\nexport {};\n`);
   const { stdout } = spawnSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", "tools/scripts/snippets"], {
     encoding: "utf8",
@@ -56,5 +73,7 @@ try {
 } finally {
   rmSync(generated, { recursive: true, force: true });
 }
-console.log(`${typescript.length} examples compile, ${programs.length} programs run`);
+console.log(
+  `${typescript.length} examples in pages and ${inComments.length} in doc comments compile, ${programs.length} programs run`,
+);
 process.exitCode = problems === 0 ? 0 : 1;

@@ -37,6 +37,13 @@ class Surface {
   }
 }
 
+/** Returns the default that a doc comment states. A number loses its separators, so that its spelling may change. */
+function defaultIn(comment) {
+  const text = comment.replaceAll(/\s+/g, " ");
+  const [, value] = /\bdefault:? (`[^`]+`|true|false|\d+(?:[ ,_]\d{3}\b)*(?:\.\d+)?)/i.exec(text) ?? [];
+  return value?.replaceAll(/(?<=\d)[ ,_](?=\d{3})/g, "");
+}
+
 /** Adds the exported names with their types. An exported type is named, and described once; any other is described where it is used. */
 function addTypes(surface, home) {
   const doors = entryPoints(home);
@@ -85,8 +92,8 @@ function addTypes(surface, home) {
       if (property.flags & ts.SymbolFlags.Optional) surface.add(name, "left out");
       else if (!(inside[0].flags & ts.SymbolFlags.Class)) surface.requiredMembers.set(name, path);
       const comment = ts.displayPartsToString(property.getDocumentationComment(types));
-      const [, value] = /\bdefault:? (`[^`]+`|true|false|\d[\d ]*)/i.exec(comment) ?? [];
-      if (value !== undefined) surface.add(name, `default ${value.trim()}`);
+      const value = defaultIn(comment);
+      if (value !== undefined) surface.add(name, `default ${value}`);
       describe(types.getTypeOfSymbol(property), name, inside);
     }
   }

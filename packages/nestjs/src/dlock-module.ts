@@ -12,7 +12,7 @@ export interface DlockOptions extends LocksOptions {
   readonly backend?: BackendSource | undefined;
   /**
    * How long a shutdown waits for running jobs and critical sections before it ends their locks, in milliseconds.
-   * Default: 20 000.
+   * Default: 20,000.
    */
   readonly grace?: number | undefined;
 }

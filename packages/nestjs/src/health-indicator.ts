@@ -8,7 +8,7 @@ export type LockHealth = Record<string, { status: "up" } | { status: "down"; cod
 
 /** The options of `pingCheck`. */
 export interface PingOptions {
-  /** How long to wait for the backend's response, in milliseconds. Default: 1 000. */
+  /** How long to wait for the backend's response, in milliseconds. Default: 1,000. */
   readonly timeout?: number | undefined;
 }
 

@@ -11,7 +11,7 @@ export type ForceReleaseOptions = (
 ) & {
   /**
    * How long a holder has to release the lock before it is evicted, in milliseconds. The holder learns of the request
-   * at its next renewal. Default: 30 000.
+   * at its next renewal. Default: 30,000.
    */
   readonly grace?: number | undefined;
 };

@@ -7,7 +7,7 @@ import type { LockListeners } from "./events.js";
 export interface TryOptions {
   /**
    * How long a crashed holder blocks others, in milliseconds. A running holder renews the lock automatically after
-   * every third of this time. Default: 30 000.
+   * every third of this time. Default: 30,000.
    */
   readonly ttl?: number | undefined;
   /**
@@ -21,7 +21,7 @@ export interface TryOptions {
   readonly maxHold?: number | undefined;
   /**
    * How long the backend may fail or not respond before the call rejects with `LockBackendError`, in milliseconds.
-   * Default: 10 000.
+   * Default: 10,000.
    */
   readonly backendTimeout?: number | undefined;
   /**
@@ -76,11 +76,11 @@ export interface AcquireOptions extends TryOptions {
 
 /** The options of `createLocks`. */
 export interface LocksOptions {
-  /** The default `ttl` of every call: how long a crashed holder blocks others, in milliseconds. Default: 30 000. */
+  /** The default `ttl` of every call: how long a crashed holder blocks others, in milliseconds. Default: 30,000. */
   readonly ttl?: number | undefined;
   /** The default `waitTimeout` of every call, in milliseconds. Default: wait forever. */
   readonly waitTimeout?: number | undefined;
-  /** The default `backendTimeout` of every call: how long the backend may fail, in milliseconds. Default: 10 000. */
+  /** The default `backendTimeout` of every call: how long the backend may fail, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
   /** The default `owner` label of every call. Default: `host:pid`. */
   readonly owner?: string | undefined;

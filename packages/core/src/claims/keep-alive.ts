@@ -10,7 +10,7 @@ import type { LeaseOptions } from "./requested-lease.js";
 
 /** The lock options that `KeepAlive` needs. */
 export interface KeepAliveTerms extends LeaseOptions {
-  /** The timeout for one request to the backend, in milliseconds. Default: 10 000. */
+  /** The timeout for one request to the backend, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
 }
 

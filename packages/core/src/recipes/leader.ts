@@ -15,14 +15,14 @@ import { onAbort } from "../time/on-abort.js";
  * The options of `leader`. Durations are in milliseconds. As in Kubernetes, `lease` > `renewDeadline` > 1.2 × `retry`.
  */
 export interface LeaderOptions {
-  /** How long a crashed leader blocks the election of a new one. Default: 15 000. */
+  /** How long a crashed leader blocks the election of a new one. Default: 15,000. */
   readonly lease?: number | undefined;
   /**
-   * How long a leader keeps leading without a successful renewal. Default: 10 000. A quorum or migration that includes
+   * How long a leader keeps leading without a successful renewal. Default: 10,000. A quorum or migration that includes
    * ZooKeeper renews its own locks, so there the leader continues for as long as the lock is certain.
    */
   readonly renewDeadline?: number | undefined;
-  /** The interval between a leader's renewals, and between an observer's polls. Default: 2 000. */
+  /** The interval between a leader's renewals, and between an observer's polls. Default: 2,000. */
   readonly retry?: number | undefined;
   /** A label that identifies this process to observers. Default: `host:pid`. */
   readonly owner?: string | undefined;
