@@ -13,7 +13,7 @@ import { Stock } from "./stock.js";
 
 const sellers = 8;
 
-/** Plays every round and prints the table. Resolves with false if a promise was broken. */
+/** Plays every round and prints the table. Resolves with false if a round did not end as expected. */
 async function flashSale(signal: AbortSignal): Promise<boolean> {
   const program = rounds.toSpliced(2, 0, ...askStripes().map(stripedRound));
   await using folder = await Folder.create();
@@ -31,13 +31,13 @@ async function flashSale(signal: AbortSignal): Promise<boolean> {
 
   const played: Played[] = [];
   for (const round of program) {
-    console.log(`\nRound ${round.id}, ${round.title}: ${round.promise}`);
+    console.log(`\nRound ${round.id}, ${round.title}\n  Expected: ${round.expected}.`);
     const result = await play(round, staff, stock);
     console.log(story(result));
     played.push({ round, result });
   }
   console.log(`\n${table(played)}`);
-  return played.every(({ round, result }) => round.kept(result));
+  return played.every(({ round, result }) => round.isExpected(result));
 }
 
 async function play(round: Round, staff: Staff, stock: Stock): Promise<Result> {
@@ -77,8 +77,8 @@ for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 }
 
 try {
-  const kept = await flashSale(stop.signal);
-  process.exitCode ??= kept ? 0 : 1;
+  const isExpected = await flashSale(stop.signal);
+  process.exitCode ??= isExpected ? 0 : 1;
 } catch (error) {
   if (!(error instanceof SaleError || error instanceof LockError)) throw error;
   console.error(`flash sale: ${error.message}`);

@@ -12,7 +12,7 @@ export interface Played {
 export function story({ units, sold, oversold, left, lost, late }: Result): string {
   const lines = late === undefined ? [] : pauseStory(late);
   lines.push(...lost.map((message) => `LockLostError: ${message}.`));
-  lines.push(`${sold} orders accepted for ${units} units, ${oversold} oversold; the stock says ${left} left.`);
+  lines.push(`Result: ${sold} orders accepted for ${units} units, ${oversold} oversold; the stock says ${left} left.`);
   return lines.map((line) => `  ${line}`).join("\n");
 }
 
@@ -27,13 +27,12 @@ function pauseStory({ seller, read, before, after, outcome, paused }: LateSale):
 /** Returns a table of all rounds. */
 export function table(played: readonly Played[]): string {
   const rows = new Table({
-    head: ["round", "orders", "oversold", "left", "late write", "lost", "time", "promise"],
+    head: ["round", "orders", "oversold", "left", "late write", "lost", "time", "outcome"],
     colAligns: ["left", "right", "right", "right", "left", "right", "right", "left"],
     style: { head: [], border: [], compact: true },
   });
   for (const { round, result } of played) {
     const { sold, oversold, left, late, lost, took } = result;
-    const kept = round.kept(result) ? "kept" : "BROKEN";
     rows.push([
       `${round.id} ${round.title}`,
       sold,
@@ -42,10 +41,15 @@ export function table(played: readonly Played[]): string {
       late?.outcome ?? "",
       lost.length,
       seconds(took),
-      kept,
+      outcomeOf(round, result),
     ]);
   }
   return rows.toString();
+}
+
+function outcomeOf(round: Round, result: Result): string {
+  const outcome = result.oversold > 0 ? "oversold" : "not oversold";
+  return round.isExpected(result) ? `${outcome}, as expected` : `${outcome}, UNEXPECTED`;
 }
 
 function seconds(ms: number): string {

@@ -1,7 +1,7 @@
 import type { Method } from "./messages.js";
 import type { Result } from "./result.js";
 
-/** One way to run the sale, and what is promised about it. */
+/** One way to run the sale, and the outcome that it is expected to have. */
 export interface Round {
   readonly id: string;
   readonly title: string;
@@ -10,8 +10,9 @@ export interface Round {
   readonly pause: boolean;
   /** The number of parts of the stock. */
   readonly stripes: number;
-  readonly promise: string;
-  kept(result: Result): boolean;
+  /** The expected outcome, in words. Some rounds are expected to oversell: they show what goes wrong. */
+  readonly expected: string;
+  isExpected(result: Result): boolean;
 }
 
 /** The rounds that are always played. */
@@ -22,8 +23,8 @@ export const rounds: readonly Round[] = [
     method: "unlocked",
     pause: false,
     stripes: 1,
-    promise: "the same units are sold again and again",
-    kept: ({ oversold }) => oversold > 0,
+    expected: "overselling, because the sellers race",
+    isExpected: ({ oversold }) => oversold > 0,
   },
   {
     id: "2",
@@ -31,8 +32,8 @@ export const rounds: readonly Round[] = [
     method: "locked",
     pause: false,
     stripes: 1,
-    promise: "each unit is sold once",
-    kept: (result) => exact(result) && result.lost.length === 0,
+    expected: "each unit is sold once",
+    isExpected: (result) => exact(result) && result.lost.length === 0,
   },
   {
     id: "3a",
@@ -40,8 +41,8 @@ export const rounds: readonly Round[] = [
     method: "locked",
     pause: true,
     stripes: 1,
-    promise: "a paused seller spoils the stock",
-    kept: ({ oversold, late, lost }) => oversold > 0 && late?.outcome === "sold" && lost.length === 1,
+    expected: "overselling, because a paused seller writes a stale stock",
+    isExpected: ({ oversold, late, lost }) => oversold > 0 && late?.outcome === "sold" && lost.length === 1,
   },
   {
     id: "3b",
@@ -49,8 +50,8 @@ export const rounds: readonly Round[] = [
     method: "fenced",
     pause: true,
     stripes: 1,
-    promise: "the late write of a paused seller is refused",
-    kept: (result) => exact(result) && result.late?.outcome === "refused" && result.lost.length === 1,
+    expected: "each unit is sold once, because the stale write is refused",
+    isExpected: (result) => exact(result) && result.late?.outcome === "refused" && result.lost.length === 1,
   },
 ];
 
@@ -62,8 +63,8 @@ export function stripedRound(stripes: number): Round {
     method: "striped",
     pause: false,
     stripes,
-    promise: "each unit is sold once, under whichever lock is free",
-    kept: (result) => exact(result) && result.lost.length === 0,
+    expected: "each unit is sold once, under whichever lock is free",
+    isExpected: (result) => exact(result) && result.lost.length === 0,
   };
 }
 

@@ -31,7 +31,12 @@ test(
 test("sells exactly the stock under several locks, whichever of them is free", { timeout: minute }, async () => {
   await using demo = new Demo({}, ["--stripes", "7"]);
   expect(await demo.status(), demo.errors).toBe(0);
-  expect(demo.table()["2s 7 stripes"]).toMatchObject({ orders: "100", oversold: "0", left: "0", promise: "kept" });
+  expect(demo.table()["2s 7 stripes"]).toMatchObject({
+    orders: "100",
+    oversold: "0",
+    left: "0",
+    outcome: "not oversold, as expected",
+  });
 });
 
 test.for([
@@ -51,9 +56,9 @@ test("fails when the locks exclude nobody", { timeout: minute }, async () => {
   expect(await demo.status(), demo.errors).toBe(1);
 
   const { "1 no lock": none, "2 withLock": unguarded } = demo.table();
-  expect(none).toMatchObject({ promise: "kept" });
+  expect(none).toMatchObject({ outcome: "oversold, as expected" });
   expect(Number(unguarded?.["oversold"])).toBeGreaterThan(0);
-  expect(unguarded).toMatchObject({ promise: "BROKEN" });
+  expect(unguarded).toMatchObject({ outcome: "oversold, UNEXPECTED" });
 });
 
 test.for([

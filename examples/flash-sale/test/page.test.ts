@@ -11,7 +11,7 @@ test("the page shows the stock falling to one visitor after the other", async ()
   const ended = once(shop, "close");
   const [line] = (await once(shop.stdout, "data")) as [Buffer];
   const url = line.toString().trim();
-  expect(await (await fetch(url)).text()).toContain("<title>Flash sale</title>");
+  expect(await (await fetch(url)).text()).toContain("<title>dlock demo: a flash sale</title>");
 
   /** Leaves as soon as that buyer was served. */
   async function visit(round: string, buyer: number): Promise<string> {
