@@ -1,104 +1,174 @@
-// Writes the API reference, a page for each entry point, from the comments in the source.
-import { readFileSync } from "node:fs";
+// Writes the API reference in docs/api from the doc comments of the built packages, one page for each entry point.
+// Fails if a call that users start with has no example.
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Application, Comment, Converter, ReflectionKind } from "typedoc";
-import { MarkdownTheme } from "typedoc-plugin-markdown";
+import { Application, Comment, Converter, ReflectionGroup, ReflectionKind } from "typedoc";
+import { update } from "../../tools/scripts/generated-file.mjs";
+import { sections, subjects } from "./api-pages.mjs";
+import { CompactTheme } from "./api-theme.mjs";
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
-const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const out = path("../api");
 
-/** What each page is about: its first sentence, and its description for search engines. */
-const subjects = {
-  "@dlock/core": "What an application uses: `createLocks`, the locks with their options and events, and the errors.",
-  "@dlock/core/adapter":
-    "The tools for an adapter to a backend of your own: claims, deadlines, checks of options, clocks.",
-  "@dlock/core/combinators":
-    "Backends made of others: a quorum, a migration between two, routes by key, a prefix, an observer.",
-  "@dlock/core/memory": "The backend inside one process, for tests and development.",
-  "@dlock/core/recipes":
-    "Leader election, jobs that run once in a fleet, and counters that are spread over several locks.",
-  "@dlock/core/telemetry": "Metrics and traces of locks and jobs, for OpenTelemetry.",
-  "@dlock/core/tls": "The checks of TLS options that all adapters share.",
-  "@dlock/redis": "Locks on Redis and Valkey: one server, Sentinel, a cluster, or a majority of servers.",
-  "@dlock/redis/redlock4": "The drop-in replacement for redlock 4.",
-  "@dlock/sql":
-    "Locks on PostgreSQL, MySQL, MariaDB and SQLite, locks in your transactions, and writes under a fencing token.",
-  "@dlock/sql/mysql": "The provider for MySQL and MariaDB alone, for bundles without the other drivers.",
-  "@dlock/sql/postgres": "The provider for PostgreSQL alone, for bundles without the other drivers.",
-  "@dlock/sql/sqlite": "The provider for SQLite alone, for bundles without the other drivers.",
-  "@dlock/zookeeper": "Locks on ZooKeeper, which Apache Curator understands too.",
-  "@dlock/nestjs": "Locks by injection, methods under a lock, and scheduled jobs that run once, for NestJS.",
-  "@dlock/conformance": "The laws that every backend obeys, for the tests of an adapter.",
-};
-
-/** Returns the files with the declarations of the entry points of a package. */
-function entryPoints(name) {
-  const { exports } = JSON.parse(readFileSync(path(`../../packages/${name}/package.json`), "utf8"));
-  return Object.values(exports).flatMap((entry) =>
-    typeof entry === "object" ? path(`../../packages/${name}/${entry.import.replace(/\.js$/, ".d.ts")}`) : [],
-  );
-}
-
-/** Shows each name once, with its declaration and its comment: what a declaration says is not said again below it. */
-class ShortTheme extends MarkdownTheme {
-  render(page) {
-    // The site draws a line above each heading.
-    const text = super.render(page).replaceAll("\n***\n", "");
-    // So many names do not fit into the outline. As one paragraph they fit on a screen.
-    const names = [...text.matchAll(/^## (\w+)(?:\(\))?$/gm)].map(([, name]) => `[${name}](#${name.toLowerCase()})`);
-    return names.length <= 20 ? text : text.replace(/^## /m, `${names.join(" · ")}\n\n## `);
-  }
-
-  getRenderContext(page) {
-    const context = super.getRenderContext(page);
-    const nothing = () => "";
-    Object.assign(context.partials, { signatureReturns: nothing, inheritance: nothing, hierarchy: nothing });
-    return context;
-  }
-}
-
-const app = await Application.bootstrapWithPlugins({
-  plugin: ["typedoc-plugin-markdown"],
-  // A name that several of them export is described with the first: in @dlock/core/adapter, not in @dlock/core.
-  entryPoints: packages.flatMap(entryPoints).toSorted(),
-  tsconfig: path("tsconfig.json"),
-  out: path("../api"),
-  name: "API",
-  readme: "none",
-  router: "module",
-  entryFileName: "index",
-  excludeScopesInPaths: true,
-  excludeExternals: true,
-  skipErrorChecking: true,
-  disableSources: true,
-  disableGit: true,
-  hidePageHeader: true,
-  hideBreadcrumbs: true,
-  hideGroupHeadings: true,
-  groupOrder: ["Functions", "Interfaces", "Type Aliases", "Classes", "*"],
-  parametersFormat: "none",
-  expandParameters: true,
-  expandObjects: true,
-  tableColumnSettings: { hideDefaults: true, hideInherited: true, hideModifiers: true, hideOverrides: true },
-  interfacePropertiesFormat: "table",
-  classPropertiesFormat: "table",
-  typeAliasPropertiesFormat: "table",
-  typeDeclarationFormat: "table",
-  logLevel: "Warn",
-  theme: "short",
+/** The entry points of the published packages, with their declaration files. */
+const entryPoints = readdirSync(path("../../packages")).flatMap((folder) => {
+  const manifest = JSON.parse(readFileSync(path(`../../packages/${folder}/package.json`), "utf8"));
+  return Object.entries(manifest.private ? {} : (manifest.exports ?? {}))
+    .filter(([, target]) => typeof target === "object")
+    .map(([subpath, target]) => ({
+      name: manifest.name + subpath.slice(1),
+      file: path(`../../packages/${folder}/${target.import.replace(/\.js$/, ".d.ts")}`),
+      description: manifest.description,
+    }));
 });
-app.renderer.defineTheme("short", ShortTheme);
-app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+
+const isDeprecated = ({ comment, signatures = [] }) => comment?.getTag("@deprecated") ?? signatures.some(isDeprecated);
+const hasExample = ({ comment, signatures = [] }) => comment?.getTag("@example") ?? signatures.some(hasExample);
+
+/** Names each module as programs import it, and removes the names that exist only for older programs. */
+function prepare(project) {
   for (const module of project.getChildrenByKind(ReflectionKind.Module)) {
     module.name = module.name.replace(/^(\w+)\/dist/, "@dlock/$1");
-    module.comment = new Comment([{ kind: "text", text: subjects[module.name] }]);
-    // Nobody is to learn the names of earlier releases. Most of them are references to others.
-    const isOld = ({ comment, signatures = [] }) => comment?.getTag("@deprecated") ?? signatures.some(isOld);
-    const hasOld = /core$|conformance$/.test(module.name);
-    for (const each of module.children.filter((child) => hasOld && (child.isReference() || isOld(child))))
-      project.removeReflection(each);
+    const text = subjects[module.name] ?? entryPoints.find(({ name }) => name === module.name).description;
+    module.comment = new Comment([{ kind: "text", text }]);
+    // TypeDoc keeps no comment on a renamed export, so there the deprecated names appear as plain references.
+    const hasOldNames = /core$|conformance$/.test(module.name);
+    for (const child of module.children.slice()) {
+      // The only namespaces repeat the types of redlock under the names that its own declarations use.
+      const isOld = child.kindOf(ReflectionKind.Namespace) || (hasOldNames && child.isReference());
+      if (isOld || (hasOldNames && isDeprecated(child))) project.removeReflection(child);
+      else if (child.name === "default") child.name = "Redlock";
+    }
   }
-});
-const project = await app.convert();
-await app.generateOutputs(project);
-if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;
+}
+
+function requireExamples(project, logger) {
+  const find = (module, ...names) => project.getChildByName([`@dlock/${module}`, ...names]);
+  const calls = [
+    find("core", "createLocks"),
+    ...find("core", "Locks").getChildrenByKind(ReflectionKind.Method),
+    ...find("core/recipes").getChildrenByKind(ReflectionKind.Function),
+  ];
+  for (const call of calls.filter((each) => !hasExample(each))) logger.warn(`${call.getFullName()} has no @example`);
+}
+
+/** Describes each member once: a subtype links to its base type, unless the base type is not exported. */
+function removeInheritedMembers(project) {
+  const members = project.getReflectionsByKind(ReflectionKind.Property | ReflectionKind.Method);
+  const inherited = members.filter(({ inheritedFrom, parent }) => {
+    return inheritedFrom?.reflection && parent.extendedTypes?.some(({ reflection }) => reflection);
+  });
+  for (const member of inherited) {
+    for (const group of member.parent.groups ?? []) group.children = group.children.filter((each) => each !== member);
+    member.parent.groups = member.parent.groups?.filter(({ children }) => children.length > 0);
+    project.removeReflection(member);
+  }
+}
+
+function groupNames(module) {
+  const remaining = new Set(module.children);
+  const take = (title, matchers) => {
+    const group = new ReflectionGroup(title, module);
+    for (const matches of matchers) {
+      for (const child of [...remaining].filter(matches)) {
+        remaining.delete(child);
+        group.children.push(child);
+      }
+    }
+    return group;
+  };
+  const named = (pattern) => (child) => new RegExp(`^${pattern}$`).test(child.name);
+  const ofKind = (kind) => (child) => child.kindOf(kind);
+  const { Function: functions, Class: classes, Variable: constants, Reference: references } = ReflectionKind;
+  module.groups = [
+    ...Object.entries(sections[module.name] ?? {}).map(([title, names]) => take(title, names.split(" ").map(named))),
+    take("Functions and classes", [functions, classes, constants].map(ofKind)),
+    take("Types", [(child) => !child.kindOf(references)]),
+    take("Also exported", [ofKind(references)]),
+  ].filter(({ children }) => children.length > 0);
+}
+
+/** Returns the anchor that GitHub and the site give to each exported name of a page. Repeated ones get numbers. */
+function anchorsIn(text) {
+  const anchors = new Map();
+  const counts = new Map();
+  for (const [, level, title] of text.matchAll(/^(#+) (.+)$/gm)) {
+    const slug = title
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, "")
+      .replaceAll(" ", "-");
+    const count = counts.get(slug) ?? 0;
+    counts.set(slug, count + 1);
+    if (level === "###") anchors.set(title.replace("()", ""), count === 0 ? slug : `${slug}-${count}`);
+  }
+  return anchors;
+}
+
+/** Returns a page with correct links. TypeDoc numbers its anchors by headings that the theme does not print. */
+function relinked(page) {
+  const read = (file) => readFileSync(join(drafts, file), "utf8");
+  return read(page).replaceAll(/\[(`?(\w+)`?)\]\(([\w./-]*)#[^)]+\)/g, (_, text, name, file) => {
+    const anchor = anchorsIn(read(file === "" ? page : join(dirname(page), file))).get(name);
+    return anchor === undefined ? text : `[${text}](${file}#${anchor})`;
+  });
+}
+
+const pagesIn = (folder) =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".md"));
+const drafts = mkdtempSync(join(tmpdir(), "dlock-api-"));
+try {
+  const app = await Application.bootstrapWithPlugins({
+    plugin: ["typedoc-plugin-markdown"],
+    // A name that several of them export is described with the first: in @dlock/core/adapter, not in @dlock/core.
+    entryPoints: entryPoints.map(({ file }) => file).toSorted(),
+    tsconfig: path("tsconfig.json"),
+    out: drafts,
+    name: "API reference",
+    readme: "none",
+    router: "module",
+    excludeScopesInPaths: true,
+    excludeExternals: true,
+    skipErrorChecking: true,
+    disableSources: true,
+    disableGit: true,
+    hidePageHeader: true,
+    hideBreadcrumbs: true,
+    sort: ["source-order"],
+    groupOrder: ["Constructors", "Properties", "Accessors", "Methods", "*"],
+    parametersFormat: "none",
+    expandParameters: true,
+    expandObjects: true,
+    tableColumnSettings: { hideDefaults: true, hideInherited: true, hideModifiers: true, hideOverrides: true },
+    interfacePropertiesFormat: "table",
+    classPropertiesFormat: "table",
+    typeAliasPropertiesFormat: "table",
+    typeDeclarationFormat: "table",
+    validation: { notDocumented: false, notExported: false },
+    packagesRequiringDocumentation: entryPoints.map(({ name }) => name.split("/", 2).join("/")),
+    logLevel: "Warn",
+    theme: "compact",
+  });
+  app.renderer.defineTheme("compact", CompactTheme);
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => prepare(project));
+  const project = await app.convert();
+  app.validate(project);
+  requireExamples(project, app.logger);
+  removeInheritedMembers(project);
+  project.getChildrenByKind(ReflectionKind.Module).forEach(groupNames);
+  await app.generateOutputs(project);
+  if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;
+
+  const pages = pagesIn(drafts);
+  for (const page of pages) {
+    mkdirSync(dirname(join(out, page)), { recursive: true });
+    await update(join(out, page), () => relinked(page));
+  }
+  for (const page of pagesIn(out).filter((each) => !pages.includes(each))) {
+    console.error(`docs/api/${page} belongs to no entry point: delete it`);
+    process.exitCode = 1;
+  }
+} finally {
+  rmSync(drafts, { recursive: true });
+}

@@ -18,7 +18,7 @@ const sides = [
     { name: "unused code", command: "knip" },
     { name: "generated files", command: "node tools/scripts/generate.mjs --check" },
     { name: "what releases offered", command: "node tools/scripts/surface.mjs", show: true },
-    { name: "site, and its links", command: "turbo run api site --only --output-logs=errors-only" },
+    { name: "site, and its links", command: "turbo run site --only --output-logs=errors-only" },
     { name: "site in a browser", command: `node docs/site/look.mjs ${somePages}`, show: true },
     { name: "examples in the documentation", command: "node tools/scripts/snippets.mjs", show: true },
   ],

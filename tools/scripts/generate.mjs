@@ -2,3 +2,6 @@
 await import("./address.mjs");
 await import("./guarantees.mjs");
 await import("./reference.mjs");
+await import("./backend-options.mjs");
+// This reads the built packages. If the step above has changed a type, run npm run generate once more.
+await import("../../docs/site/api.mjs");
