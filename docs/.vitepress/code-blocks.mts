@@ -1,5 +1,4 @@
 import type { MarkdownRenderer } from "vitepress";
-import { repository } from "./repository-links.mts";
 
 interface Highlighter {
   codeToHtml(code: string, options: object): string;
@@ -22,14 +21,4 @@ export function highlightOnce(md: MarkdownRenderer): void {
     done.set(key, html);
     return html;
   };
-}
-
-/** Links to GitHub for Mermaid drawings, because Mermaid is larger than this site. Without an address, their source shows. */
-export function linkDrawings(md: MarkdownRenderer): void {
-  if (repository === undefined) return;
-  const { fence } = md.renderer.rules;
-  md.renderer.rules.fence = (tokens, index, options, env, self) =>
-    tokens[index]?.info === "mermaid"
-      ? `<p><a href="${repository}/blob/main/${env.relativePath}">See the drawing on GitHub</a></p>\n`
-      : (fence?.(tokens, index, options, env, self) ?? "");
 }

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitepress";
-import { highlightOnce, highlightToTheEnd, linkDrawings } from "./code-blocks.mts";
+import { highlightOnce, highlightToTheEnd } from "./code-blocks.mts";
 import { labelCells } from "./label-cells.mts";
 import { packageManagerTabs } from "./package-manager-tabs.mts";
 import { repository, repositoryLinks } from "./repository-links.mts";
 import { searchRank } from "./search-rank.mts";
-import { page, sidebar } from "./sidebar.mts";
+import { sidebar } from "./sidebar.mts";
 
 /** Returns the first sentences of a page without their marks: search engines show them. */
 function firstParagraph(text: string): string {
@@ -17,10 +17,9 @@ function firstParagraph(text: string): string {
 }
 
 /** Returns the levels of headings that the outline of a page shows: as many as fit on a screen. */
-function outlineOf(text: string): [number, number] | false {
-  const fits = (level: number) => (text.match(new RegExp(`^#{2,${level}} `, "gm")) ?? []).length <= 20;
-  const deepest = [3, 2].find(fits);
-  return deepest === undefined ? false : [2, deepest];
+function outlineOf(text: string): [number, number] {
+  const fits = (text.match(/^#{2,3} /gm) ?? []).length <= 20;
+  return [2, fits ? 3 : 2];
 }
 
 /** Makes the same anchors as GitHub, where people read these pages too. */
@@ -35,11 +34,16 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path 
 
 export default defineConfig({
   title: "dlock",
-  description: "Distributed locks for Node and TypeScript: one API over Redis, PostgreSQL, MySQL, ZooKeeper and SQLite",
+  description:
+    "Distributed locks for Node and TypeScript: one API over Redis, PostgreSQL, MySQL, MongoDB, ZooKeeper and SQLite",
   // The pages are those of the repository: there is no second copy of any text.
   srcDir: "..",
   srcExclude: ["**/node_modules/**", ".github/**", ".changeset/**", "packages/core/errors.md"],
-  rewrites: { "README.md": "index.md", ":folder(.*)/README.md": ":folder/index.md" },
+  rewrites: {
+    "docs/site/home.md": "index.md",
+    "README.md": "overview.md",
+    ":folder(.*)/README.md": ":folder/index.md",
+  },
   outDir: "dist",
   cleanUrls: true,
   head: [["link", { rel: "icon", href: `data:image/svg+xml,${encodeURIComponent(icon)}` }]],
@@ -49,7 +53,6 @@ export default defineConfig({
     config: (md) => {
       repositoryLinks(md);
       highlightOnce(md);
-      linkDrawings(md);
       packageManagerTabs(md);
       labelCells(md);
     },
@@ -59,16 +62,22 @@ export default defineConfig({
     resolve: { dedupe: ["vue"], alias: { vue: fileURLToPath(new URL("../node_modules/vue", import.meta.url)) } },
   },
   transformPageData: ({ filePath, frontmatter }) => {
+    if (frontmatter["layout"] === "home") return {};
     const text = readFileSync(new URL(`../../${filePath}`, import.meta.url), "utf8");
-    return { description: firstParagraph(text), frontmatter: { ...frontmatter, outline: outlineOf(text) } };
+    // Readers of the API reference look for one name or method, so its outline lists them all and scrolls.
+    const layout = filePath.startsWith("docs/api/")
+      ? { outline: [2, 4], pageClass: "api" }
+      : { outline: outlineOf(text) };
+    return { description: firstParagraph(text), frontmatter: { ...frontmatter, ...layout } };
   },
   themeConfig: {
     search: { provider: "local", options: { miniSearch: { searchOptions: { boostDocument: searchRank } } } },
     socialLinks: repository === undefined ? [] : [{ icon: "github", link: repository }],
     nav: [
-      page("Getting started", "/docs/getting-started"),
-      page("API", "/docs/api/core"),
-      page("Errors", "/docs/errors"),
+      { text: "Getting started", link: "/docs/getting-started" },
+      { text: "Manual", link: "/docs/" },
+      { text: "API", link: "/docs/api/", activeMatch: "^/docs/api/" },
+      { text: "Errors", link: "/docs/errors" },
     ],
     sidebar,
   },

@@ -6,6 +6,11 @@ const root = resolve(import.meta.dirname ?? ".", "../..");
 /** The public address of the project, if it has one. */
 export const { repository } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { repository?: string };
 
+/** Returns the address of a page on the site. The home page takes the place of the repository's README. */
+export function addressOf(page: string): string {
+  return page === "README.md" ? "/overview.md" : `/${page.replace(/\/README\.md$/, "/index.md")}`;
+}
+
 /** Returns the page on the site for a path in the repository. Any other file has only its public address, if any. */
 function siteLink(target: string): string | undefined {
   const [path = "", anchor] = target.split("#");
@@ -13,8 +18,7 @@ function siteLink(target: string): string | undefined {
   const isFolder = statSync(join(root, path)).isDirectory();
   const page = isFolder ? join(path, "README.md") : path;
   const hash = anchor === undefined ? "" : `#${anchor}`;
-  if (page.endsWith(".md") && existsSync(join(root, page)))
-    return `/${page.replace(/(^|\/)README\.md$/, "$1index.md")}${hash}`;
+  if (page.endsWith(".md") && existsSync(join(root, page))) return addressOf(page) + hash;
   return repository && `${repository}/${isFolder ? "tree" : "blob"}/main/${path}${hash}`;
 }
 

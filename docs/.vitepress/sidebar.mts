@@ -1,101 +1,53 @@
-import { readFileSync } from "node:fs";
+// The sidebar follows the index pages of the manual, and each label is the title of its page.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import type { DefaultTheme } from "vitepress";
+import { addressOf } from "./repository-links.mts";
 
-export const page = (text: string, link: string) => ({ text, link });
-const packages = ["core", "redis", "sql", "zookeeper", "nestjs", "conformance"];
+const inRepository = (path: string) => new URL(`../../${path}`, import.meta.url);
+const read = (path: string) => readFileSync(inRepository(path), "utf8");
 
-/** Returns the pages that `site/api.mjs` writes: one for each entry point of a package. */
-function apiPages(name: string) {
-  const manifest = readFileSync(new URL(`../../packages/${name}/package.json`, import.meta.url), "utf8");
-  const entryPoints = Object.keys((JSON.parse(manifest) as { exports: object }).exports);
-  return entryPoints
-    .filter((path) => !path.endsWith(".json"))
-    .map((path) => page(`@dlock/${name}${path.slice(1)}`, `/docs/api/${name}${path.slice(1)}`));
+function item(path: string): DefaultTheme.SidebarItem {
+  const [, title] = /^# (.+)$/m.exec(read(path)) ?? [];
+  if (title === undefined) throw new Error(`${path} has no title`);
+  return { text: title.replaceAll("`", ""), link: addressOf(path).replace(/(?:(?<=\/)index)?\.md$/, "") };
 }
 
-export const sidebar = [
-  {
-    text: "Start",
-    items: [
-      page("dlock", "/"),
-      page("Getting started", "/docs/getting-started"),
-      page("Common mistakes", "/docs/common-mistakes"),
-      page("Moving to dlock", "/docs/migrating-to-dlock"),
-      page("Other languages", "/docs/other-languages"),
-    ],
-  },
-  {
-    text: "Recipes",
-    link: "/docs/recipes/",
-    collapsed: false,
-    items: [
-      page("Cron job", "/docs/recipes/cron"),
-      page("Express, Fastify and Hono", "/docs/recipes/web-servers"),
-      page("Stock", "/docs/recipes/stock"),
-      page("Idempotent payment", "/docs/recipes/payment"),
-      page("Leader", "/docs/recipes/leader"),
-      page("Migration at a deploy", "/docs/recipes/database-migrations"),
-      page("Rate limit", "/docs/recipes/rate-limit"),
-      page("Readers and a reload", "/docs/recipes/reload"),
-      page("Several keys", "/docs/recipes/several-keys"),
-      page("Timeout", "/docs/recipes/timeout"),
-    ],
-  },
-  {
-    text: "Using locks",
-    items: [
-      page("Calls, options and events", "/docs/locks"),
-      page("What a lock promises", "/docs/guarantees"),
-      page("Fencing tokens", "/docs/fencing"),
-      page("Transactions", "/docs/transactions"),
-      page("NestJS and schedulers", "/docs/jobs"),
-      page("Testing your code", "/docs/testing"),
-      page("Bundlers and runtimes", "/docs/bundlers"),
-    ],
-  },
-  {
-    text: "Backends",
-    items: [
-      page("Redis and Valkey", "/docs/redis"),
-      page("PostgreSQL and MySQL", "/docs/sql"),
-      page("SQLite", "/docs/sqlite"),
-      page("ZooKeeper", "/docs/zookeeper"),
-      page("Configuration", "/docs/configuration"),
-      page("Configuration reference", "/docs/configuration-reference"),
-      page("Combinators", "/docs/combinators"),
-      page("Adding a backend", "/CONTRIBUTING#adding-an-adapter"),
-    ],
-  },
-  {
-    text: "Running a service",
-    items: [
-      page("Production", "/docs/production"),
-      page("The command line", "/docs/command-line"),
-      page("Metrics and traces", "/docs/telemetry"),
-      page("TLS and passwords", "/docs/tls-and-passwords"),
-      page("Errors and warnings", "/docs/errors"),
-      page("Changing the backend", "/docs/switching-backends"),
-      page("Performance", "/docs/performance"),
-      page("Sizing", "/docs/sizing"),
-      page("Faults", "/docs/fault-injection"),
-    ],
-  },
-  {
-    text: "Packages",
-    collapsed: true,
-    items: [...packages, "cli"].map((name) => page(`@dlock/${name}`, `/packages/${name}/`)),
-  },
-  { text: "API reference", collapsed: true, items: packages.flatMap(apiPages) },
-  {
-    text: "Project",
-    collapsed: true,
-    items: [
-      page("Support and upgrading", "/SUPPORT"),
-      page("Changelog", "/CHANGELOG"),
-      page("Security", "/SECURITY"),
-      page("Contributing", "/CONTRIBUTING"),
-      page("Architecture", "/docs/architecture"),
-      page("Design notes", "/docs/design"),
-      page("Glossary", "/docs/glossary"),
-    ],
-  },
+/** Returns the page that each table row or list item of an index starts with. */
+function pagesIn(index: string, text: string = read(index)): string[] {
+  const links = text.matchAll(/^[|-] +\[[^\]]+\]\(([^)#]+\.md)\)/gm);
+  return Array.from(links, ([, link = ""]) => posix.join(posix.dirname(index), link));
+}
+
+/** Returns a collapsed group with the pages that an index lists from its own folder. */
+function folder(index: string): DefaultTheme.SidebarItem {
+  const pages = pagesIn(index).filter((path) => path.startsWith(posix.dirname(index)));
+  return { ...item(index), collapsed: true, items: pages.map(item) };
+}
+
+const manual = "docs/README.md";
+const recipes = "docs/recipes/README.md";
+const api = "docs/api/README.md";
+const listed = pagesIn(manual);
+
+const sections = read(manual)
+  .split(/^## /m)
+  .slice(1)
+  .map((section) => ({
+    text: section.slice(0, section.indexOf("\n")),
+    items: pagesIn(manual, section)
+      .filter((path) => path !== api)
+      .map((path) => (path === recipes ? folder(path) : item(path))),
+  }));
+
+const packages = readdirSync(inRepository("packages"))
+  .filter((name) => !(JSON.parse(read(`packages/${name}/package.json`)) as { private?: boolean }).private)
+  .map((name) => `packages/${name}/README.md`)
+  .filter((path) => existsSync(inRepository(path)) && !listed.includes(path));
+
+export const sidebar: DefaultTheme.SidebarItem[] = [
+  { items: [item("README.md"), item(manual)] },
+  ...sections,
+  folder(api),
+  { text: "Packages", collapsed: true, items: [...packages, "CHANGELOG.md"].map(item) },
 ];

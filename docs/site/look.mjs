@@ -20,12 +20,19 @@ const searches = {
   cron: /^\/docs\/recipes\/cron/,
   "redis failover": /^\/docs\/redis#failover/,
   LOCK_LOST: /^\/docs\/errors#lock_lost/,
-  "postgres rights": /^\/docs\/production#rights/,
+  "postgres permissions": /^\/docs\/production#permissions/,
   "prisma transaction": /^\/docs\/transactions/,
-  "add a backend": /^\/CONTRIBUTING#adding/,
+  "add a backend": /^\/docs\/writing-an-adapter/,
   ECONNREFUSED: /^\/docs\/errors/,
   fencing: /^\/docs\/fencing/,
-  redlock: /^\/docs\/moving/,
+  redlock: /^\/docs\/migrating-to-dlock/,
+  throughput: /^\/docs\/performance/,
+  latency: /^\/docs\/performance/,
+  contention: /^\/docs\/locks/,
+  permissions: /^\/docs\/production#permissions/,
+  "race condition": /^\/(?:overview|docs\/getting-started)/,
+  instances: /^\/(?:overview|docs\/(?:getting-started|jobs|recipes\/cron))/,
+  deadlock: /^\/docs\/(?:locks|recipes\/several-keys)/,
 };
 const types = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 
