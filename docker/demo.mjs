@@ -75,17 +75,17 @@ async function tryServer(url) {
     guarantees = await guaranteesOf(url);
   } catch (error) {
     console.error(error.message);
-    return { promises: "not reached" };
+    return { outcome: "not reached" };
   }
   const { exclusion, failover, fencing, order, waiting } = guarantees;
   const start = performance.now();
   const { status } = await run(process.execPath, ["examples/flash-sale/dist/main.js"], { env: { DLOCK_URL: url } });
-  const promises = status === 0 ? "kept" : "BROKEN";
+  const outcome = status === 0 ? "as expected" : "UNEXPECTED";
   const seconds = Math.round((performance.now() - start) / 100) / 10;
-  return { exclusion, failover, fencing, order, waiting, promises, seconds };
+  return { exclusion, failover, fencing, order, waiting, outcome, seconds };
 }
 
-/** Runs the demo on the chosen servers, or on all. Resolves with status 1 if one of them was not reached or broke a promise. */
+/** Runs the demo on the chosen servers, or on all. Resolves with status 1 if one of them was not reached or the demo ended unexpectedly. */
 export async function demoOnDocker(chosen) {
   const names = chosen.length > 0 ? chosen : Object.keys(backends);
   const unknown = names.find((name) => !Object.hasOwn(backends, name));
@@ -100,9 +100,9 @@ export async function demoOnDocker(chosen) {
     console.log(`\n━━ ${name}`);
     rows[name] = await tryServer(backends[name]);
   }
-  console.log("\nWhat each server guaranteed, and whether the demo saw it keep its promises:");
+  console.log("\nWhat each server guaranteed, and whether every round of the demo ended as expected:");
   console.table(rows);
   const down = [program, ...args, "--profile monitoring down --volumes"].join(" ");
   console.log(`The servers still run. To stop them and remove what they stored: (cd docker && ${down})`);
-  return { status: Object.values(rows).every(({ promises }) => promises === "kept") ? 0 : 1 };
+  return { status: Object.values(rows).every(({ outcome }) => outcome === "as expected") ? 0 : 1 };
 }
