@@ -89,8 +89,9 @@ async function tryServer(url) {
 export async function demoOnDocker(chosen) {
   const names = chosen.length > 0 ? chosen : Object.keys(backends);
   const unknown = names.find((name) => !Object.hasOwn(backends, name));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new PreparationError(`${unknown}: expected some of ${Object.keys(backends).join(", ")}`);
+  }
   const [program, ...args] = await findCompose();
   const compose = (...more) => run(program, [...args, ...more], { cwd: folder });
   if ((await compose("up", "-d", ...names.flatMap((name) => services[name]))).status !== 0) return { status: 1 };

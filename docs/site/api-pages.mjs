@@ -19,6 +19,7 @@ export const subjects = {
   "@dlock/sql/postgres": "The provider for PostgreSQL alone, for bundles without the other drivers.",
   "@dlock/sql/sqlite": "The provider for SQLite alone, for bundles without the other drivers.",
   "@dlock/zookeeper": "Locks on ZooKeeper that are compatible with Apache Curator.",
+  "@dlock/mongodb": "Locks on MongoDB, from a URL or the application's client.",
   "@dlock/nestjs": "The NestJS module, with decorators for locked methods and for scheduled jobs.",
   "@dlock/conformance": "The conformance tests that every adapter must pass.",
 };

@@ -8,8 +8,9 @@ for (const [address, { title, description, links }] of pages) {
   if (description.length < 20) problems.push(`${address} has no description: "${description}"`);
   for (const link of links) {
     const { origin, pathname, hash } = new URL(link, `http://site${address}`);
-    if (origin === "http://site" && pages.get(pathname)?.ids.has(decodeURIComponent(hash.slice(1))) !== true)
+    if (origin === "http://site" && pages.get(pathname)?.ids.has(decodeURIComponent(hash.slice(1))) !== true) {
       problems.push(`${address}: nothing is at ${link}`);
+    }
   }
 }
 for (const problem of problems) console.error(problem);

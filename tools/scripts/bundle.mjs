@@ -57,8 +57,9 @@ function removeHelpers() {
       continue;
     }
     const code = readFileSync(path, "utf8").replace(helpers, (text) => text.replaceAll(/[^\n]/g, ""));
-    if (/\b__(?:esm|commonJS|toESM|exportAll|reExport|require)\w*\(/.test(code))
+    if (/\b__(?:esm|commonJS|toESM|exportAll|reExport|require)\w*\(/.test(code)) {
       throw new Error(`${path} needs a helper`);
+    }
     writeFileSync(path, code);
   }
 }

@@ -13,7 +13,7 @@ const sides = [
     { name: "types", command: "turbo run typecheck --only --continue --concurrency=1 --output-logs=errors-only" },
     { name: "lint", command: "oxlint" },
     { name: "format", command: "oxfmt --check ." },
-    { name: "rooms", command: "node tools/scripts/layers.mjs" },
+    { name: "layers", command: "node tools/scripts/layers.mjs" },
     { name: "repeated sentences", command: "node tools/scripts/repeated-sentences.mjs" },
     { name: "unused code", command: "knip" },
     { name: "generated files", command: "node tools/scripts/generate.mjs --check" },

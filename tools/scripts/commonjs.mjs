@@ -18,8 +18,9 @@ export async function writeCommonJs(bundle, options) {
   for (const door of doors) {
     const code = readFileSync(door, "utf8");
     // `require` of such a door gives the class itself, with all exports on it.
-    if (/^exports\.default = /m.test(code))
+    if (/^exports\.default = /m.test(code)) {
       writeFileSync(door, `${code}\nmodule.exports = Object.assign(exports.default, exports);\n`);
+    }
   }
   // TypeScript takes them for CommonJS there.
   const declarations = doors.map((file) => file.replace(/^.*\/(.+)\.js$/, "$1.d.ts"));

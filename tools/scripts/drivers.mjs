@@ -97,8 +97,9 @@ function isOf(adapter, part) {
 
 /** Returns the paths of the tests of an adapter that the arguments ask for, and patterns of those among them to leave out. */
 function selectionOf(adapter) {
-  if (parts.length > 0 && !parts.includes(adapter))
+  if (parts.length > 0 && !parts.includes(adapter)) {
     return { paths: parts.filter((part) => isOf(adapter, part)), leftOut: [] };
+  }
   const { tests, except } = adapters[adapter];
   const pathOf = (test) => `packages/${adapter}/test/${test}`;
   return { paths: tests.map(pathOf), leftOut: except.map((test) => `${pathOf(test)}{,.slow}.test.ts`) };
@@ -127,12 +128,14 @@ async function testOn(age) {
 function copyRepository(copy) {
   const links = { recursive: true, verbatimSymlinks: true };
   cpSync(join(root, "packages"), join(copy, "packages"), { ...links, filter: (path) => basename(path) !== ".turbo" });
-  for (const file of ["package.json", "tsconfig.base.json", "vitest.config.ts"])
+  for (const file of ["package.json", "tsconfig.base.json", "vitest.config.ts"]) {
     cpSync(join(root, file), join(copy, file));
+  }
   mkdirSync(join(copy, "node_modules"));
-  for (const name of readdirSync(join(root, "node_modules")))
+  for (const name of readdirSync(join(root, "node_modules"))) {
     if (name === ".pnpm") symlinkSync(join(root, "node_modules", name), join(copy, "node_modules", name));
     else cpSync(join(root, "node_modules", name), join(copy, "node_modules", name), links);
+  }
 }
 
 /** Installs the drivers of one adapter beside its copy, and puts them in place of those of the lockfile. Resolves with their names and versions. */

@@ -9,8 +9,9 @@ import { root, run } from "./run.mjs";
 export function runExample([name, ...args]) {
   if (name === "next") return startNext();
   const file = programs().get(name);
-  if (file === undefined)
+  if (file === undefined) {
     throw new PreparationError(`npm run example -- NAME: ${[...programs().keys(), "next"].join(", ")}`);
+  }
   const start = (env) => run(process.execPath, [file, ...args], { env });
   return ["worker", "ticket"].includes(name) ? withRedis(start) : start();
 }
@@ -45,8 +46,9 @@ async function startNext() {
   const options = ["--no-save", "--no-package-lock", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
   const { status } = await run("npm", ["install", ...options, ...files], { cwd });
   rmSync(packed, { recursive: true });
-  if (status !== 0)
+  if (status !== 0) {
     throw new PreparationError("Next.js could not be installed: correct what npm says above and try again.");
+  }
   const env = { NEXT_TELEMETRY_DISABLED: "1" };
   return run(process.execPath, ["node_modules/next/dist/bin/next", "dev", "--hostname", "127.0.0.1"], { cwd, env });
 }

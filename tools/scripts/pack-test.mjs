@@ -73,8 +73,9 @@ async function runs(tarballs) {
   const programs = await Promise.all(names.map((name) => onServer(firstProgram(name))));
   for (const [index, { code }] of programs.entries()) writeFileSync(join(folder, `${names[index]}.mjs`), code);
   writeFileSync(join(folder, "readmes.mjs"), names.map((name) => `import "./${name}.mjs";\n`).join(""));
-  for (const [version, node] of Object.entries(nodes))
+  for (const [version, node] of Object.entries(nodes)) {
     await step(`the first program of each README runs (${version})`, folder, [node, "readmes.mjs"]);
+  }
   await Promise.all(programs.map(({ stop }) => stop()));
   return folder;
 }

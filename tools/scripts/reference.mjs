@@ -47,8 +47,9 @@ async function optionsOf({ url: address, options }) {
     const refusal = await refusalOf(where);
     if (refusedByDriver.test(refusal)) continue;
     const [, names] = /^only (.+)/.exec(refusal);
-    for (const name of names.split(", "))
+    for (const name of names.split(", ")) {
       if (!(name in properties)) fail(`config.schema.json of core lacks the option ${name} of ${address}`);
+    }
   }
   const rows = rowsOf({ properties }).map(async (row) => [...row, await placesOf(address, row[0])]);
   return Promise.all(rows);

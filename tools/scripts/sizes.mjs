@@ -38,12 +38,12 @@ try {
 } finally {
   rmSync(work, { recursive: true, force: true });
 }
-if (write)
+if (write) {
   await run(
     "oxfmt",
     names.map((name) => `packages/${name}/README.md`),
   );
-else if (wrong > 0) console.log("node tools/scripts/sizes.mjs --write corrects the READMEs");
+} else if (wrong > 0) console.log("node tools/scripts/sizes.mjs --write corrects the READMEs");
 process.exitCode = wrong > 0 && !write ? 1 : 0;
 
 function isNear(found, said, least) {

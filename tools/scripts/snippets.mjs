@@ -59,12 +59,14 @@ function report(problem) {
 rmSync(generated, { recursive: true, force: true });
 mkdirSync(generated, { recursive: true });
 try {
-  if (typescript.length < least.typescript || programs.length < least.programs)
+  if (typescript.length < least.typescript || programs.length < least.programs) {
     report(`only ${typescript.length} examples and ${programs.length} programs were found`);
+  }
   if (inComments.length < least.inComments) report(`only ${inComments.length} examples were found in doc comments`);
   // Programs are printed as JavaScript that TypeScript accepts too.
-  for (const { name, code } of [...typescript, ...inComments, ...programs])
+  for (const { name, code } of [...typescript, ...inComments, ...programs]) {
     writeFileSync(join(generated, `${name}.ts`), `${code}\nexport {};\n`);
+  }
   const { stdout } = spawnSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", "tools/scripts/snippets"], {
     encoding: "utf8",
   });

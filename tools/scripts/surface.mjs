@@ -64,8 +64,9 @@ function addTypes(surface, home) {
   const names = new Map();
   for (const { name, symbol } of exported) {
     const declared = symbol.flags & ts.SymbolFlags.Type ? types.getDeclaredTypeOfSymbol(symbol).symbol : undefined;
-    if (declared !== undefined && declared.name !== "__type")
+    if (declared !== undefined && declared.name !== "__type") {
       names.set(declared, new Set(names.get(declared)).add(name));
+    }
   }
 
   function describe(type, path, inside) {
@@ -74,8 +75,9 @@ function addTypes(surface, home) {
     if (type.isTypeParameter()) return surface.add(path, "any type");
     const { symbol } = type;
     if (!(type.flags & ts.TypeFlags.Object) || symbol === undefined) return surface.add(path, types.typeToString(type));
-    if (!names.has(symbol) && isOwn(symbol) && !inside.includes(symbol))
+    if (!names.has(symbol) && isOwn(symbol) && !inside.includes(symbol)) {
       return members(type, path, [...inside, symbol]);
+    }
     for (const name of names.get(symbol) ?? [isOwn(symbol) ? "itself" : symbol.name]) surface.add(path, name);
     const parameters = type.target?.typeParameters?.length ?? 0;
     const given = types.getTypeArguments(type).slice(0, parameters);
@@ -85,8 +87,9 @@ function addTypes(surface, home) {
   function members(type, path, inside) {
     for (const call of type.getCallSignatures()) signature(call, path, inside);
     for (const call of type.getConstructSignatures()) signature(call, `new ${path}`, inside);
-    for (const { keyType, type: value } of types.getIndexInfosOfType(type))
+    for (const { keyType, type: value } of types.getIndexInfosOfType(type)) {
       describe(value, `${path}[${types.typeToString(keyType)}]`, inside);
+    }
     for (const property of types.getPropertiesOfType(type).filter(isOwn)) {
       const node = property.declarations[0];
       if (property.name.startsWith("__#") || ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) continue;
@@ -140,7 +143,7 @@ function addCodes(surface, page) {
 /** Adds the columns of the tables, which other versions read and write. */
 async function addTables(surface, home) {
   const { schema } = await import(pathToFileURL(join(home, "packages", "sql", "dist", "index.js")).href);
-  for (const dialect of ["postgres", "mysql", "sqlite"])
+  for (const dialect of ["postgres", "mysql", "sqlite"]) {
     for (const [, table, columns] of schema(dialect).matchAll(/CREATE TABLE IF NOT EXISTS (\S+) \(\n(.*?)\n\)/gs))
       for (const column of columns.split("\n"))
         surface.add(
@@ -150,6 +153,7 @@ async function addTables(surface, home) {
             .replaceAll(/ +/g, " ")
             .trim(),
         );
+  }
 }
 
 /** Returns the surface of the built packages in a folder. */

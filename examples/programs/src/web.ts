@@ -65,8 +65,9 @@ for (const [name, server] of Object.entries({
   express: expressServer,
   fastify: fastifyServer.server,
   hono: honoServer,
-}))
+})) {
   console.log(`${name}: curl -X POST http://127.0.0.1:${(server.address() as AddressInfo).port}/buy`);
+}
 
 // Both listeners stay: a second signal must not end the process before its locks are closed.
 await new Promise((resolve) => process.on("SIGTERM", resolve).on("SIGINT", resolve));

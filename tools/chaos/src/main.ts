@@ -88,8 +88,9 @@ async function runOn(name: string): Promise<void> {
     try {
       const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === clock);
       for (const cell of cells) faultsOf(environment, cell.nemesis);
-      for (const cell of cells)
+      for (const cell of cells) {
         if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
+      }
     } finally {
       await environment.stop();
     }
@@ -102,8 +103,9 @@ function chosen(): readonly string[] {
 }
 
 async function main(): Promise<void> {
-  if (values.defect !== undefined && !(defectNames as readonly string[]).includes(values.defect))
+  if (values.defect !== undefined && !(defectNames as readonly string[]).includes(values.defect)) {
     throw new Error(`--defect: one of ${defectNames.join(", ")}`);
+  }
   const names = chosen();
   const [only = ""] = names;
   // A child process of a run with several backends. The parent process adds up the results.
@@ -135,8 +137,9 @@ async function main(): Promise<void> {
     spawnSync("oxfmt", [values.report]);
   }
   // Said at the end once more: a run of several cells prints a lot.
-  for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary)))
+  for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary))) {
     console.log([`FAILED ${backend} × ${fault}`, ...findings].join("\n  "));
+  }
   for (const problem of problems) console.log(`FAILED ${problem}`);
   const passed = summaries.filter(isWhole).length;
   const failed = summaries.length - passed + problems.length;

@@ -22,13 +22,15 @@ export function violations(history: readonly Section[]): readonly string[] {
     const { side, from, token, passedBy } = section;
     if (from < latest.to) found.push(`overlap: ${side} entered ${ms(latest.to - from)} before ${latest.side} left`);
     if (section.to > latest.to) latest = section;
-    if (section.found !== undefined && section.found !== count++)
+    if (section.found !== undefined && section.found !== count++) {
       found.push(`lost update: ${side} found ${section.found} instead of ${count - 1}`);
+    }
     if (token !== undefined && token <= lastToken) found.push(`token: ${side} got ${token} after ${lastToken}`);
     lastToken = token ?? lastToken;
     const next = sections[index + 1]?.from ?? Number.POSITIVE_INFINITY;
-    if (passedBy !== undefined && next > passedBy)
+    if (passedBy !== undefined && next > passedBy) {
       found.push(`a dead ${side} kept the lock ${ms(next - passedBy)} too long`);
+    }
   }
   return found;
 }

@@ -68,15 +68,17 @@ describe.runIf(isSelected("zookeeper"))("libraries that lock in ZooKeeper", () =
     for (const [one, other] of [
       [reader, ourWriter],
       [writer, ourReader],
-    ] as const)
+    ] as const) {
       expect(violations([...(await handOver(one, other)), ...(await handOver(other, one))])).toEqual([]);
+    }
     for (const one of [reader, ourReader]) await one.acquire();
   });
 
   test("dlock's mutex waits for both sides of Curator's read-write lock", async (context) => {
     const waiter = await start(ours("gate"), context);
-    for (const kind of ["curator-read", "curator-write"])
+    for (const kind of ["curator-read", "curator-write"]) {
       expect(violations(await handOver(await start(theirs(kind, "gate"), context), waiter))).toEqual([]);
+    }
   });
 
   test("no node of a claim is left", async () => {

@@ -29,8 +29,9 @@ export async function measure({ cases }: Backend, clients: Clients): Promise<rea
 
 async function measureCase({ column, what, entry, trusting }: Case, clients: Clients): Promise<Outcome> {
   const relays = new Map<string, Relay>();
-  for (const [, port = ""] of entry.url.matchAll(/:(\d+)(?=[/,?]|$)/g))
+  for (const [, port = ""] of entry.url.matchAll(/:(\d+)(?=[/,?]|$)/g)) {
     relays.set(port, await Relay.start(Number(port)));
+  }
   try {
     const url = entry.url.replaceAll(/:(\d+)(?=[/,?]|$)/g, (all, port: string) => `:${relays.get(port)?.port ?? all}`);
     const { printed, everything, ms } = await clients[trusting ? "trusting" : "usual"].ask({ ...entry, url });

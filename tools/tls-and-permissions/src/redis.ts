@@ -59,8 +59,9 @@ export async function startRedisRow(name: string, certificates: Certificates): P
   };
   const [secure, demanding, outdated] = await Promise.all([started(false), started(true), started(false)]);
   // Servers that speak to each other would not get that far with such a certificate.
-  for (const { client } of outdated.data)
+  for (const { client } of outdated.data) {
     await client.config("SET", "tls-cert-file", "expired.crt", "tls-key-file", "expired.key");
+  }
   const app = `app:${password}`;
   const inClear = secure.secureUrl.replace("rediss:", "redis:").replace("?tls=true", "");
   const cases = casesOf(

@@ -49,8 +49,9 @@ export async function runRow({ start }: Row): Promise<readonly Result[]> {
   const clients = { usual: new Client(), trusting: new Client(trusted) };
   try {
     const results: Result[] = [];
-    for (const backend of servers.backends)
+    for (const backend of servers.backends) {
       results.push({ backend: backend.name, outcomes: await measure(backend, clients) });
+    }
     await Promise.all([clients.usual.settle(), clients.trusting.settle()]);
     return results;
   } finally {

@@ -68,13 +68,15 @@ test("nor does a file get the name of an option", async () => {
     "sqlite:./never.db&table=t",
     "sqlite:./never.db;table=t",
     "sqlite:./never.db?table=t?driver=libsql",
-  ])
+  ]) {
     await expect(createLocks(url)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+  }
 });
 
 test("an adapter of a third party, which reads the query by itself, is told as well", () => {
-  for (const query of ["a=b?tls=true", "a=b;tls=true", "a=b#ssl=1"])
+  for (const query of ["a=b?tls=true", "a=b;tls=true", "a=b#ssl=1"]) {
     expect(() => queryOf(query)).toThrow(expect.objectContaining({ code: "LOCK_CONFIG" }));
+  }
   expect(queryOf("a=b%3Ftls%3Dtrue")).toEqual({ a: "b?tls=true" });
 });
 

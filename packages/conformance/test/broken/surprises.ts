@@ -15,9 +15,9 @@ export async function findSurprises(
   const surprises: string[] = [];
   for (const law of laws(harness)) {
     if (law.skip !== undefined || !isChosen(law.id)) continue;
-    if (!expected.includes(law.id))
+    if (!expected.includes(law.id)) {
       await law.run().catch((error: unknown) => surprises.push(`${law.id}: ${String(error)}`));
-    else if (!(await isBroken(harness, law))) surprises.push(`${law.id}: obeyed`);
+    } else if (!(await isBroken(harness, law))) surprises.push(`${law.id}: obeyed`);
   }
   return surprises;
 }

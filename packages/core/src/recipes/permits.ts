@@ -116,8 +116,9 @@ function checkOptions(key: string, options: PermitOptions): void {
   checkFields("options", options, optionFields);
   checkSignal(options.signal, key);
   const { permits, limit } = options;
-  if (!Number.isSafeInteger(limit) || limit < 1)
+  if (!Number.isSafeInteger(limit) || limit < 1) {
     throw new LockConfigError("limit", limit, "a whole number from 1", key);
+  }
   const max = Math.min(limit, maxPermits);
   if (!Number.isInteger(permits) || permits < 1 || permits > max) {
     throw new LockConfigError("permits", permits, `a whole number from 1 to ${max}`, key);

@@ -16,8 +16,9 @@ for (const url of ["redis://h", "postgres://h/d", "mysql://h/d", "sqlite:locks.d
 test("without its adapter, a URL is refused with the entry point that a bundle needs", async () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "dlock-adapters-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const part of ["dist", "package.json"])
+  for (const part of ["dist", "package.json"]) {
     cpSync(join(here, part), join(folder, "node_modules", "@dlock", "core", part), { recursive: true });
+  }
   writeFileSync(join(folder, "main.mjs"), program);
   // Launchers of packages put folders there that an application does not have.
   const env = { ...process.env, NODE_PATH: "" };

@@ -118,8 +118,9 @@ test("the hundred are owners: each has places for all its readers, and one that 
   await using locks = await createLocks("memory:");
   await locks.acquire("k");
   const owners = Array.from({ length: 110 }, (_, owner) => owner).toSpliced(100, 0, 0);
-  for (const owner of owners)
+  for (const owner of owners) {
     locks.acquire("k", { mode: "shared", owner: `${owner}`, waitTimeout: owner === 0 ? 100 : 500 }).catch(() => {});
+  }
   const placesAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters.length);
   expect([await placesAfter(50), await placesAfter(100)]).toEqual([101, 100]);
 });

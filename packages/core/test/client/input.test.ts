@@ -73,8 +73,9 @@ test("options whose class has getters are refused: where they are copied, the ge
     () => locks.acquireAll(["k"], new Options()),
     () => createLocks(new Place() as { url: string }),
     () => createLocks("memory:", new Options()),
-  ])
+  ]) {
     expect((await refusal(call)).message).toContain("the getter ttl");
+  }
   class Entry extends Options {
     url = new URL("memory:");
   }
@@ -103,9 +104,10 @@ test("options whose class has getters are refused: where they are copied, the ge
 
 test("an object that is only a part of a signal is none", async () => {
   const listens = { addEventListener() {} };
-  for (const signal of [listens, { ...listens, aborted: false }, { ...listens, removeEventListener() {} }])
+  for (const signal of [listens, { ...listens, aborted: false }, { ...listens, removeEventListener() {} }]) {
     for (const call of [locks.acquire.bind(locks), locks.tryAcquire.bind(locks)])
       expect(await refusal(() => call("k", { signal: signal as never }))).toMatchObject({ field: "signal" });
+  }
 });
 
 test("a value without fields is not taken for options", async () => {

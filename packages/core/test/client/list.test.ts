@@ -31,8 +31,9 @@ describe("list", () => {
     expect(await keysIn(locks)).toEqual(["a*:one", "a*:two", "ab:one"]);
     expect(await keysIn(app)).toEqual(["a*:one", "a*:two"]);
     expect(await keysIn(app, "o*")).toEqual(["a*:one"]);
-    for await (const status of locks.list("ab:one"))
+    for await (const status of locks.list("ab:one")) {
       expect(JSON.parse(JSON.stringify(status)).holders[0].fencingToken).toMatch(/^\d+$/);
+    }
   });
 
   test("refuses what is no pattern, a backend that cannot tell, and a call after close", async () => {

@@ -142,8 +142,9 @@ test.each(Object.entries(unsafe))(
 
 test("two files in one folder are a mistake, unless somebody else may have put them there", async () => {
   await lay({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
-  for (const folder of ["", "app"])
+  for (const folder of ["", "app"]) {
     expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
+  }
   await chmod(root, 0o777);
   expect((await runIn("app")).heard).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
 });

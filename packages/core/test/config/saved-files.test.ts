@@ -150,8 +150,9 @@ test.each([
   ["zk1:2181", "zookeeper://zk1:2181"],
   ["db.internal:3306", "mysql://db.internal:3306"],
 ])("the address %s gets its scheme as the answer", async (address, url) => {
-  for (const where of [address, { url: address }, { backends: { a: address } }])
+  for (const where of [address, { url: address }, { backends: { a: address } }]) {
     expect(await refusal(createLocks(where))).toContain(`"${address}" is not accepted; expected ${url}`);
+  }
 });
 
 test("a variable that has a password by mistake is shown as it was written", async () => {

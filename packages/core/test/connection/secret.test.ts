@@ -39,8 +39,9 @@ test.each([
 });
 
 test("a file that editors of Windows wrote has the same password, and one of megabytes is none", async () => {
-  for (const encoding of ["utf8", "utf16le"] as const)
+  for (const encoding of ["utf8", "utf16le"] as const) {
     expect(await read({ passwordFile: await newFile(Buffer.from("\uFEFFpw\r\n", encoding)) })).toBe("pw");
+  }
   const file = await newFile("x".repeat(100_001));
   await expect(read({ passwordFile: file })).rejects.toThrow(/it has more than 100000 bytes/);
 });
@@ -51,13 +52,15 @@ test("two passwords are refused, whichever is meant", () => {
     ["redis://:hunter2@host", { passwordFile: "hunter2" }],
     ["redis://me:${file:hunter2}@host", { password: "hunter2" }],
     [url, { password: () => "hunter2", passwordFile: "hunter2" }],
-  ] as const)
+  ] as const) {
     expect(() => takePassword(of, beside)).toThrow(config("password"));
+  }
 });
 
 test("a value that is no password is refused, and is not shown", async () => {
-  for (const password of ["", 42, ["hunter2"], { hunter2: 1 }, null])
+  for (const password of ["", 42, ["hunter2"], { hunter2: 1 }, null]) {
     expect(() => takePassword(url, { password } as object)).toThrow(config("password"));
+  }
   for (const said of ["", undefined, 42, Buffer.from("hunter2")]) {
     const error: unknown = await read({ password: () => said as string }).catch((reason: unknown) => reason);
     expect(error).toEqual(config("password"));

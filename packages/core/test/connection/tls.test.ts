@@ -61,8 +61,9 @@ test("an error that may pass by itself is no fault of TLS", () => {
     "ENOTFOUND",
     "OUT_OF_MEM",
     "ERR_STREAM_PREMATURE_CLOSE",
-  ])
+  ]) {
     expect(tlsFailure(Object.assign(new Error("x"), { code })), code).toBeUndefined();
+  }
 });
 
 test.each([

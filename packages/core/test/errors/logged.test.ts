@@ -17,10 +17,11 @@ describe("text from a stranger is one line in what dlock says:", () => {
       () => locks.withLock(forged, { ttl: -1 }, () => {}),
       () => locks.acquireAll([forged], { waitTimeout: 5 }),
       () => locks.withLock(forged, { waitTimeout: 1_000 }, () => {}),
-    ])
+    ]) {
       await expect(
         call().catch((error: unknown) => void said.push((error as Error).stack ?? "")),
       ).resolves.toBeUndefined();
+    }
     await lock.release();
     for (const error of [
       new LockLostError(forged, "is over"),
@@ -28,8 +29,9 @@ describe("text from a stranger is one line in what dlock says:", () => {
       new LockConfigError("key", forged, "another"),
       new LockConfigError(forged, 1, `not ${forged}`),
       asLockError(new Error(forged), forged),
-    ])
+    ]) {
       said.push(error.message);
+    }
     expect(said.length).toBeGreaterThanOrEqual(9);
     for (const text of said) for (const one of steering) expect(text.split("\n    at ", 1)[0]).not.toContain(one);
   });

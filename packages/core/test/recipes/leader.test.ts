@@ -15,8 +15,9 @@ describe("leader", () => {
     const seen: (string | undefined)[] = [];
     const stop = new AbortController();
     const observing = (async () => {
-      for await (const holder of leader(watcher!, "boss", fast).observe({ signal: stop.signal }))
+      for await (const holder of leader(watcher!, "boss", fast).observe({ signal: stop.signal })) {
         seen.push(holder?.owner);
+      }
     })();
     const tokens: bigint[] = [];
     let leaders = 0;

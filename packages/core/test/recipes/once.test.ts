@@ -87,8 +87,9 @@ describe("once", () => {
     const throws = (): void => {
       throw boom;
     };
-    for (const task of [() => Promise.reject(boom), throws])
+    for (const task of [() => Promise.reject(boom), throws]) {
       await expect(once(one!, "job", options, task)).rejects.toBe(boom);
+    }
     expect(await once(other!, "job", options, () => "ran")).toEqual({ result: "ran" });
     expect(await once(one!, "job", options, () => "again")).toBeUndefined();
   });

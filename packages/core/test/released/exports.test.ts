@@ -84,6 +84,7 @@ test("a class that extends LockError gives the code to its constructor, or sets 
     }
   }
   const cause = new Error("why");
-  for (const error of [new Now(cause), new Before(cause)])
+  for (const error of [new Now(cause), new Before(cause)]) {
     expect(error).toMatchObject({ code: "LOCK_CONFIG", message: "the message", key: "the key", cause });
+  }
 });

@@ -124,8 +124,9 @@ test.each([90, 0])(
     ];
     const holder = await near.acquire("k");
     // Most of them end while the lock is being asked about.
-    for (let waitTimeout = 200; waitTimeout < 500; waitTimeout += 10)
+    for (let waitTimeout = 200; waitTimeout < 500; waitTimeout += 10) {
       expect(await failure(far.acquire("k", { waitTimeout }))).toBeInstanceOf(LockTimeoutError);
+    }
     // The first key takes all the time there is, and leaves none for an answer about the second.
     setTimeout(() => void holder.release(), 250);
     const second = await near.acquire("l");

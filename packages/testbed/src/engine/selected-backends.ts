@@ -11,8 +11,9 @@ export function selectedBackends(): readonly Backend[] {
   if (chosen === "none") return [];
   const names = chosen.split(",").map((name) => name.trim());
   const odd = names.find((name) => !backends.some((backend) => backend === name));
-  if (odd !== undefined)
+  if (odd !== undefined) {
     throw new Error(`DLOCK_TEST_BACKENDS names "${odd}"; there are: ${backends.join(", ")}, or none`);
+  }
   return backends.filter((backend) => names.includes(backend));
 }
 

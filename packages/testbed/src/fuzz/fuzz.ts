@@ -66,8 +66,9 @@ export async function fuzz(subject: FuzzSubject): Promise<void> {
     await Promise.all(sound.map((locks) => locks.close()));
     await Promise.all(providers.map(async (provider) => provider.close?.()));
   }
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new Error(`${subject.name}; again: DLOCK_FUZZ_SEED=<seed> DLOCK_FUZZ_ROUNDS=1\n${problems.join("\n")}`);
+  }
 }
 
 /** Resolves with the number of bytes that the server answers in a round without any fault, and with how much time the others need. */
@@ -85,8 +86,9 @@ async function measure(
   } finally {
     await Promise.all(sound.map((locks) => locks.close()));
   }
-  if (round.granted < 3)
+  if (round.granted < 3) {
     throw new Error(`${subject.name}: in a round that nothing disturbs, ${round.granted} locks were taken`);
+  }
   const pace = Math.min(slowest, Math.ceil((performance.now() - since) / quietRound));
   return { length: round.answered, pace };
 }

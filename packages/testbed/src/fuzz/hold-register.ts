@@ -14,9 +14,10 @@ export class HoldRegister {
     const live = this.#live.get(key) ?? new Set();
     this.#live.set(key, live);
     if (isCertain(lock)) {
-      for (const other of live)
+      for (const other of live) {
         if (isCertain(other))
           this.wrong.push(`${key}: ${fencingToken} was granted while ${other.fencingToken} was certain`);
+      }
       const largest = this.#largest.get(key) ?? 0n;
       if (fencingToken <= largest) this.wrong.push(`${key}: ${fencingToken} was granted after ${largest}`);
       else this.#largest.set(key, fencingToken);

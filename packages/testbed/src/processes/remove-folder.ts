@@ -4,7 +4,8 @@ import { rm } from "node:fs/promises";
 
 /** Removes a folder. Before that it runs `undo`, a shell line, in the folder: this removes what the program left outside of it. */
 export async function removeFolder(path: string, undo?: string): Promise<void> {
-  if (undo !== undefined && existsSync(path))
+  if (undo !== undefined && existsSync(path)) {
     spawnSync("sh", ["-c", undo], { cwd: path, stdio: "ignore", timeout: 5_000 });
+  }
   await rm(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
 }

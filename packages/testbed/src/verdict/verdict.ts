@@ -58,8 +58,9 @@ export class Verdict implements Reporter {
     // Then the servers have ended, and have said what child processes did not catch.
     process.once("exit", (status) => {
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);
-      for (const { title, errors } of harmless)
+      for (const { title, errors } of harmless) {
         console.log(`dlock: failed once, and passed ${repeats} times alone: ${title} (${firstLine(errors)})`);
+      }
       const failed = Math.max(defects.length, status === 0 ? 0 : 1);
       console.log(`${passed + harmless.length} passed, ${failed} failed${this.#leftOut ? `; ${this.#leftOut}` : ""}`);
     });

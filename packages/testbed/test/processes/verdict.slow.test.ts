@@ -47,8 +47,9 @@ test("one more failure alone is red; so is a skip; two holders at once, and what
     "strict\n  Error: strict 1",
     "two holders\n  Overlap: 2 hold",
     "skipped\n",
-  ])
+  ]) {
     expect(output).toContain(`\nFAILED it.test.mjs > ${said}`);
+  }
   expect(output).toContain("alone: it.test.mjs > disturbed");
   expect(output).toMatch(/\n1 passed, 4 failed; the rest\n$/);
   expect(status).toBe(1);

@@ -72,7 +72,7 @@ At 1 ms each, two round trips leave one caller 500 locks a second, and five leav
 
 On Redis and PostgreSQL, simultaneous calls of one process share requests. On MySQL and MariaDB, each call takes its lock with its own statement, because an update returns only one token there. Prefer \`version\` on these two: its renewals and releases share statements.
 
-For many short sections on one key, use [hand-offs inside the process](locks.md#busy-keys), which need no round trip. For a large fleet, see [sizing](sizing.md).
+For many short sections on one key, use [hand-offs inside the process](locks.md#reducing-contention), which need no round trip. For a large fleet, see [sizing](sizing.md).
 
 Each permit of a semaphore on SQL counts the other holders, so it costs more the more there are. Calls that come at once share that count.
 

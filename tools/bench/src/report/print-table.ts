@@ -4,8 +4,9 @@ import type { Table } from "./workload-table.js";
 export function printTable(title: string, table: Table): void {
   const widths = table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
   console.log(`\n${title}`);
-  for (const row of table)
+  for (const row of table) {
     console.log(
       row.map((cell, at) => (at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0))).join("  "),
     );
+  }
 }

@@ -55,12 +55,14 @@ export class Rotation {
       }
     };
     const cold = able.filter((contender) => this.#isCold(contender, workload));
-    for (let turn = 0; turn < warmUpTurns; turn++)
+    for (let turn = 0; turn < warmUpTurns; turn++) {
       for (const contender of cold) await attempt(contender, () => this.#warmUp(contender, workload));
+    }
     const count = workload.once ? 1 : this.#settings.rounds;
-    for (let round = 0; round < count; round++)
+    for (let round = 0; round < count; round++) {
       for (const contender of rounds.keys())
         await attempt(contender, () => contender.workers.measure(workload, this.#times(workload)));
+    }
     for (const { workers } of able) if (workload.fresh) workers.stop();
     return [...rounds].map(([{ name, subject }, figures]) => ({
       workload: workload.name,

@@ -52,8 +52,9 @@ export function readSettings(args: readonly string[]): Settings {
     return given;
   };
   const namesIn = (list: string) => list.split(",").filter((name) => name !== "");
-  if (values.write && values.subject !== "")
+  if (values.write && values.subject !== "") {
     throw new Error("--write replaces the results of all subjects of a workload: leave out --subject");
+  }
   return {
     only: namesIn(values.only),
     workload: namesIn(values.workload),

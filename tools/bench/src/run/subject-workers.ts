@@ -34,8 +34,9 @@ export class SubjectWorkers {
     const after = await this.#server.usage?.();
 
     const samples = results.flatMap((result) => ("sample" in result ? [result.sample] : []));
-    if (samples.length === 0)
+    if (samples.length === 0) {
       return Object.assign({}, ...results.map((result) => "figures" in result && result.figures));
+    }
     const figures = mergeSamples(samples, work.task === "load" && work.keys === "one");
     if (before === undefined || after === undefined) return figures;
     const pairs = samples.reduce((sum, { total }) => sum + total, 0);

@@ -28,8 +28,9 @@ export function fairness(run: ObservedRun): readonly Violation[] {
 /** Returns the time from which on each process is sure to listen. */
 function listeningSince({ holds, untilListening = 0 }: ObservedRun): ReadonlyMap<string, number> {
   const since = new Map<string, number>();
-  for (const { proc, waits = Number.POSITIVE_INFINITY } of holds)
+  for (const { proc, waits = Number.POSITIVE_INFINITY } of holds) {
     since.set(proc, Math.min(since.get(proc) ?? Number.POSITIVE_INFINITY, waits + untilListening));
+  }
   return since;
 }
 

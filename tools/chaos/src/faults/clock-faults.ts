@@ -58,6 +58,7 @@ async function move({ server, shows }: Watched, ms: number): Promise<void> {
   const before = await ahead();
   server.clock?.move(ms);
   const moved = (await ahead()) - before;
-  if (Math.abs(moved - ms) > Math.abs(ms) / 2)
+  if (Math.abs(moved - ms) > Math.abs(ms) / 2) {
     throw new Error(`the clock was to move by ${ms.toFixed(0)} ms, and moved by ${moved.toFixed(0)}`);
+  }
 }

@@ -20,9 +20,9 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
     if (event.op !== "fault") continue;
     const { id, fault, ts, phase } = event;
     const incident = incidents.get(id);
-    if (!incident)
+    if (!incident) {
       incidents.set(id, { id, fault, begun: ts, healed: Number.POSITIVE_INFINITY, struck: false, missed: false });
-    else if (phase === "ok") incident.struck = true;
+    } else if (phase === "ok") incident.struck = true;
     else {
       incident.healed = ts;
       incident.missed = event.missed ?? phase === "fail";

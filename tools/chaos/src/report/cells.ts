@@ -37,8 +37,9 @@ export function cellsAsCsv(summaries: readonly CellSummary[]): string {
 /** Returns the summaries that `cellsAsCsv` wrote. They have no `findings`, and their times are rounded. */
 export function cellsFromCsv(csv: string): readonly CellSummary[] {
   const [names = [], ...rows] = csv.trimEnd().split(/\r?\n/).map(valuesOf);
-  if (names.join() !== Object.keys(columns).join())
+  if (names.join() !== Object.keys(columns).join()) {
     throw new Error("cells.csv has other columns: run without --resume");
+  }
   return rows.map((row) => {
     const text = (column: string): string => row[names.indexOf(column)] ?? "";
     const number = (column: string): number => Number(text(column));
@@ -74,8 +75,9 @@ function valuesOf(line: string): readonly string[] {
 /** Reads what `byChecker` wrote. The counts of a checker that is named twice are added up. */
 function countsOf(text: string): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
-  for (const [, checker = "", count] of text.matchAll(/([\w-]+) (\d+)/g))
+  for (const [, checker = "", count] of text.matchAll(/([\w-]+) (\d+)/g)) {
     counts[checker] = (counts[checker] ?? 0) + Number(count);
+  }
   return counts;
 }
 

@@ -80,8 +80,9 @@ export function faultsOf(environment: Environment, nemesis: string): readonly Fa
   const named = (name: string): Fault => {
     const fault = faults.find((one) => one.name === name);
     const known = faults.map((one) => one.name).join(", ");
-    if (!fault)
+    if (!fault) {
       throw new Error(`--nemesis: there is no ${name} on ${environment.name}; there are ${known}, each, all, none`);
+    }
     return fault;
   };
   // `a+b` stands for both at the same time.

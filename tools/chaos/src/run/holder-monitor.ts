@@ -19,16 +19,18 @@ export async function monitorHolders(
     const asked = now();
     const { holders } = await locks.inspect(key);
     // Waiters that share a place in the queue have no name of their own.
-    for (const { owner } of holders.filter((holder) => holder.owner.includes(".")))
+    for (const { owner } of holders.filter((holder) => holder.owner.includes("."))) {
       record({ ts: now(), proc: "monitor", op: "seen", hold: owner, key, asked });
+    }
   };
   const looking = (async () => {
     while (!over) {
       const asked = now();
       // The monitor may itself be hit by a fault and get no answer.
       const looks = await Promise.allSettled(all.map(look));
-      if (looks.every(({ status }) => status === "fulfilled"))
+      if (looks.every(({ status }) => status === "fulfilled")) {
         record({ ts: now(), proc: "monitor", op: "look", asked });
+      }
       await sleep(every);
     }
   })();

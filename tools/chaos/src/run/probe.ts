@@ -51,8 +51,9 @@ export async function leftovers(environment: Environment): Promise<readonly Viol
     // If the store cannot be read, nothing proves that it is empty.
     const residue = await environment.residue().catch((error: unknown) => [`nobody can look: ${String(error)}`]);
     if (residue.length === 0) return [];
-    if (now() > end)
+    if (now() > end) {
       return residue.map((what) => ({ checker: "residue", key: "", at: now(), what, holds: [], announced: false }));
+    }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }

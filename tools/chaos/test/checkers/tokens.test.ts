@@ -5,10 +5,11 @@ import { first, second, asks } from "./example-holds.js";
 
 describe("tokens", () => {
   test("do not grow", () => {
-    for (const token of [1, 0])
+    for (const token of [1, 0]) {
       expect(tokens(runOf([...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token })]))).toHaveLength(
         1,
       );
+    }
   });
 
   test("of a hold that was forgotten before it looked are announced, unless it asked when the next one held", () => {

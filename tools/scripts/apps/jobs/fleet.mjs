@@ -41,8 +41,9 @@ class Fleet {
     const [status, endedBy] = await closed;
     clearTimeout(limit);
     // After its shutdown, Nest sends itself the signal again.
-    if (status !== 0 && endedBy !== signal)
+    if (status !== 0 && endedBy !== signal) {
       this.problems.push(`after ${signal} a copy ended with ${status ?? endedBy}`);
+    }
     for (const run of this.runs) if (run.copy === copy && signal === "SIGKILL") run.mayBeCut = true;
   }
 

@@ -70,8 +70,9 @@ function contention(workload: Workload): Scenario {
       const isQuorum = backend.kind === "quorum";
       const mayExpire = client.locks.guarantees.alive === "lease" && own.chance(0.1);
       // On a quorum, the cleanup check has to tell these leases from all others by their owner.
-      if (!mayExpire || (isQuorum && soleOwner === undefined))
+      if (!mayExpire || (isQuorum && soleOwner === undefined)) {
         return checkedRelease(simulation, client, lock, soleOwner);
+      }
       const isConfirmed = await lock.expireIn(own.pick([50, 500]));
       if (isConfirmed && isQuorum && soleOwner !== undefined) simulation.leftToExpire.add(soleOwner);
     }

@@ -88,8 +88,9 @@ export class Monitor {
   }
 
   holdChanged({ claimant: { request } }: Hold, change: Change): void {
-    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten"))
+    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten")) {
       this.#exemptOwners.add(request.owner);
+    }
     if (change === "released") this.#releaseListeners.get(request.owner)?.();
     for (const section of this.#sections) {
       if (section.lock.key === request.key && this.#reliesOnLock(section)) this.#checkBacking(section);

@@ -35,8 +35,9 @@ export const runsOutOfConnections: () => Client = () => {
   return clientOf(
     class extends Forwarding {
       override async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
-        if (holding.size >= 2 && !holding.has(this))
+        if (holding.size >= 2 && !holding.has(this)) {
           throw new LockBackendError("no connection is free", { retryable: true, noEffect: true });
+        }
         const token = await super.tryAcquire(deadline);
         if (token !== undefined) holding.add(this);
         return token;

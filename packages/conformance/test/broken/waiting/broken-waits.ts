@@ -90,8 +90,9 @@ export const missesTheGap = clientOf(
     override async waitTurn(signal: Signal): Promise<void> {
       await super.waitTurn(signal);
       if (signal.aborted || (await answers(this.remote, this.request))) return;
-      while (!signal.aborted && !(await answers(this.remote, this.request)))
+      while (!signal.aborted && !(await answers(this.remote, this.request))) {
         await new Promise((resolve) => setTimeout(resolve, 5));
+      }
       await nextTurn(this.remote, signal, 60_000);
     }
   },

@@ -100,8 +100,9 @@ export class RedisCluster extends RedisGroup {
   }
 
   async #replicaOf(master: StartedRedis): Promise<StartedRedis> {
-    for (const node of [...this.nodes, ...this.#replicas])
+    for (const node of [...this.nodes, ...this.#replicas]) {
       if (node !== master && Number((await node.info("replication"))["master_port"]) === master.peerPort) return node;
+    }
     throw new Error(`${master.url} has no replica`);
   }
 }

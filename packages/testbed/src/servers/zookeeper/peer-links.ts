@@ -35,8 +35,9 @@ export class PeerLinks {
     const members: Ports[] = [];
     while (members.length < size) members.push({ quorum: await freePort(), election: await freePort() });
     const links = new PeerLinks(members);
-    for (let from = 0; from < size; from++)
+    for (let from = 0; from < size; from++) {
       for (let to = 0; to < size; to++) if (from !== to) await links.#connect(from, to);
+    }
     return links;
   }
 

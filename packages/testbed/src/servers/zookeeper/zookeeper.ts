@@ -107,9 +107,10 @@ export class ZooKeeper {
   async watches(): Promise<ReadonlyMap<string, number>> {
     const watches = new Map<string, number>();
     let path = "";
-    for (const line of (await this.say("wchp")).split("\n"))
+    for (const line of (await this.say("wchp")).split("\n")) {
       if (line.startsWith("/")) watches.set((path = line), 0);
       else if (line.startsWith("\t")) watches.set(path, (watches.get(path) ?? 0) + 1);
+    }
     return watches;
   }
 

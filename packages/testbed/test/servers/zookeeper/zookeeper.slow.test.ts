@@ -123,12 +123,13 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     const digest = createHash("sha1").update("ann:secret").digest("base64");
     const { ACL, Id, Permission } = await import("node-zookeeper-client");
     const only = [new ACL(Permission.ALL, new Id("digest", `ann:${digest}`))];
-    for (const path of ["/closed", "/closed/below"])
+    for (const path of ["/closed", "/closed/below"]) {
       await new Promise<void>((resolve, reject) =>
         owner.create(path, Buffer.from("ann's"), only, CreateMode.PERSISTENT, (error) =>
           error ? reject(error as Error) : resolve(),
         ),
       );
+    }
     expect(await one.tree.paths()).toEqual(["/closed", "/closed/below"]);
     expect(await one.tree.data("/closed/below")).toBe("ann's");
     await one.tree.setData("/closed/below", "");

@@ -10,8 +10,9 @@ export function limitConnections(database: StartedDatabase, most: number): Limit
   return async (random) => {
     const sessions = await database.sessions();
     const isPostgres = database.url.startsWith("postgres");
-    if (!isPostgres)
+    if (!isPostgres) {
       await database.query(`set global max_connections = ${Math.max(fewest, Math.ceil(sessions.length * 0.75))}`);
+    }
     const ended = sessions.filter(() => random.chance(0.5));
     // Some sessions have ended by themselves meanwhile.
     for (const { id } of ended) await database.terminate(id).catch(() => {});

@@ -107,8 +107,9 @@ export function databaseEnvironment(
         let holds = 0;
         for (const table of await database.query(tables)) {
           const name = String(table["name"]);
-          if (/_(leases|holders)$/.test(name))
+          if (/_(leases|holders)$/.test(name)) {
             holds += (await database.query(`select claim from ${name} where claim <> ''`)).length;
+          }
           await database.query(`delete from ${name}`);
         }
         return async () => holds > 0;

@@ -27,6 +27,7 @@ async function cutHalf(server: Administrator, user: string, random: Scene["rando
   const theirs = clients.filter((line) => line.includes(` user=${user} `));
   const order = new Map(theirs.map((line) => [line, random.next()]));
   theirs.sort((one, other) => (order.get(one) ?? 0) - (order.get(other) ?? 0));
-  for (const line of theirs.slice(0, Math.ceil(theirs.length / 2)))
+  for (const line of theirs.slice(0, Math.ceil(theirs.length / 2))) {
     await server.call("CLIENT", "KILL", "ID", Number(/\bid=(\d+)/.exec(line)?.[1]));
+  }
 }

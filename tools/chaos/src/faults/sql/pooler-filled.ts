@@ -12,12 +12,13 @@ export function poolerFilled(pooler: Pgbouncer): Fault {
     async strike() {
       const clients = Array.from({ length: sessions }, () => new Client({ connectionString: pooler.url }));
       // A transaction keeps its session. One that does not get any is as good as one that waits for it.
-      for (const client of clients)
+      for (const client of clients) {
         void client
           .on("error", () => {})
           .connect()
           .then(() => client.query("begin"))
           .catch(() => {});
+      }
       return async () => {
         const waiting = (await pooler.show("clients")).filter(({ state }) => state === "waiting");
         await Promise.allSettled(clients.map((client) => client.end()));

@@ -41,8 +41,9 @@ export function mysqlLoginError(error: Error, server: string): LockConfigError |
   }
   // Match on the message, because the driver overwrites this error's code.
   if (/allowPublicKeyRetrieval/.test(truncatedMessage(error))) return refuse(`a login over TLS. ${publicKeyAdvice}`);
-  if (/using unknown plugin/.test(truncatedMessage(error)))
+  if (/using unknown plugin/.test(truncatedMessage(error))) {
     return refuse("a user whose authentication plugin mysql2 supports");
+  }
   if (errno === hostDenied) {
     return refuse("a user that may connect from this host: CREATE USER …@'%', or use this host's address instead of %");
   }
