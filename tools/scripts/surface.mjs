@@ -144,8 +144,8 @@ function addCodes(surface, page) {
 async function addTables(surface, home) {
   const { schema } = await import(pathToFileURL(join(home, "packages", "sql", "dist", "index.js")).href);
   for (const dialect of ["postgres", "mysql", "sqlite"]) {
-    for (const [, table, columns] of schema(dialect).matchAll(/CREATE TABLE IF NOT EXISTS (\S+) \(\n(.*?)\n\)/gs))
-      for (const column of columns.split("\n"))
+    for (const [, table, columns] of schema(dialect).matchAll(/CREATE TABLE IF NOT EXISTS (\S+) \(\n(.*?)\n\)/gs)) {
+      for (const column of columns.split("\n")) {
         surface.add(
           `${dialect} table ${table}`,
           column
@@ -153,6 +153,8 @@ async function addTables(surface, home) {
             .replaceAll(/ +/g, " ")
             .trim(),
         );
+      }
+    }
   }
 }
 

@@ -10,7 +10,8 @@ const named = process.argv.slice(2);
 for (const row of rows.filter(({ name }) => named.length === 0 || named.includes(name))) {
   for (const { backend, outcomes } of await runRow(row)) {
     await writeOutputs(backend, outcomes);
-    for (const { column, what, printed, ms, leaks } of outcomes)
+    for (const { column, what, printed, ms, leaks } of outcomes) {
       console.log(`${backend} | ${column}, ${what} | ${ms.toFixed(0)} ms | ${[...leaks, printed].join(" | ")}`);
+    }
   }
 }

@@ -105,8 +105,9 @@ test("options whose class has getters are refused: where they are copied, the ge
 test("an object that is only a part of a signal is none", async () => {
   const listens = { addEventListener() {} };
   for (const signal of [listens, { ...listens, aborted: false }, { ...listens, removeEventListener() {} }]) {
-    for (const call of [locks.acquire.bind(locks), locks.tryAcquire.bind(locks)])
+    for (const call of [locks.acquire.bind(locks), locks.tryAcquire.bind(locks)]) {
       expect(await refusal(() => call("k", { signal: signal as never }))).toMatchObject({ field: "signal" });
+    }
   }
 });
 

@@ -15,8 +15,9 @@ export class HoldRegister {
     this.#live.set(key, live);
     if (isCertain(lock)) {
       for (const other of live) {
-        if (isCertain(other))
+        if (isCertain(other)) {
           this.wrong.push(`${key}: ${fencingToken} was granted while ${other.fencingToken} was certain`);
+        }
       }
       const largest = this.#largest.get(key) ?? 0n;
       if (fencingToken <= largest) this.wrong.push(`${key}: ${fencingToken} was granted after ${largest}`);

@@ -60,8 +60,9 @@ export class Rotation {
     }
     const count = workload.once ? 1 : this.#settings.rounds;
     for (let round = 0; round < count; round++) {
-      for (const contender of rounds.keys())
+      for (const contender of rounds.keys()) {
         await attempt(contender, () => contender.workers.measure(workload, this.#times(workload)));
+      }
     }
     for (const { workers } of able) if (workload.fresh) workers.stop();
     return [...rounds].map(([{ name, subject }, figures]) => ({
