@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 
-/** The parts of the schema of configuration files by name. */
+/** The named definitions in the configuration file's JSON schema. */
 export const { definitions } = JSON.parse(readFileSync("packages/core/config.schema.json", "utf8"));
 
-/** Returns a row of a table for each option that an object of the schema may have: its name, type, default and meaning. */
+/** Returns a table row for each property of a schema object: its name, type, default and description. */
 export function rowsOf({ properties }, prefix = "") {
   return Object.entries(properties)
     .filter(([, schema]) => schema !== false)
     .map(([name, schema]) => {
       const option = resolved(schema);
       const { description } = { ...option, ...schema };
-      const given = option.default === undefined ? "" : code(option.default);
-      return [prefix + name, typeOf(option), given, description.replaceAll(/[*_|<]/g, "\\$&")];
+      const defaultValue = option.default === undefined ? "" : code(option.default);
+      return [prefix + name, typeOf(option), defaultValue, description.replaceAll(/[*_|<]/g, "\\$&")];
     });
 }
 
@@ -22,13 +22,13 @@ function resolved(schema) {
 function typeOf(option) {
   const { type, enum: values, anyOf, minimum, maximum, description = "" } = option;
   if (values !== undefined) return values.map(code).join(", ");
-  if (anyOf !== undefined) return [...new Set(anyOf.map((one) => typeOf(resolved(one))))].join(" or ");
+  if (anyOf !== undefined) return [...new Set(anyOf.map((variant) => typeOf(resolved(variant))))].join(" or ");
   if (type === "integer") {
-    // Descriptions of times begin with their unit.
-    const [unit = "number"] = /^(?:ms|Seconds)\b/.exec(description) ?? [];
-    return `${unit.toLowerCase()}, ${maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`}`;
+    // The schema has no units, so the description of a duration names its unit.
+    const unit = { milliseconds: "ms", seconds: "seconds" }[/, in (\w*seconds)\b/.exec(description)?.[1]] ?? "number";
+    return `${unit}, ${maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`}`;
   }
-  return { string: "text", boolean: "`true`, `false`", array: "a list", object: "an object" }[type];
+  return type === "boolean" ? "`true`, `false`" : type;
 }
 
 function code(value) {

@@ -1,11 +1,11 @@
-// Writes the reference of the configuration from its schema, which has the meaning of every option. The providers themselves say which options
-// they know, and where: one that only they or only the schema has is an error. `--check` writes nothing and fails when the page is stale. No
-// provider connects.
+// Generates the configuration reference from the JSON schema, which describes every option. Each provider reports which
+// options it accepts and where, so an option that is missing from either side is an error. No provider connects.
+// With `--check`, the script writes nothing and fails if the page is out of date.
 import { createLocks } from "@dlock/core";
 import { between, update } from "./generated-file.mjs";
 import { definitions, rowsOf } from "./option-rows.mjs";
 
-/** `options`: the names of their parts of the schema. */
+/** `options` names the backend's definitions in the schema. */
 const backends = [
   { title: "Redis and Valkey", url: "redis://host", options: ["redis"] },
   { title: "A quorum of Redis servers", url: "redis+quorum://a,b,c", options: ["redisQuorum"] },
@@ -23,7 +23,7 @@ const [{ url, adapter }, { quorum, memberTimeout }, { migrate }] = definitions.e
 /** The other options in a MongoDB URL belong to its driver, which does not list them. */
 const refusedByDriver = /^a MongoDB connection string/;
 
-/** The section in which each meaning stands. Later sections link to it. */
+/** Maps each description to the first section that has it. Later sections link there. */
 const explained = new Map();
 const optionsByBackend = await Promise.all(backends.map(optionsOf));
 
@@ -37,7 +37,7 @@ await update(
       ...rowsOf(migrate, "migrate."),
       ...rowsOf(definitions.require, "require."),
     ]),
-    ...backends.flatMap(({ title }, index) => section(title, optionsByBackend[index], ["where"])),
+    ...backends.flatMap(({ title }, index) => section(title, optionsByBackend[index], ["Where"])),
   ]),
 );
 
@@ -48,14 +48,14 @@ async function optionsOf({ url: address, options }) {
     if (refusedByDriver.test(refusal)) continue;
     const [, names] = /^only (.+)/.exec(refusal);
     for (const name of names.split(", ")) {
-      if (!(name in properties)) fail(`config.schema.json of core lacks the option ${name} of ${address}`);
+      if (!(name in properties)) fail(`Core's config.schema.json lacks the option ${name} of ${address}`);
     }
   }
   const rows = rowsOf({ properties }).map(async (row) => [...row, await placesOf(address, row[0])]);
   return Promise.all(rows);
 }
 
-/** Returns the places in which the provider knows an option. */
+/** Returns where the provider accepts an option: in the URL, in the entry, or in both. */
 async function placesOf(address, name) {
   const places = { URL: `${address}?${name}=x`, entry: { url: address, [name]: "x" } };
   const found = [];
@@ -63,11 +63,11 @@ async function placesOf(address, name) {
     const refusal = await refusalOf(where);
     if (!/^(?:only |no \w+ here)/.test(refusal) && !refusedByDriver.test(refusal)) found.push(place);
   }
-  if (found.length === 0) fail(`${address} has no option ${name}, but config.schema.json of core does`);
+  if (found.length === 0) fail(`${address} has no option ${name}, but core's config.schema.json does`);
   return found.join(", ");
 }
 
-/** Returns what a provider says that it accepts instead; empty if it accepts everything. */
+/** Returns the `accepted` text of the provider's error, or an empty string if there is no error. */
 async function refusalOf(where) {
   try {
     await (await createLocks(where)).close();
@@ -78,11 +78,11 @@ async function refusalOf(where) {
 }
 
 function section(title, rows, more = []) {
-  const header = ["name", "type", "default", "meaning", ...more];
+  const header = ["Name", "Type", "Default", "Description", ...more];
   const named = rows.map(([name, type, value, meaning, ...rest]) => {
     const above = explained.get(meaning);
     if (above === undefined) explained.set(meaning, title.toLowerCase().replaceAll(" ", "-"));
-    return [`\`${name}\``, type, value, above === undefined ? meaning : `[above](#${above})`, ...rest];
+    return [`\`${name}\``, type, value, above === undefined ? meaning : `[See above](#${above})`, ...rest];
   });
   const table = [header, header.map(() => "---"), ...named].map((cells) => `| ${cells.join(" | ")} |`);
   return [`## ${title}`, "", ...table, ""];

@@ -226,7 +226,7 @@ function deadlineOf(name: string, waitTimeout = 0): number {
 
 function timeoutError(name: string, waitTimeout = 0, isResponsive: boolean, holder?: string): LockError {
   if (isResponsive) return new LockTimeoutError(name, waitTimeout, undefined, holder);
-  const message = `the backend gave no answer about "${name}" for ${waitTimeout} ms`;
+  const message = `the backend did not answer a request for "${name}" for ${waitTimeout} ms`;
   return new LockBackendError(message, { key: name, retryable: true });
 }
 
