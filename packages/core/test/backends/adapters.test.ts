@@ -23,7 +23,7 @@ test("without its adapter, a URL is refused with the entry point that a bundle n
   // Launchers of packages put folders there that an application does not have.
   const env = { ...process.env, NODE_PATH: "" };
   const { stdout } = await promisify(execFile)(process.execPath, ["main.mjs"], { cwd: folder, env });
-  const advice = [...stdout.matchAll(/createLocks\((.*)\), imported from (.*)$/gm)].map(([, ...parts]) => parts);
+  const advice = [...stdout.matchAll(/createLocks\((.*)\), imported from (.*)\.$/gm)].map(([, ...parts]) => parts);
   expect(advice).toEqual([
     ["redisProvider({ url })", "@dlock/redis/ioredis"],
     ["sqlProvider({ url })", "@dlock/sql/postgres"],

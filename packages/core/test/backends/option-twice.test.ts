@@ -13,7 +13,7 @@ test.each([
     const on = { warning: ({ code, message }: { code: string; message: string }) => void heard.push(code, message) };
     const [name] = Object.keys(beside);
     await using both = await createLocks({ url, ...beside }, { on });
-    expect(heard).toEqual(["OPTION_TWICE", expect.stringContaining(`the option ${name} `) as string]);
+    expect(heard).toEqual(["OPTION_TWICE", expect.stringContaining(`The option ${name} `) as string]);
     await using other = await createLocks({ url: url.replace(/\?.*/, ""), ...beside }, { on });
     expect(both.guarantees).toEqual(other.guarantees);
     expect(heard).toHaveLength(2);

@@ -32,7 +32,9 @@ function otherCodes(): string[] {
       .filter((name) => name.endsWith(".ts"))
       .map((name) => readFileSync(new URL(name, folder), "utf8")),
   );
-  const codes = sources.flatMap((text) => [...text.matchAll(/(?:\bnotice\(|\bcode(?:: | = ))"([A-Z_]+)"/g)]);
+  const codes = sources.flatMap((text) => [
+    ...text.matchAll(/(?:\b(?:notice|warnOnce)\(|\bcode(?:: | = ))"([A-Z_]+)"/g),
+  ]);
   // A warning of the process has the prefix itself.
   return [...new Set(codes.map(([, code = ""]) => code.replace(/^DLOCK_/, "")))].filter(
     (code) => !code.startsWith("LOCK_"),

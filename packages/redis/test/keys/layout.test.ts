@@ -22,10 +22,10 @@ const fences = "{30a}\0dlock:fences:2:dlock:stock:42";
 const ours = /^dlock2\.[0-9a-f]{32}:[0-9a-z]{13}:the%20label$/;
 
 describe("keys", () => {
-  test("are these", () => {
-    const silence = "{30a}\0dlock:silence";
+  test("have the documented names", () => {
+    const publishFailure = "{30a}\0dlock:silence";
     const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", fence: "{30a}:dlock:fence" };
-    const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, silence, neighbour: first };
+    const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, publishFailure, neighbour: first };
     expect(lockKeysOf(lock)).toEqual(present);
     expect(lockKeysOf(lock, legacyLayout)).toEqual({
       ...present,
@@ -34,7 +34,10 @@ describe("keys", () => {
       fences: "{30a}:dlock:fences:1:dlock:stock:42",
       neighbour: { queue, fence },
     });
-    expect(lockKeysOf(lock, legacyOnlyLayout)).toMatchObject({ silence: "{30a}:dlock:silence", neighbour: first });
+    expect(lockKeysOf(lock, legacyOnlyLayout)).toMatchObject({
+      publishFailure: "{30a}:dlock:silence",
+      neighbour: first,
+    });
     const names = ["a", "{a}", "}{", "{}", "{}{a}", "a{b}c", "{{a}}", "dlock:é", "dlock:🔒{x"].map(
       (name) => lockKeysOf(name).fence,
     );

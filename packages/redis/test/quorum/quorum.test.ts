@@ -45,20 +45,25 @@ function claimOf(provider: ReturnType<typeof open>, key: string, request: Partia
 }
 
 describe("with two of five servers", () => {
-  test("killed, locks are taken, kept and given back as before", async () => {
-    const [locks, others] = [await createLocks(open()), await createLocks(open())];
-    await locks.withLock(name(), async () => {});
-    await kill(1, 3);
-    const key = name();
-    const lock = await locks.acquire(key, { ttl: 600 });
-    expect(await others.tryAcquire(key)).toBeUndefined();
-    await sleep(1_500);
-    lock.throwIfLost();
-    expect(await took(lock.release())).toBeLessThan(300);
-    const next = await others.acquire(key, { waitTimeout: 2_000 });
-    expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
-    expect(await next.release()).toBe(true);
-  });
+  test(
+    "killed, locks are taken, kept and given back as before",
+    paced(async (pace) => {
+      const [locks, others] = [await createLocks(open()), await createLocks(open())];
+      await locks.withLock(name(), async () => {});
+      await kill(1, 3);
+      const key = name();
+      // Connect first, so that the lease does not have to outlast the connection attempts.
+      await others.withLock(name(), async () => {});
+      const lock = await locks.acquire(key, { ttl: pace * 1_200 });
+      expect(await others.tryAcquire(key)).toBeUndefined();
+      await sleep(pace * 2_000);
+      lock.throwIfLost();
+      expect(await took(lock.release())).toBeLessThan(pace * 300);
+      const next = await others.acquire(key, { waitTimeout: pace * 2_000 });
+      expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
+      expect(await next.release()).toBe(true);
+    }),
+  );
 
   test("paused, a lock takes only a few milliseconds longer", async () => {
     const locks = await createLocks(open());
@@ -193,7 +198,7 @@ describe("when a server that forgets its locks restarts", () => {
   async function holdOfThree(pace = 1) {
     const key = name();
     const [first, second] = [open(), open()];
-    await claimOf(first, name()).tryAcquire(soon());
+    for (const provider of [first, second]) await claimOf(provider, name()).tryAcquire(soon());
     onTestFinished(() => resume(3, 4));
     await pause(3, 4);
     const holder = claimOf(first, key, { ttl: pace * ttl });
@@ -218,37 +223,43 @@ describe("when a server that forgets its locks restarts", () => {
   };
   test("immediately, two claims hold one lock", paced(atOnce));
 
-  test("after the longest ttl, they do not", async () => {
-    const { holder, rival, end } = await holdOfThree();
-    await kill(2);
-    // An attempt may take its full 300 ms, and must finish before the hold expires.
-    while (performance.now() < end - 400) {
-      expect(await rival.tryAcquire(soon(300)).catch(() => undefined)).toBeUndefined();
-      await sleep(20);
-    }
-    await sleep(end - performance.now());
-    await server(2).restart({ keepData: false });
-    expect(await holder.renew?.(ttl)).toBe(false);
-    await until(async () => (await rival.tryAcquire(soon())) !== undefined);
-  });
+  test(
+    "after the longest ttl, they do not",
+    paced(async (pace) => {
+      const { holder, rival, end } = await holdOfThree(pace);
+      await kill(2);
+      // An attempt may take its full 300 ms, and must finish before the hold expires.
+      while (performance.now() < end - 400) {
+        expect(await rival.tryAcquire(soon(300)).catch(() => undefined)).toBeUndefined();
+        await sleep(20);
+      }
+      await sleep(end - performance.now());
+      await server(2).restart({ keepData: false });
+      expect(await holder.renew?.(pace * ttl)).toBe(false);
+      await until(async () => (await rival.tryAcquire(soon())) !== undefined);
+    }),
+  );
 
-  test("one after the other with that delay, a long hold survives all of them", async () => {
-    const locks = await createLocks(open());
-    const rival = await createLocks(open());
-    const key = name();
-    const short = 900;
-    const lock = await locks.acquire(key, { ttl: short });
-    for (let n = 0; n < 5; n++) {
-      await server(n).kill();
-      await sleep(short);
-      await server(n).restart({ keepData: false });
-      // Renewals take part of it again.
-      await until(async () => (await holders(key))[n] === true, 5_000);
-      expect(await rival.tryAcquire(key)).toBeUndefined();
-      lock.throwIfLost();
-    }
-    expect(await lock.release()).toBe(true);
-  });
+  test(
+    "one after the other with that delay, a long hold survives all of them",
+    paced(async (pace) => {
+      const locks = await createLocks(open());
+      const rival = await createLocks(open());
+      const key = name();
+      const short = pace * 1_200;
+      const lock = await locks.acquire(key, { ttl: short });
+      for (let n = 0; n < 5; n++) {
+        await server(n).kill();
+        await sleep(short);
+        await server(n).restart({ keepData: false });
+        // Renewals take part of it again.
+        await until(async () => (await holders(key))[n] === true);
+        expect(await rival.tryAcquire(key)).toBeUndefined();
+        lock.throwIfLost();
+      }
+      expect(await lock.release()).toBe(true);
+    }),
+  );
 });
 
 test("a quorum that lost a minority's data still issues larger tokens", async () => {

@@ -28,16 +28,18 @@ const pair = (): [string, string] => {
 describe.each(all)("programs for redlock run on $name:", (deployment) => {
   const connect = () => deployment.connect();
   test("`using` of version 5 returns the value of the routine, and extends its lock", async () => {
-    const redlock = new Redlock(connect(), { retryJitter: 200, automaticExtensionThreshold: 300 });
+    const redlock = new Redlock(connect(), { retryJitter: 200, automaticExtensionThreshold: 1_200 });
     const resources = pair();
-    const result = await redlock.using(resources, 500, async (signal) => {
-      await sleep(1_200);
+    // Connect first, so that the lease does not have to outlast the connection attempts.
+    await (await redlock.acquire(resources, 30_000)).release();
+    const result = await redlock.using(resources, 1_500, async (signal) => {
+      await sleep(2_000);
       if (signal.aborted) throw signal.error ?? new Error("aborted without a reason");
       await expect(redlock.acquire([resources[1]], 500, once)).rejects.toBeInstanceOf(ExecutionError);
       return "done";
     });
     expect(result).toBe("done");
-    await (await redlock.acquire(resources, 500, once)).release();
+    await (await redlock.acquire(resources, 5_000, once)).release();
   });
 
   test("`acquire`, `extend` and `release` of version 5, with what can be seen on the servers", async () => {

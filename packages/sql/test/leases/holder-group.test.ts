@@ -141,12 +141,15 @@ describe.each(await applications())("on $name", (place) => {
   test("a repeated attempt on a shared lease returns the same token and a full ttl", async () => {
     const { here } = await two(place);
     for (const [key, terms] of Object.entries({ readers: shared, permits: { limit: 2 } })) {
-      const claims = [1, 2].map(() => claim(here, key, 2_000, terms));
+      const claims = [1, 2].map(() => claim(here, key, 60_000, terms));
       const tokens = [];
       for (const each of claims) tokens.push(await ask(each));
       await sleep(400);
+      const repeatedAt = performance.now();
       for (const [index, each] of claims.entries()) expect(await ask(each)).toBe(tokens[index]);
-      for (const { expiresIn } of (await here.inspect(key)).holders) expect(expiresIn).toBeGreaterThan(1_700);
+      const { holders } = await here.inspect(key);
+      const elapsedMs = performance.now() - repeatedAt;
+      for (const { expiresIn } of holders) expect(expiresIn).toBeGreaterThan(60_000 - elapsedMs - 5);
       for (const each of claims) await each.release();
     }
   });

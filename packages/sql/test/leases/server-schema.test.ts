@@ -120,6 +120,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const holder = claim(provider, key, 60_000, { id: "an id", owner: "host:2" });
     const before = Date.now() * 1_000;
     const token = await ask(holder);
+    const after = (Date.now() + 1) * 1_000;
     const knex = application(database.url);
     const read = async () => {
       const [row] = (await knex("dlock_leases").where({ key: Buffer.from(key).toString() })) as Record<
@@ -132,8 +133,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const day = String(Math.floor(Date.now() / 86_400_000));
     expect(row).toEqual({ key, claim: "an id", owner: "host:2", version: String(token), expires: row["expires"], day });
     expect(Number(row["expires"])).toBeGreaterThanOrEqual(before + 60_000_000);
-    expect(Number(row["expires"])).toBeLessThan(before + 61_000_000);
-    expect(Number(token) - before).toBeLessThan(1_000_000);
+    expect(Number(row["expires"])).toBeLessThanOrEqual(after + 60_000_000);
+    expect(Number(token)).toBeLessThanOrEqual(after);
     await holder.release();
     expect(await read()).toEqual({ ...row, claim: "", expires: "0" });
     onTestFinished(() => knex.destroy());

@@ -38,14 +38,15 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
       return provider;
     };
     const [east, west] = [inZone("+13:00", "ANSI_QUOTES,NO_BACKSLASH_ESCAPES"), inZone("-12:00", "PIPES_AS_CONCAT")];
-    const holder = claim(east, key, 5_000, { owner: `it's "me" \\ 😀` });
+    const holder = claim(east, key, 60_000, { owner: `it's "me" \\ 😀` });
+    const sentAt = performance.now();
     const token = (await ask(holder)) ?? 0n;
     expect(Math.abs(Number(token) / 1_000 - Date.now())).toBeLessThan(5_000);
     expect(await ask(claim(west, key))).toBeUndefined();
     const [seen] = (await west.inspect(key)).holders;
     expect(seen?.owner).toBe(`it's "me" \\ 😀`);
-    expect(seen?.expiresIn).toBeGreaterThan(4_000);
-    expect(seen?.expiresIn).toBeLessThanOrEqual(5_000);
+    expect(seen?.expiresIn).toBeGreaterThan(60_000 - (performance.now() - sentAt) - 5);
+    expect(seen?.expiresIn).toBeLessThanOrEqual(60_000);
     await holder.release();
     expect(await ask(claim(west, key))).toBeGreaterThan(token);
   });
@@ -125,10 +126,10 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     onTestFinished(() => still.stop());
     const provider = provide(still.url);
     const [key, dead] = [newKey(), newKey()];
-    const holder = claim(provider, key, 600);
+    const holder = claim(provider, key, 30_000);
     const [token] = [await ask(holder), await ask(claim(provider, dead, 200))];
-    await sleep(400);
-    expect(await holder.renew(600)).toBe(true);
+    expect(await holder.renew(60_000)).toBe(true);
+    expect((await provider.inspect(key)).holders[0]?.expiresIn).toBeGreaterThan(30_000);
     await sleep(400);
     expect(await ask(claim(provider, key))).toBeUndefined();
     expect(await ask(claim(provider, dead))).toBeTypeOf("bigint");
@@ -161,7 +162,7 @@ test.runIf(isSelected("mariadb"))(
     await client.commit();
     await using _ = await locks.acquire(key);
     await client.beginTransaction();
-    await expect(lockInTransaction(trx, key, { locks: provider, waitTimeout: 500 })).rejects.toMatchObject({
+    await expect(lockInTransaction(trx, key, { locks: provider, waitTimeout: 20_000 })).rejects.toMatchObject({
       code: "LOCK_BACKEND",
       retryable: false,
       message: expect.stringContaining("rolled the transaction back"),

@@ -279,7 +279,8 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
     let one: Lock | undefined;
     // An idle connection may only now turn out to be broken.
     await until(async () => {
-      one = await locks.acquire(key, { waitTimeout: 20_000 }).catch(() => undefined);
+      // With a long lease, a stall cannot explain a second holder.
+      one = await locks.acquire(key, { waitTimeout: 20_000, ttl: 60_000 }).catch(() => undefined);
       return one !== undefined;
     });
     expect(await locks.tryAcquire(key)).toBeUndefined();

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
-import { now, sleep } from "@dlock/testbed/kit";
+import { now, paced, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 
@@ -23,24 +23,27 @@ async function longestStall(work: () => Promise<unknown>): Promise<number> {
   }
 }
 
-test("a writer that locks the database for 300 ms delays a hundred calls without blocking the event loop", async () => {
-  const file = join(directory(), "locks.db");
-  const provider = open(file);
-  const holder = claim(provider, "renewed");
-  await ask(holder);
-  const writer = foreign(file);
-  writer.exec("BEGIN IMMEDIATE");
-  setTimeout(() => writer.exec("ROLLBACK"), 300);
-  const since = now();
-  const stall = await longestStall(async () => {
-    const claims = Array.from({ length: 100 }, (_, index) => ask(claim(provider, `key ${index}`)));
-    expect(await holder.renew(60_000)).toBe(true);
-    for (const token of await Promise.all(claims)) expect(token).toBeTypeOf("bigint");
-  });
-  expect(now() - since).toBeGreaterThan(280);
-  expect(now() - since).toBeLessThan(4_000);
-  expect(stall).toBeLessThan(280);
-});
+test(
+  "a writer that locks the database delays a hundred calls without blocking the event loop",
+  paced(async (pace) => {
+    const file = join(directory(), "locks.db");
+    const provider = open(file);
+    const holder = claim(provider, "renewed");
+    await ask(holder);
+    const writer = foreign(file);
+    writer.exec("BEGIN IMMEDIATE");
+    setTimeout(() => writer.exec("ROLLBACK"), pace * 900);
+    const since = now();
+    const stall = await longestStall(async () => {
+      const claims = Array.from({ length: 100 }, (_, index) => ask(claim(provider, `key ${index}`), pace * 5_000));
+      expect(await holder.renew(60_000)).toBe(true);
+      for (const token of await Promise.all(claims)) expect(token).toBeTypeOf("bigint");
+    });
+    expect(now() - since).toBeGreaterThan(pace * 880);
+    expect(now() - since).toBeLessThan(pace * 4_600);
+    expect(stall).toBeLessThan(pace * 840);
+  }),
+);
 
 test("a database that stays locked is a retryable LockBackendError at the deadline", async () => {
   const file = join(directory(), "locks.db");

@@ -102,7 +102,7 @@ withDialect(
     await ask(holder);
     pages = 1;
     const second = lend(knex);
-    const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`)));
+    const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`), 60_000));
     const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
     expect(failures.length).toBeGreaterThan(100);
     for (const { reason } of failures) {

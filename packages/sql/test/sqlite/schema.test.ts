@@ -70,7 +70,7 @@ test("a table with another layout is rejected by whichever call comes first", as
   for (const use of [() => provider.connect(), () => provider.createSchema(), () => ask(claim(provider, "key"))]) {
     const refused = use();
     await expect(refused).rejects.toThrow(LockConfigError);
-    await expect(refused).rejects.toThrow(/table: "dlock_leases" .* knows layout 2/);
+    await expect(refused).rejects.toThrow(/table: "dlock_leases" .* supports layout 2/);
   }
 });
 

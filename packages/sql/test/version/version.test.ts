@@ -204,10 +204,16 @@ describe.each(servers)("strategy version on $name", (server) => {
       const dead = claim(provider, key, 50);
       await ask(dead);
       const end = await lockRow(server, key);
-      setTimeout(() => void end(), pace * 900);
+      const unlocked = sleep(pace * 900).then(async () => {
+        const unlockedAt = performance.now();
+        await end();
+        return unlockedAt;
+      });
       await using locks = await createLocks(provider);
       const lock = await locks.acquire(key, { ttl: pace * 600 });
-      expect((await provider.inspect(key)).holders[0]?.expiresIn).toBeGreaterThan(pace * 540);
+      const [holder] = (await provider.inspect(key)).holders;
+      const elapsedMs = performance.now() - (await unlocked);
+      expect(holder?.expiresIn).toBeGreaterThan(pace * 600 - elapsedMs - 5);
       expect(await lock.release()).toBe(true);
     }),
   );
@@ -424,7 +430,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await database.query(`UPDATE ${newer} SET version = 2 WHERE ${keyColumn(server)} = ''`);
     const provider = provide(database.url, { table: newer });
     for (const use of [() => provider.connect(), () => provider.createSchema(), () => ask(claim(provider, "key"))]) {
-      await expect(use()).rejects.toThrow(/knows layout 2/);
+      await expect(use()).rejects.toThrow(/supports layout 2/);
     }
   });
 

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer } from "node:net";
 import { Stopwatch } from "@dlock/conformance";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { sleep, until } from "@dlock/testbed/kit";
+import { paced, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { PendingCalls } from "../../src/client/connection/pending-calls.js";
 import { exists } from "../../src/client/protocol/operation.js";
@@ -271,18 +271,21 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       expect(unasked).not.toHaveBeenCalled();
     });
 
-    test("repeated checks keep a session guaranteed for more than half of its timeout, across many timeouts", async () => {
-      const session = await open(zookeeper.port, { timeoutMs: 1_000 });
-      const path = name();
-      await session.create(path, bytes(""), { kind: "ephemeral" });
-      session.keepChecking(path, () => {});
-      let least = Number.POSITIVE_INFINITY;
-      for (const end = performance.now() + 3_000; performance.now() < end; await sleep(20)) {
-        least = Math.min(least, session.certainUntil() - performance.now());
-      }
-      expect(least).toBeGreaterThan(450);
-      expect(session.isConnected).toBe(true);
-    });
+    test(
+      "repeated checks keep a session guaranteed for more than half of its timeout, across many timeouts",
+      paced(async (pace) => {
+        const session = await open(zookeeper.port, { timeoutMs: pace * 2_000 });
+        const path = name();
+        await session.create(path, bytes(""), { kind: "ephemeral" });
+        session.keepChecking(path, () => {});
+        let least = Number.POSITIVE_INFINITY;
+        for (const end = performance.now() + pace * 5_000; performance.now() < end; await sleep(20)) {
+          least = Math.min(least, session.certainUntil() - performance.now());
+        }
+        expect(least).toBeGreaterThan(pace * 900);
+        expect(session.isConnected).toBe(true);
+      }),
+    );
   });
 
   test("a session is guaranteed for its timeout, from before the connect request was sent", async () => {
@@ -299,12 +302,12 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("only requests through the leader extend a session's guarantee, not reads", async () => {
-    const session = await open(zookeeper.port, { timeoutMs: 1_000 });
-    const opened = performance.now();
-    for (const end = opened + 600; performance.now() < end; await sleep(20)) await session.exists("/");
-    expect(session.certainUntil()).toBeLessThanOrEqual(opened + 1_000);
+    const session = await open(zookeeper.port, { timeoutMs: 30_000 });
+    const initial = session.certainUntil();
+    for (const end = performance.now() + 600; performance.now() < end; await sleep(20)) await session.exists("/");
+    expect(session.certainUntil()).toBeLessThanOrEqual(initial);
     await session.checkNode("/");
-    expect(session.certainUntil()).toBeGreaterThan(opened + 1_200);
+    expect(session.certainUntil()).toBeGreaterThan(initial + 500);
   });
 
   test("an idle session lives far beyond its timeout", async () => {
