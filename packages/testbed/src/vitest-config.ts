@@ -5,19 +5,19 @@ import { type Backend, software } from "./engine/software.js";
 
 export { Verdict } from "./verdict/verdict.js";
 
-/** What the configuration of Vitest needs to know about a run. */
+/** What the Vitest configuration needs to know about a run. */
 export interface RunPlan {
   /** Glob patterns of the test files to leave out. */
   readonly excluded: readonly string[];
   readonly runsOnlyQuickTests: boolean;
 }
 
-/** Each of these has a package whose tests do not check `isSelected`. */
+/** The tests in these backends' packages do not check `isSelected`, so their files must be excluded instead. */
 const backendsWithPackage: readonly Backend[] = ["redis", "zookeeper", "mongodb"];
 
 /**
- * Decides from the arguments of Vitest which backends a run tests. A backend whose server is missing is left out,
- * unless the run is in CI or names the backend, in `DLOCK_TEST_BACKENDS` or by the folder of its package.
+ * Decides which backends to test, given Vitest's arguments. A backend whose server is missing is skipped, unless the
+ * run is in CI or requests the backend through `DLOCK_TEST_BACKENDS` or its package folder.
  */
 export async function planRun(args: readonly string[]): Promise<RunPlan> {
   const { filter, options } = parseCLI(["vitest", ...args], { allowUnknownOptions: true });
@@ -30,10 +30,10 @@ export async function planRun(args: readonly string[]): Promise<RunPlan> {
   if (!hasNamedBackends && !isCi) {
     markMissing(await findMissing(selectedBackends().filter((backend) => !isFolderNamed(backend))));
   }
-  // Any other server is prepared by the first test that starts it, so that a few files need only their own servers.
+  // Other servers are prepared on first use, so that running a few files needs only the servers that they start.
   markNeeded(selectedBackends().filter((backend) => isWholeRun || hasNamedBackends || isFolderNamed(backend)));
 
-  // Files that are asked for by name run, and fail if they need a missing server: to run nothing would look like success.
+  // Explicitly named files always run, and fail if their server is missing. Running nothing would look like success.
   const mayExclude = isWholeRun || hasNamedBackends;
   const leftOut = backendsWithPackage.filter((backend) => mayExclude && !isSelected(backend));
   return {

@@ -2,21 +2,25 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { aroundEach } from "vitest";
 
-// For vitest's `setupFiles`. A test that fails leaves promises that nobody reads any more. They are rejected when its locks are closed, or later: that is
-// no error of the run. A rejection that nobody reads in a test that passes is one. So is an overlap of holders, which may be why the test fails.
+// A Vitest setup file that filters unhandled rejections. A failing test abandons promises, which reject when its locks
+// are closed or later, and those rejections are ignored. An unhandled rejection in a passing test still fails the run.
+// So does an overlap of holders, which may be the reason that the test fails.
 
-/** One run of one test. */
+/** One execution of a test. */
 interface Attempt {
-  /** What was rejected in it while nobody read it. */
+  /** The reasons of the unhandled rejections that occurred during the test. */
   readonly unread: unknown[];
-  /** Returns true as soon as the test has failed, also while it is cleaned up. */
+  /** Returns true once the test has failed, including during its cleanup. */
   hasFailed(): boolean;
   isOver: boolean;
 }
 
-/** Test files share processes, and what a test left behind may be rejected while the next file runs. */
+/**
+ * The state is global because test files share processes, and a leftover promise may reject while the next file runs.
+ */
 const shared = globalThis as { dlockAttempts?: AsyncLocalStorage<Attempt> };
-const attempts = (shared.dlockAttempts ??= watchRejections());
+shared.dlockAttempts ??= watchRejections();
+const attempts = shared.dlockAttempts;
 
 aroundEach(async (run, { task }) => {
   const attempt: Attempt = { unread: [], hasFailed: () => task.result?.state === "fail", isOver: false };
@@ -24,7 +28,7 @@ aroundEach(async (run, { task }) => {
   attempt.isOver = true;
   if (attempt.hasFailed() || attempt.unread.length === 0) return;
   for (const reason of attempt.unread) void Promise.reject(reason);
-  // Vitest names the test that runs when it sees the error.
+  // Wait a tick, because Vitest attributes the error to whichever test is running when it arrives.
   await setImmediate();
 });
 
@@ -34,7 +38,7 @@ function watchRejections(): AsyncLocalStorage<Attempt> {
     const attempt = storage.getStore();
     if (attempt?.hasFailed()) return;
     const isOverlap = reason instanceof Error && reason.name === "Overlap";
-    // Vitest reports no rejection while somebody else listens, but it reports what is thrown here.
+    // Vitest does not report rejections while another listener exists, but it does report an error thrown here.
     if (attempt === undefined || attempt.isOver || isOverlap) throw reason;
     attempt.unread.push(reason);
   });

@@ -2,16 +2,18 @@ import { statSync } from "node:fs";
 import { afterAll, afterEach } from "vitest";
 import { UncaughtErrors } from "./processes/uncaught-errors.js";
 
-// For vitest's `setupFiles`. An error that a child process did not catch fails the test that runs when the error is noticed; after the last test it
-// fails the file, and after the last file the run. Vitest itself reports errors of the test process and fails the run.
+// A Vitest setup file. An uncaught error in a child process fails the test that is running when the error is noticed.
+// After the last test it fails the file, and after the last file it fails the run. Vitest itself reports uncaught
+// errors in the test process.
 const { DLOCK_UNCAUGHT_IN: place, NODE_OPTIONS: before = "" } = process.env;
 const errors = UncaughtErrors.watch(place);
 Object.assign(process.env, errors.env);
 afterEach(() => errors.check());
 afterAll(() => {
-  // The next file of this process has a collector of its own.
+  // The next file in this process installs its own collector.
   process.env["NODE_OPTIONS"] = before;
   errors.check();
 });
-// The file before may have removed the socket of a server. While a socket is the last file that it has looked at, Node 20 follows no links to packages.
+// Node 20 does not resolve symlinks to packages while the last file that it called `stat` on is a socket. That happens
+// if the previous test file removed a server's socket, so call `stat` on something else.
 statSync(".");

@@ -14,15 +14,15 @@ import { UncaughtErrors, describeUncaught } from "./processes/uncaught-errors.js
 import { removeOnExit } from "./processes/watchdog.js";
 
 /**
- * Vitest's `globalSetup`: installs or finds the software of the needed servers before any test runs. At the end it prints which backends were used,
- * how they were run, and how long the machine stood still. The run fails if a child process that outlived its test file did not catch an
- * error.
+ * Vitest's `globalSetup`. It finds or installs the required servers before any test runs. The teardown prints which
+ * backends were tested, how their servers ran and how long the machine stalled. It fails the run if a child process
+ * that outlived its test file had an uncaught error.
  */
 export default async function setup(): Promise<() => Promise<void>> {
   await prepareServers();
   const stopRecord = recordServers();
   const forgetTemplates = shareDataTemplates();
-  // One stall monitor for all test processes, which inherit the environment.
+  // Start the stall monitor here, so that all test processes share it through the environment.
   const monitor = StallMonitor.get();
   const since = performance.now();
   const errors = UncaughtErrors.watch();
@@ -32,7 +32,7 @@ export default async function setup(): Promise<() => Promise<void>> {
     const [span, stalls] = [performance.now() - since, await monitor.stalls(since, performance.now())];
     const lost = stalls.reduce((sum, { from, to }) => sum + to - from, 0);
     process.stdout.write(
-      `dlock testbed: whoever worked waited ${Math.round((100 * lost) / span)} % of the time for a processor, at most ${Math.round(longestStall(stalls))} ms in one go\n`,
+      `dlock testbed: processes waited for a CPU ${Math.round((100 * lost) / span)}% of the time; the longest stall was ${Math.round(longestStall(stalls))} ms\n`,
     );
     forgetTemplates();
     const notes = stopRecord();
@@ -41,26 +41,26 @@ export default async function setup(): Promise<() => Promise<void>> {
       const counts = [...new Set(ways)].map((how) => `${ways.filter((way) => way === how).length} × ${how}`);
       process.stdout.write(`dlock testbed: ${backend}: ${counts.join(", ") || whyNotRun(backend)}\n`);
     }
-    // On exit, so that it follows the verdict and is the last thing that the run prints.
+    // Print on exit, so that this comes after the verdict as the last output of the run.
     process.once("exit", reportMissing);
     const late = errors.take();
     errors.close();
     forget();
     if (late.length === 0) return;
-    // Vitest prints an error that is thrown here, but the run passes all the same. Hence the exit code.
+    // Vitest would print an error thrown here but still pass the run, so set the exit code instead.
     process.stderr.write(`${describeUncaught(late)}\n`);
     process.exitCode = 1;
   };
 }
 
-/** Rejects with all missing servers together, so that one installation is enough. */
+/** Reports all missing servers together and exits, so that the user can install them in one go. */
 async function prepareServers(): Promise<void> {
   const problems: string[] = [];
   for (const backend of neededBackends().filter((each) => !externalUrl(each))) {
     await engineFor(software(backend)).catch((error: unknown) => problems.push((error as Error).message));
   }
   if (problems.length === 0) return;
-  // For an error that is thrown here, Vitest would print "No test files found" and a stack trace.
+  // Throwing would make Vitest print "No test files found" and a stack trace.
   process.stderr.write(problems.map((problem) => `dlock testbed: ${problem}\n`).join(""));
   process.stderr.write("DLOCK_TEST_BACKENDS=none runs the tests that need no server.\n");
   process.exit(1);

@@ -7,8 +7,8 @@ import type { Software } from "./software.js";
 const found = new Map<string, Promise<Engine>>();
 
 /**
- * Returns the engine that runs a server, chosen once for each backend by `DLOCK_TEST_ENGINE` (`docker`, `local` or `auto`). Installs missing
- * software where that is possible.
+ * Returns the engine that runs a backend's servers, and installs missing software if it can. `DLOCK_TEST_ENGINE`
+ * (`docker`, `local` or `auto`) selects the engine, and the choice is cached for each backend.
  */
 export function engineFor(software: Software): Promise<Engine> {
   const engine = found.get(software.backend) ?? chooseEngine(software);
@@ -19,7 +19,7 @@ export function engineFor(software: Software): Promise<Engine> {
 /** Resolves with true if `engineFor` would find or install the software. It installs nothing and pulls no image. */
 export async function canProvide(software: Software): Promise<boolean> {
   const wanted = process.env["DLOCK_TEST_ENGINE"] || "auto";
-  // Docker was asked for by name, so `engineFor` has to report what is wrong with it.
+  // The user explicitly requested Docker, so `engineFor` must report why it does not work.
   if (wanted !== "auto" && wanted !== "local") return true;
   if (findLocalEngine(software) || canInstall(software)) return true;
   return wanted === "auto" && (await (await import("./docker-engine.js")).findDocker()) !== undefined;
@@ -30,12 +30,12 @@ function canInstall({ packages }: Software): boolean {
   return hasApt() && packages.apt.length > 0 && process.getuid?.() === 0;
 }
 
-// Loaded only when needed, because it loads a lot of code.
+// The Docker engine is imported lazily because testcontainers is large.
 async function findDockerEngine(software: Software): Promise<Engine | string> {
   return (await import("./docker-engine.js")).findDockerEngine(software);
 }
 
-/** Does the same without remembering the choice. */
+/** Like `engineFor`, but does not cache the choice. */
 export async function chooseEngine(software: Software): Promise<Engine> {
   const wanted = process.env["DLOCK_TEST_ENGINE"] || "auto";
   const command = software.commands[0];
@@ -56,7 +56,7 @@ export async function chooseEngine(software: Software): Promise<Engine> {
       const { apt, conda } = software.packages;
       await (conda === undefined ? installWithApt(software) : installWithConda(conda));
       const installed = findLocalEngine(software);
-      if (!installed) throw new Error(`${conda ?? apt.join(" ")} brought no ${command}`);
+      if (!installed) throw new Error(`Installed ${conda ?? apt.join(" ")}, but ${command} is still missing.`);
       return installed;
     }
     default:
@@ -64,7 +64,7 @@ export async function chooseEngine(software: Software): Promise<Engine> {
   }
 }
 
-/** Returns what to do to get all of this software: one command, where the system has packages of it. */
+/** Returns instructions for installing the missing software, as a single command if the system has packages for it. */
 export function remedy(missing: readonly Software[]): string {
   const brew = missing.flatMap(({ packages }) => packages.brew);
   const apt = missing.flatMap(({ packages }) => packages.apt);

@@ -3,13 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeOnExit } from "../processes/watchdog.js";
 
-/** Names the folder with the initial data that servers of one test run share. Without it each server makes its own. */
+/**
+ * Holds the path of the data templates that a test run shares. If it is unset, each server initializes its own data.
+ */
 const variable = "DLOCK_TEMPLATES";
 
-/** Lets the servers of a whole test run share their initial data. Returns a function that ends this. */
+/** Lets all servers of a test run copy their initial data from shared templates. Returns a cleanup function. */
 export function shareDataTemplates(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "dlock-templates-"));
-  // Servers run as users of their own and must be able to write here.
+  // Each server runs as its own user and needs write access to this folder.
   chmodSync(folder, 0o1777);
   const forget = removeOnExit({ kind: "folder", path: folder });
   process.env[variable] = folder;
@@ -21,8 +23,8 @@ export function shareDataTemplates(): () => void {
 }
 
 /**
- * Returns shell lines that create the folder `db`: as a copy of what another server of this run made under this `name`, otherwise with the
- * lines `make`.
+ * Returns shell commands that create the folder `db`. They copy the template `name` if another server of this run has
+ * saved it, and otherwise run the commands in `initialize`.
  */
 export const reuseOrMakeData = (name: string, make: string): string => `
 made="$${variable}/${name}"

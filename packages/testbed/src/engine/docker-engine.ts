@@ -11,19 +11,20 @@ type Container = ReturnType<ContainerRuntimeClient["container"]["getById"]>;
 
 let docker: Promise<ContainerRuntimeClient | undefined> | undefined;
 
-/** Resolves with undefined if no Docker engine answers. */
+/** Resolves with a Docker client, or with `undefined` if Docker is unreachable. */
 export function findDocker(): Promise<ContainerRuntimeClient | undefined> {
-  // `findDockerEngine` reports the absence, whatever its cause.
-  return (docker ??= settledWithin(10_000, getContainerRuntimeClient(), "finding Docker").catch(() => undefined));
+  // The cause is ignored: `findDockerEngine` reports every failure as a missing Docker engine.
+  docker ??= settledWithin(10_000, getContainerRuntimeClient(), "finding Docker").catch(() => undefined);
+  return docker;
 }
 
-/** Returns an engine that runs Docker images. Returns a text that says what is missing if no Docker engine answers or the image cannot be had. */
+/** Returns an engine that runs Docker images, or a string that explains why Docker or the image is unavailable. */
 export async function findDockerEngine({ image }: Software): Promise<Engine | string> {
   const runtime = await findDocker();
   if (runtime === undefined) return "no Docker engine answers";
   try {
     const pull = runtime.image.pull(ImageName.fromString(image), { force: false, platform: undefined });
-    await settledWithin(300_000, pull, `getting ${image}`);
+    await settledWithin(300_000, pull, `pulling ${image}`);
   } catch (error) {
     return `Docker has no image ${image} and cannot pull it (${(error as Error).message})`;
   }
@@ -89,7 +90,8 @@ class DockerInstance implements ServerInstance {
   async #create(): Promise<void> {
     const { software, args, files = {}, env, setup } = this.#program;
     const name = `dlock-${software.backend}-${randomUUID()}`;
-    // The entry points of the images differ in what they add. This script runs the same command line as the local engine.
+    // Each image's entry point adds different defaults. This script replaces it, so that the container runs the same
+    // command line as the local engine.
     const script = [
       "mkdir -p /tmp/data && cd /tmp/data",
       'for file in $FILES; do printf %s "${file#*=}" | base64 -d > "${file%%=*}"; chmod 600 "${file%%=*}"; done',
@@ -101,12 +103,13 @@ class DockerInstance implements ServerInstance {
     if (software.imageUser !== undefined) container.withUser(software.imageUser);
     container
       .withName(name)
-      // The servers of a cluster, and a sentinel, tell clients their addresses. On the host's network an address means the same to everybody.
+      // Cluster nodes and sentinels announce their addresses to clients. With host networking, those addresses are
+      // valid both inside and outside the container.
       .withNetworkMode("host")
       .withEnvironment({ ...env, FILES: inBase64(files), COMMANDS: software.commands.join(" ") })
       .withEntrypoint(["sh", "-c", script, "sh"])
       .withCommand([...args]);
-    // Remembered before the start, because a container that fails to start must be removed too.
+    // Keep the handle before starting, because a container that fails to start must be removed too.
     this.#container = this.#runtime.container.getById(name);
     await container.start();
   }
@@ -118,7 +121,7 @@ function inBase64(files: Readonly<Record<string, string>>): string {
   return words.join(" ");
 }
 
-/** Removes the headers from a Docker log: eight bytes before each piece say which stream it belongs to and how long it is. */
+/** Strips the frame headers from a Docker log. Each frame starts with eight bytes that give its stream and length. */
 function text(log: Buffer): string {
   const pieces: Buffer[] = [];
   for (let at = 8; at <= log.length;) {

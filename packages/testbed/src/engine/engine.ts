@@ -3,15 +3,15 @@ import type { Software } from "./software.js";
 
 /** A way to run servers: as local programs or in containers. */
 export interface Engine {
-  /** Name for people, for example the path of the program or the image. */
+  /** A label for reports, such as the program's path or the image name. */
   readonly title: string;
-  /** Prepares an instance of a server; it does not run yet. */
+  /** Prepares a server instance without starting it. */
   prepare(program: Program): Promise<ServerInstance>;
 }
 
 /** Options of a server that are not part of its configuration. */
 export interface ServerOptions extends Pick<Program, "clock" | "files"> {
-  /** The server's time zone, for example `Europe/Berlin`; default: the time zone of this process. */
+  /** The server's time zone, such as `Europe/Berlin`. Defaults to the time zone of this process. */
   readonly zone?: string | undefined;
 }
 
@@ -19,33 +19,39 @@ export interface ServerOptions extends Pick<Program, "clock" | "files"> {
 export interface Program {
   readonly software: Software;
   readonly args: readonly string[];
-  /** Contents of files by name. They are in the working directory before the program starts, and only its user may read them. */
+  /**
+   * File contents by name. The engine writes them to the working directory before the start, readable only by the
+   * server's user.
+   */
   readonly files?: Readonly<Record<string, string>> | undefined;
   readonly env?: Readonly<Record<string, string>>;
-  /** True if a test wants to move the wall clock of the program. Ignored where that is not possible. */
+  /** Gives the program a wall clock that tests can move. Ignored if the engine or machine does not support it. */
   readonly clock?: boolean | undefined;
-  /** Shell lines that fill the empty working directory before the first start. `$SERVER` is the path of the program. */
+  /** Shell commands that initialize the working directory before the first start. `$SERVER` is the program's path. */
   readonly setup?: string;
-  /** A shell line, run in the working directory, that removes what a killed program leaves outside of it. */
+  /**
+   * A shell command that cleans up what a killed program leaves outside its working directory. It runs in that
+   * directory.
+   */
   readonly undo?: string;
 }
 
 /** One server with its data. */
 export interface ServerInstance {
   readonly clock?: Clock | undefined;
-  /** Starts the program. Does not wait until it answers. */
+  /** Starts the program without waiting for it to be ready. */
   run(): Promise<void>;
   isRunning(): Promise<boolean>;
-  /** Sends SIGKILL. Resolves when the program is gone. */
+  /** Sends SIGKILL and resolves once the program has exited. */
   kill(): Promise<void>;
   /** Sends SIGSTOP. */
   pause(): Promise<void>;
   /** Sends SIGCONT. */
   resume(): Promise<void>;
-  /** Deletes the data. The program must not run. */
+  /** Deletes the data. The program must not be running. */
   wipe(): Promise<void>;
-  /** Kills the program and removes everything that belongs to it. */
+  /** Kills the program and removes its folder or container. */
   remove(): Promise<void>;
-  /** Resolves with the end of the program's output. */
+  /** Resolves with the last lines of the program's output. */
   log(): Promise<string>;
 }

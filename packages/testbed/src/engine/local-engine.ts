@@ -16,7 +16,7 @@ import type { Engine, ServerInstance, Program } from "./engine.js";
 import type { Software } from "./software.js";
 import { startScript } from "./start-script.js";
 
-/** Returns an engine that runs the programs of this machine, or undefined if there is no such program. */
+/** Returns an engine that runs the locally installed program, or `undefined` if it is not installed. */
 export function findLocalEngine(software: Software): Engine | undefined {
   const command = software.commands
     .map(findCommand)
@@ -44,7 +44,9 @@ class LocalInstance implements ServerInstance {
       removeOnExit({ kind: "folder", path: folder }),
       removeOnExit({ kind: "folder", path: this.#data, undo: program.undo }),
     ];
-    this.#forget = () => forget.forEach((call) => call());
+    this.#forget = () => {
+      for (const cancel of forget) cancel();
+    };
   }
 
   static async prepare(command: string, program: Program, user: User | undefined): Promise<LocalInstance> {
@@ -82,9 +84,9 @@ class LocalInstance implements ServerInstance {
       ];
       child.once("exit", () => {
         for (const path of leftovers) rmSync(path, { force: true });
-        for (const call of forget) call();
+        for (const cancel of forget) cancel();
       });
-      // A server does not keep the process alive.
+      // A running server must not keep the test process alive.
       child.unref();
       this.#child = child;
     } finally {

@@ -4,16 +4,19 @@ import { join } from "node:path";
 import { removeOnExit } from "../processes/watchdog.js";
 import type { Backend } from "./software.js";
 
-// The processes that run the tests inherit this variable.
+// Holds the path of the record file. Test processes inherit the variable and append to that file.
 const variable = "DLOCK_TESTBED_RECORD";
 
-/** Records, for the summary of the test run, that a server was started or that an external one was used. */
+/** Records that a test started a server or used an external one, for the summary at the end of the run. */
 export function recordServer(backend: Backend, how: string): void {
   const file = process.env[variable];
   if (file) appendFileSync(file, `${backend}\t${how}\n`);
 }
 
-/** Starts to record the servers that this process and its children use. Returns a function that returns the records and deletes them. */
+/**
+ * Starts recording the servers that this process and its children use. The returned function stops recording and
+ * returns the records.
+ */
 export function recordServers(): () => readonly { readonly backend: string; readonly how: string }[] {
   const folder = mkdtempSync(join(tmpdir(), "dlock-record-"));
   const file = join(folder, "servers");

@@ -1,10 +1,13 @@
 import { backends } from "./software.js";
 import type { Backend } from "./software.js";
 
-/** Backends that are tested only if `DLOCK_TEST_BACKENDS` names them: Debian has no package of MySQL. */
+/** These backends are tested only if `DLOCK_TEST_BACKENDS` lists them, because Debian has no MySQL package. */
 export const onRequest: readonly Backend[] = ["mysql"];
 
-/** Returns the backends that this test run uses: `DLOCK_TEST_BACKENDS`, a list or `none`. Default: all except those in `onRequest` and the missing ones. */
+/**
+ * Returns the backends that this run tests. `DLOCK_TEST_BACKENDS` is a comma-separated list or `none`. The default is
+ * every backend that is neither opt-in nor missing.
+ */
 export function selectedBackends(): readonly Backend[] {
   const chosen = process.env["DLOCK_TEST_BACKENDS"];
   if (!chosen) return backends.filter((backend) => ![...onRequest, ...missingBackends()].includes(backend));
@@ -17,32 +20,31 @@ export function selectedBackends(): readonly Backend[] {
   return backends.filter((backend) => names.includes(backend));
 }
 
-/** Returns true if this test run uses the backend; for `describe.runIf`. */
+/** Returns true if this run tests the backend. Pass the result to `describe.runIf`. */
 export const isSelected = (backend: Backend): boolean => selectedBackends().includes(backend);
 
 /**
- * Returns the URL of a server that the tests use instead of starting one, if `DLOCK_TEST_REDIS_URL`, `DLOCK_TEST_ZOOKEEPER_URL` or the like
- * is set.
+ * Returns the URL of an existing server to use instead of starting one, from a variable such as `DLOCK_TEST_REDIS_URL`.
  */
 export const externalUrl = (backend: Backend): string | undefined =>
   process.env[`DLOCK_TEST_${backend.toUpperCase()}_URL`] || undefined;
 
-/** Leaves out backends whose servers this machine lacks. The test processes inherit that with the environment. */
+/** Excludes backends whose servers are not installed. Test processes inherit the list through the environment. */
 export function markMissing(missing: readonly Backend[]): void {
   if (missing.length > 0) process.env["DLOCK_TEST_MISSING"] = [...missingBackends(), ...missing].join();
 }
 
-/** Returns the backends of `markMissing`. */
+/** Returns the backends that were passed to `markMissing`. */
 export function missingBackends(): readonly Backend[] {
   return listedIn("DLOCK_TEST_MISSING") ?? [];
 }
 
-/** Names the backends whose servers are prepared before the first test, so that a missing one fails the run with one message. */
+/** Sets the backends to prepare before the first test, so that a missing server fails the run with a single message. */
 export function markNeeded(needed: readonly Backend[]): void {
   process.env["DLOCK_TEST_NEEDED"] = needed.join();
 }
 
-/** Returns the selected backends of `markNeeded`, or all selected backends if it was not called. */
+/** Returns the selected backends that were passed to `markNeeded`, or all selected backends if it was never called. */
 export function neededBackends(): readonly Backend[] {
   return (listedIn("DLOCK_TEST_NEEDED") ?? backends).filter(isSelected);
 }

@@ -5,7 +5,7 @@ import { recordServer } from "./run-record.js";
 
 const timeout = 90_000;
 
-/** A server that the testbed started, and the faults that a test can cause in it. */
+/** A server that the testbed started, with methods for injecting process faults. */
 export class Server {
   readonly #instance: ServerInstance;
   readonly #name: string;
@@ -17,7 +17,10 @@ export class Server {
     this.#answers = answers;
   }
 
-  /** Starts a server. Resolves when `answers` resolves with true; rejects with the end of the server's log if that takes too long. */
+  /**
+   * Starts a server and polls `isReady` until it returns true. If the server exits or the wait times out, the error
+   * includes the last lines of its log.
+   */
   static async start(engine: Engine, program: Program, answers: () => Promise<boolean>): Promise<Server> {
     const server = new Server(await engine.prepare(program), program.software.backend, answers);
     try {
@@ -31,26 +34,26 @@ export class Server {
   }
 
   /**
-   * The server's wall clock. Undefined if it was not asked for or cannot be moved: that needs Linux with libfaketime and does not work in a
-   * container.
+   * The server's movable wall clock. It is `undefined` unless the server was started with `clock: true` on Linux with
+   * libfaketime, outside a container.
    */
   get clock(): Clock | undefined {
     return this.#instance.clock;
   }
 
-  /** Resolves with true while the process of the server has not ended. */
+  /** Resolves with true until the server process exits. */
   isRunning(): Promise<boolean> {
     return this.#instance.isRunning();
   }
 
-  /** Sends SIGKILL. Resolves when the server is gone. */
+  /** Sends SIGKILL and resolves once the server has exited. */
   kill(): Promise<void> {
     return this.#bounded("killing", this.#instance.kill());
   }
 
-  /** Sends SIGSTOP: the server stands still and keeps its connections. */
+  /** Sends SIGSTOP, which freezes the server but leaves its connections open. */
   pause(): Promise<void> {
-    return this.#bounded("stopping", this.#instance.pause());
+    return this.#bounded("pausing", this.#instance.pause());
   }
 
   /** Sends SIGCONT. */
@@ -58,19 +61,19 @@ export class Server {
     return this.#bounded("resuming", this.#instance.resume());
   }
 
-  /** Kills the server if it still runs, and starts it again at the same address. Resolves when it answers. */
+  /** Kills the server if it is running, and starts it again at the same address. Resolves once it is ready. */
   async restart({ keepData }: { readonly keepData: boolean }): Promise<void> {
     await this.kill();
-    if (!keepData) await this.#bounded("emptying", this.#instance.wipe());
+    if (!keepData) await this.#bounded("wiping", this.#instance.wipe());
     await this.#run();
   }
 
-  /** Ends the server and removes its data. */
+  /** Kills the server and removes its data. */
   stop(): Promise<void> {
     return this.#bounded("removing", this.#instance.remove());
   }
 
-  /** Resolves with the end of the server's log. */
+  /** Resolves with the last lines of the server's log. */
   log(): Promise<string> {
     return this.#instance.log();
   }
@@ -86,7 +89,7 @@ export class Server {
       return this.#answers();
     };
     try {
-      await until(ready, timeout, () => `${this.#name} does not answer`);
+      await until(ready, timeout, () => `${this.#name} did not become ready`);
     } catch (error) {
       throw new Error(`${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`, {
         cause: error,

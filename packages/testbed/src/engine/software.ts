@@ -1,31 +1,30 @@
 import { condaProgram } from "../machine/conda.js";
 
-/** The software that a machine needs to run servers of a backend. */
+/** Describes how to find, install and run a backend's server. */
 export interface Software {
   readonly backend: Backend;
-  /** Names or paths of the program; the first one that exists is used. */
+  /** Candidate names or paths of the program. The first that exists is used. */
   readonly commands: readonly string[];
-  /** The name of another program that is installed under these names and must not be taken for this one. */
+  /** A different program that may be installed under the same names and must not be mistaken for this one. */
   readonly impostor?: string;
-  /** The users that the server can run as if root starts it; the first one that exists is used. */
+  /** Candidate users to run the server as when the tests run as root. The first that exists is used. */
   readonly users: readonly string[];
   readonly image: string;
-  /** The user inside an image if the server refuses to run as root. Every image has `nobody`. */
+  /** The user to run as in a container, for servers that refuse to run as root. Every image has `nobody`. */
   readonly imageUser?: string;
   readonly packages: {
     readonly apt: readonly string[];
     readonly brew: readonly string[];
-    /** The package of conda-forge, for software that Debian lacks. */
+    /** The conda-forge package, for software that Debian lacks. */
     readonly conda?: string | undefined;
   };
 }
 
-/** Names of all backends that the testbed can start. */
+/** The backends that the testbed can start. */
 export const backends = ["redis", "zookeeper", "postgres", "pgbouncer", "mariadb", "mysql", "mongodb"] as const;
-/** The name of a backend. */
 export type Backend = (typeof backends)[number];
 
-/** Returns the software of a backend. `DLOCK_BIN_…` and `DLOCK_IMAGE_…` change its program and its image. */
+/** Returns a backend's software. `DLOCK_BIN_…` overrides the program and `DLOCK_IMAGE_…` overrides the image. */
 export function software(backend: Backend): Software {
   switch (backend) {
     case "redis":
@@ -91,7 +90,7 @@ export function software(backend: Backend): Software {
         commands: chosen ?? ["mongod", condaProgram("mongodb", "mongod")],
         users: ["mongodb", "nobody"],
         image: process.env["DLOCK_IMAGE_MONGODB"] ?? "mongo:8",
-        // An installation would not bring the program that the variable names.
+        // Installing the package would not provide the program that the variable names.
         packages: { apt: [], brew: ["mongodb/brew/mongodb-community"], conda: chosen ? undefined : "mongodb" },
       };
     }

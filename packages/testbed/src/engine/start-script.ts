@@ -1,6 +1,3 @@
-/**
- * Returns a shell script that runs `setup` once in each working directory, and then replaces itself by `$SERVER` with the arguments of the
- * script.
- */
+/** Returns a shell script that runs `setup` once per working directory and then execs `$SERVER` with its arguments. */
 export const startScript = (setup: string): string =>
-  `set -e\nif [ ! -e .furnished ]; then\n${setup}\ntouch .furnished\nfi\nexec "$SERVER" "$@"`;
+  `set -e\nif [ ! -e .initialized ]; then\n${setup}\ntouch .initialized\nfi\nexec "$SERVER" "$@"`;

@@ -6,22 +6,24 @@ import { PendingCalls, HangError } from "./pending-calls.js";
 import type { NamedMangle } from "./random-mangle.js";
 import { SpoiledLink } from "./spoiled-link.js";
 
-/** Time in ms that a call may be late on a busy machine. */
+/** How far a call may overrun its timeout on a busy machine before it counts as hung. */
 const slack = 3_000;
 
-/** Times in ms of the locks of a round. */
+/** The lock options of a round, in milliseconds. */
 export interface RoundTimes {
   readonly ttl: number;
   readonly backendTimeout: number;
 }
 
-/** `pace`: 1 on a quiet machine, more where the server takes longer to answer. */
+/** Scales the times by `pace`, which is 1 on an idle machine and higher when the server replies more slowly. */
 export const roundTimes = ({ ttl = 800 }: FuzzSubject, pace: number): RoundTimes => ({
   ttl: ttl * pace,
   backendTimeout: 1_000 * pace,
 });
 
-/** One round: opens a provider behind a link that spoils answers, and checks what `fuzz` demands. */
+/**
+ * One fuzz round. It opens a provider behind a link that corrupts replies, and checks the properties that `fuzz` lists.
+ */
 export class Round {
   readonly #subject: FuzzSubject;
   readonly #sound: readonly Locks[];
@@ -31,11 +33,10 @@ export class Round {
   readonly #register = new HoldRegister();
   readonly #times: RoundTimes;
   readonly #name = crypto.randomUUID().slice(0, 8);
-  /** Number of locks that were taken behind the link. */
-  granted = 0;
-  answered = 0;
+  #grantCount = 0;
+  #replyBytes = 0;
 
-  /** `sound`: locks with the same `times`, on connections that are not disturbed. */
+  /** `healthy` holds two `Locks` instances that use the same `times` over undisturbed connections. */
   constructor(subject: FuzzSubject, times: RoundTimes, sound: readonly Locks[], way: NamedMangle, connection: number) {
     this.#subject = subject;
     this.#sound = sound;
@@ -44,6 +45,15 @@ export class Round {
     this.#times = times;
   }
 
+  /** The number of locks acquired through the faulty link. */
+  get granted(): number {
+    return this.#grantCount;
+  }
+
+  /** The number of bytes that the server sent on the corrupted connection. */
+  get replyBytes(): number {
+    return this.#replyBytes;
+  }
   async run(): Promise<void> {
     const { host, port } = this.#subject.server;
     const { backendTimeout } = this.#times;
@@ -54,7 +64,7 @@ export class Round {
       await this.#contend(locks);
       await this.#recover(locks);
     } finally {
-      this.answered = link.answered;
+      this.#replyBytes = link.answered;
       try {
         await this.#calls.within(backendTimeout + 5_000 + slack, "close", locks.close());
         await this.#calls.within(5_000 + slack, "close of the provider", provider.close?.() ?? Promise.resolve());
@@ -62,13 +72,13 @@ export class Round {
         await link.close();
       }
     }
-    // Claims of clients that are gone end on the server with their connections, or after the ttl.
+    // The server drops the claims of a closed client when its connection closes or the ttl expires.
     await this.#takesSound("contended");
     await this.#takesSound("tried");
     if (this.#register.wrong.length > 0) throw new Error(this.#register.wrong.join("; "));
   }
 
-  /** Makes all kinds of calls at the same time. */
+  /** Runs every kind of call concurrently. */
   async #contend(locks: Locks): Promise<void> {
     const [first, second] = this.#sound as readonly [Locks, Locks];
     const wait = { waitTimeout: 1.5 * this.#times.backendTimeout };
@@ -89,12 +99,12 @@ export class Round {
     ]);
   }
 
-  /** The provider must have given up the spoiled connection and take a lock on the next one. */
+  /** Checks that the provider drops the corrupted connection and acquires a lock on a new one. */
   #recover(locks: Locks): Promise<void> {
     return this.#untilTaken(locks, "recovered", 12 * this.#times.backendTimeout, false);
   }
 
-  /** On a busy machine a sound provider may have to wait for an answer too. */
+  /** Checks that a healthy client can acquire the lock. It retries, because even it can time out on a busy machine. */
   #takesSound(what: string): Promise<void> {
     const [first] = this.#sound as readonly [Locks];
     return this.#untilTaken(first, what, 4 * this.#times.ttl + slack, true);
@@ -112,17 +122,17 @@ export class Round {
     }
   }
 
-  /** Takes the lock (waits for it if there are `options`), extends it and releases it. */
+  /** Acquires, extends and releases the lock. It waits for the lock only if `options` is given. */
   async #section(locks: Locks, what: string, options: AcquireOptions | undefined, isSound = false): Promise<void> {
     const key = this.#key(what);
     const { backendTimeout } = this.#times;
-    const who = isSound ? "sound" : "spoiled";
+    const who = isSound ? "healthy" : "faulty";
     const limit = Math.max(options?.waitTimeout ?? 0, backendTimeout) + slack;
     const call = options ? locks.acquire(key, options) : locks.tryAcquire(key);
-    // Awaited even if it is late, so that a lock that is granted after all does not stay.
+    // The limit includes some slack, so that a late grant is still received and released.
     const lock = await this.#calls.within(limit, `${who} ${options ? "acquire" : "tryAcquire"} ${key}`, call);
     if (lock === undefined) return;
-    if (!isSound) this.granted += 1;
+    if (!isSound) this.#grantCount += 1;
     const counts = isSound || this.#way.truthful;
     if (counts) this.#register.enter(lock);
     try {
@@ -153,7 +163,7 @@ function isLockError(error: unknown): boolean {
   return error instanceof Error && "code" in error && String(error.code).startsWith("LOCK_");
 }
 
-/** Waits until all are settled, then rejects with the first error. */
+/** Waits for every promise to settle, and then rejects with the first error. */
 async function settleAll(works: readonly Promise<unknown>[]): Promise<void> {
   const results = await Promise.allSettled(works);
   for (const result of results) if (result.status === "rejected") throw result.reason;

@@ -1,16 +1,16 @@
 import type { LockProvider } from "@dlock/core";
 
-/** A driver to be tested with spoiled answers. */
+/** A driver to test against corrupted replies. */
 export interface FuzzSubject {
   readonly name: string;
-  /** The server whose answers are spoiled. */
+  /** The server whose replies are corrupted. */
   readonly server: { readonly host: string; readonly port: number };
-  /** Opens a provider that reaches the server at `port`. */
+  /** Opens a provider that connects through the proxy at `port`. */
   readonly open: (port: number) => LockProvider | Promise<LockProvider>;
-  /** Opens a provider whose connections are not disturbed. */
+  /** Opens a provider that connects directly to the server. */
   readonly openSound: () => LockProvider | Promise<LockProvider>;
-  /** Number of connections of a provider from which the one to be spoiled is chosen; default 3. */
+  /** Each round corrupts one of the provider's first `connections` connections. Defaults to 3. */
   readonly connections?: number;
-  /** The ttl of the locks in ms; default 800. */
+  /** The ttl of the locks in milliseconds. Defaults to 800. */
   readonly ttl?: number;
 }

@@ -9,23 +9,24 @@ import { Random } from "./random.js";
 
 const atOnce = 8;
 
-/** How many times longer a busy machine may take for an answer than a quiet one. */
+/** The largest factor by which timeouts are stretched on a busy machine. */
 const slowest = 8;
 
-/** Time in ms in which a quiet machine does a round that nothing disturbs. */
+/** How long a fault-free round takes on an idle machine. */
 const quietRound = 500;
 
 /**
- * Spoils the server's answers in a different way in each round, and checks that
+ * Corrupts the server's replies in a different way in each round, and checks that:
  *
- * - no error is uncaught, and every call settles by its deadline;
- * - the same provider takes and releases locks on its next, sound connection, and closes;
- * - holders with sound connections always exclude each other, their tokens grow, and nothing keeps them out for longer than a ttl;
- * - the provider behind the link and the sound ones exclude each other too, as long as the bytes that arrive are those that the server sent,
- *   in their order (the connection breaks off, falls silent, is late or delivers pieces).
+ * - No error goes uncaught, and every call settles by its deadline.
+ * - The provider recovers: it acquires and releases a lock on its next connection, and then closes.
+ * - Clients with healthy connections always exclude each other, get increasing fencing tokens, and are never blocked
+ *   for longer than a ttl.
+ * - The provider behind the faulty link and the healthy clients exclude each other too, provided that the fault only
+ *   truncates, stalls, delays or fragments the stream.
  *
- * The last point cannot be demanded when bytes were changed: a changed bit in a number, or an answer that arrives twice where answers carry
- * no request number, looks like a valid grant. TCP checksums and TLS protect against that.
+ * The last property cannot hold once bytes are altered. A flipped bit in a number looks like a valid grant, and so does
+ * a duplicated reply in a protocol without request ids. TCP checksums and TLS protect against those faults.
  */
 export async function fuzz(subject: FuzzSubject): Promise<void> {
   const providers = [await subject.openSound(), await subject.openSound()];
@@ -34,7 +35,7 @@ export async function fuzz(subject: FuzzSubject): Promise<void> {
   const problems: string[] = [];
   const note = (error: unknown): void => {
     const rounds = [...running].map(([seed, what]) => `${seed} (${what})`).join(", ");
-    problems.push(`uncaught in one of the rounds ${rounds}: ${error instanceof Error ? error.stack : String(error)}`);
+    problems.push(`Uncaught error in one of rounds ${rounds}: ${error instanceof Error ? error.stack : String(error)}`);
   };
   process.on("uncaughtException", note).on("unhandledRejection", note);
   try {
@@ -44,7 +45,8 @@ export async function fuzz(subject: FuzzSubject): Promise<void> {
     let next = fuzzSeed;
     const runRounds = async (): Promise<void> => {
       while (next < fuzzSeed + fuzzRounds && problems.length === 0) {
-        const seed = next++;
+        const seed = next;
+        next += 1;
         const random = new Random(seed);
         const mangle = randomMangle(random, length);
         const connection = random.below(subject.connections ?? 3);
@@ -59,7 +61,7 @@ export async function fuzz(subject: FuzzSubject): Promise<void> {
       }
     };
     await Promise.all(Array.from({ length: atOnce }, runRounds));
-    // Errors of the last round may still be thrown.
+    // Give late errors from the last round a moment to surface.
     await sleep(20);
   } finally {
     process.off("uncaughtException", note).off("unhandledRejection", note);
@@ -67,18 +69,19 @@ export async function fuzz(subject: FuzzSubject): Promise<void> {
     await Promise.all(providers.map(async (provider) => provider.close?.()));
   }
   if (problems.length > 0) {
-    throw new Error(`${subject.name}; again: DLOCK_FUZZ_SEED=<seed> DLOCK_FUZZ_ROUNDS=1\n${problems.join("\n")}`);
+    const replay = "DLOCK_FUZZ_SEED=<seed> DLOCK_FUZZ_ROUNDS=1";
+    throw new Error(`Fuzzing ${subject.name} failed. To replay a round, set ${replay}.\n${problems.join("\n")}`);
   }
 }
 
-/** Resolves with the number of bytes that the server answers in a round without any fault, and with how much time the others need. */
+/** Runs a fault-free round to measure how many bytes the server sends and how much to stretch the timeouts. */
 async function measure(
   subject: FuzzSubject,
   providers: readonly LockProvider[],
 ): Promise<{ readonly length: number; readonly pace: number }> {
   const times = roundTimes(subject, slowest);
   const sound = await Promise.all(providers.map((provider) => createLocks(provider, times)));
-  const mangle: NamedMangle = { name: "is sound", truthful: true, mangle: (chunk) => ({ chunk }) };
+  const mangle: NamedMangle = { name: "is healthy", truthful: true, mangle: (chunk) => ({ chunk }) };
   const round = new Round(subject, times, sound, mangle, 0);
   const since = performance.now();
   try {
@@ -87,8 +90,8 @@ async function measure(
     await Promise.all(sound.map((locks) => locks.close()));
   }
   if (round.granted < 3) {
-    throw new Error(`${subject.name}: in a round that nothing disturbs, ${round.granted} locks were taken`);
+    throw new Error(`${subject.name} acquired only ${round.granted} locks in a fault-free round; expected at least 3.`);
   }
   const pace = Math.min(slowest, Math.ceil((performance.now() - since) / quietRound));
-  return { length: round.answered, pace };
+  return { length: round.replyBytes, pace };
 }

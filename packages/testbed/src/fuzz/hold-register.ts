@@ -1,8 +1,8 @@
 import type { Lock } from "@dlock/core";
 
 /**
- * Finds wrong grants. When a hold begins, it is compared with all other holds of its key that have not ended: two holds that are certain at
- * the same time are a wrong grant.
+ * Detects invalid grants. A grant is invalid if another hold on the key is provably still valid, or if its fencing
+ * token does not exceed all earlier ones.
  */
 export class HoldRegister {
   readonly #live = new Map<string, Set<Lock>>();
@@ -16,7 +16,7 @@ export class HoldRegister {
     if (isCertain(lock)) {
       for (const other of live) {
         if (isCertain(other)) {
-          this.wrong.push(`${key}: ${fencingToken} was granted while ${other.fencingToken} was certain`);
+          this.wrong.push(`${key}: ${fencingToken} was granted while ${other.fencingToken} was still held`);
         }
       }
       const largest = this.#largest.get(key) ?? 0n;

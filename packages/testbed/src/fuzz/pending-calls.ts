@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Calls that have not settled yet, by name. An error can so say which call hangs. */
+/** Tracks unsettled calls by name, so that a timeout error can list the calls that hang. */
 export class PendingCalls {
   readonly #pending = new Map<string, number>();
 
-  /** Settles like `call`. Rejects with `HangError` if that takes more than `limit` ms. */
+  /** Settles like `call`, or rejects with a `HangError` after `timeoutMs`. */
   async within<Value>(limit: number, name: string, call: Promise<Value>): Promise<Value> {
     const since = performance.now();
     const key = `${name} #${Math.round(since * 1_000)}`;
@@ -31,7 +31,7 @@ export class PendingCalls {
   }
 }
 
-/** A call did not settle in time. */
+/** Thrown when a call does not settle in time. */
 export class HangError extends Error {
   override readonly name = "HangError";
 }

@@ -1,15 +1,15 @@
 import type { Random } from "./random.js";
 import type { Mangle, SpoiledChunk } from "./spoiled-link.js";
 
-/** A named way to spoil answers. */
+/** A reply fault, with a name for error messages. */
 export interface NamedMangle {
   readonly name: string;
-  /** True if the bytes that arrive are those that the server sent, in their order: all of them, or only the first ones. */
+  /** True if the client receives an unaltered prefix of what the server sent, or all of it. */
   readonly truthful: boolean;
   readonly mangle: Mangle;
 }
 
-/** Returns one of the ways, applied at a random place among the first `length` bytes. */
+/** Picks a random fault and applies it at a random offset within the first `length` bytes. */
 export function randomMangle(random: Random, length: number): NamedMangle {
   const at = random.below(length);
   return random.pick(kinds)(random, at);
@@ -18,49 +18,49 @@ export function randomMangle(random: Random, length: number): NamedMangle {
 type Kind = (random: Random, at: number) => NamedMangle;
 
 const truthful: readonly Kind[] = [
-  (_random, at) => ending(`breaks off after byte ${at}`, at, { last: true }),
-  (_random, at) => ending(`falls silent after byte ${at}`, at, { mute: true }),
-  () => ({ name: "comes byte by byte", truthful: true, mangle: (chunk) => ({ chunk, singly: true }) }),
+  (_random, at) => ending(`closes after byte ${at}`, at, { last: true }),
+  (_random, at) => ending(`stalls after byte ${at}`, at, { mute: true }),
+  () => ({ name: "delivers one byte at a time", truthful: true, mangle: (chunk) => ({ chunk, singly: true }) }),
   (random) => {
     const delay = 1 + random.below(80);
-    return { name: `comes ${delay} ms late`, truthful: true, mangle: (chunk) => ({ chunk, delay }) };
+    return { name: `is delayed by ${delay} ms`, truthful: true, mangle: (chunk) => ({ chunk, delay }) };
   },
 ];
 
 const untruthful: readonly Kind[] = [
   (random, at) => {
     const bit = random.below(8);
-    return changing(`has bit ${bit} of byte ${at} turned around`, at, (rest) => {
+    return changing(`flips bit ${bit} of byte ${at}`, at, (rest) => {
       rest[0] = (rest[0] ?? 0) ^ (1 << bit);
       return rest;
     });
   },
   (random, at) => {
     const bytes = random.bytes(1 + random.below(4));
-    return changing(`has bytes from ${at} on replaced by ${bytes.toString("hex")}`, at, (rest) => {
+    return changing(`overwrites the bytes at ${at} with ${bytes.toString("hex")}`, at, (rest) => {
       bytes.copy(rest);
       return rest;
     });
   },
   (random, at) => {
     const junk = random.bytes(1 + random.below(200));
-    return changing(`has ${junk.length} bytes of junk at ${at}`, at, (rest) => Buffer.concat([junk, rest]));
+    return changing(`inserts ${junk.length} random bytes at ${at}`, at, (rest) => Buffer.concat([junk, rest]));
   },
   (random, at) => {
     const count = 1 + random.below(40);
-    return changing(`lacks ${count} bytes at ${at}`, at, (rest) => rest.subarray(count));
+    return changing(`drops ${count} bytes at ${at}`, at, (rest) => rest.subarray(count));
   },
-  (_random, at) => changing(`says twice what comes at ${at}`, at, (rest) => Buffer.concat([rest, rest])),
+  (_random, at) => changing(`duplicates the data at ${at}`, at, (rest) => Buffer.concat([rest, rest])),
   (random, at) => ({
-    name: `is noise from ${at} on`,
+    name: `sends random bytes from ${at} on`,
     truthful: false,
     mangle: (chunk, offset) => ({ chunk: offset < at ? chunk : random.bytes(chunk.length) }),
   }),
   (random) => {
-    // The steps do not match the server's messages: one byte in every `step` changes for as long as the connection lasts.
+    // The interval ignores message boundaries, and the corruption continues for the life of the connection.
     const step = 20 + random.below(300);
     return {
-      name: `has every ${step}th byte one larger`,
+      name: `increments one byte in every ${step}`,
       truthful: false,
       mangle: (chunk, offset) => ({
         chunk: Buffer.from(chunk.map((byte, n) => ((offset + n) % step === step - 1 ? (byte + 1) & 0xff : byte))),
@@ -77,7 +77,7 @@ function ending(name: string, at: number, end: Pick<SpoiledChunk, "last" | "mute
   return { name, truthful: true, mangle };
 }
 
-/** Applies `change` once, to the rest of the chunk that contains the byte `at`. */
+/** Applies `change` once, to the bytes from offset `at` to the end of the chunk that contains it. */
 function changing(name: string, at: number, change: (rest: Buffer) => Buffer): NamedMangle {
   const mangle: Mangle = (chunk, offset) => {
     const place = at - offset;

@@ -1,4 +1,4 @@
-/** A generator of random numbers that returns the same sequence for the same seed (mulberry32), so that a run can be repeated. */
+/** A seeded pseudorandom number generator (mulberry32), which makes runs reproducible. */
 export class Random {
   #state: number;
 
@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** Returns a number from 0 (included) to 1 (excluded). */
+  /** Returns a number in [0, 1). */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = this.#state;
@@ -15,25 +15,25 @@ export class Random {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   }
 
-  /** Returns an integer from 0 (included) to `end` (excluded). */
+  /** Returns an integer in [0, `end`). */
   below(end: number): number {
     return Math.floor(this.next() * end);
   }
 
-  /** Returns a number from `least` (included) to `most` (excluded). */
+  /** Returns a number in [`min`, `max`). */
   between(least: number, most: number): number {
     return least + this.next() * (most - least);
   }
 
-  /** Returns true in this share of all calls. */
+  /** Returns true with the given probability. */
   chance(share: number): boolean {
     return this.next() < share;
   }
 
-  /** Throws if there are no values. */
+  /** Returns a random element. Throws if the array is empty. */
   pick<Value>(values: readonly Value[]): Value {
     const index = this.below(values.length);
-    if (!(index in values)) throw new Error("there is nothing to pick from");
+    if (!(index in values)) throw new Error("Cannot pick from an empty array.");
     return values[index] as Value;
   }
 

@@ -2,30 +2,32 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { setTimeout as sleep } from "node:timers/promises";
 import { loopback } from "../network/free-port.js";
 
-/** The data that the client gets in place of a chunk. */
+/** What the client receives instead of a chunk that the server sent. */
 export interface SpoiledChunk {
   readonly chunk: Buffer;
-  /** True if the connection ends after this chunk. */
+  /** Closes the connection after this chunk. */
   readonly last?: boolean;
-  /** True if no data follows, though the connection stays open. */
+  /** Drops all later data but keeps the connection open. */
   readonly mute?: boolean;
-  /** Delay in ms before the chunk is sent. */
+  /** Delays the chunk by this many milliseconds. */
   readonly delay?: number;
-  /** True if the bytes are sent one by one. */
+  /** Sends the bytes one at a time. */
   readonly singly?: boolean;
 }
 
-/** Decides what the client gets in place of a chunk. `offset` is the number of bytes that were answered on the connection before it. */
+/**
+ * Transforms a chunk from the server. `offset` is the number of bytes that the server sent before it on this
+ * connection.
+ */
 export type Mangle = (chunk: Buffer, offset: number) => SpoiledChunk;
 
-/** Options of a `SpoiledLink`. */
 export interface SpoiledLinkOptions {
   readonly host?: string;
-  /** The index of the connection that is spoiled, or `every`; default 0. All other connections are sound. */
+  /** The index of the connection to corrupt, or `every`. Defaults to 0. Other connections pass through unchanged. */
   readonly connection?: number | "every";
 }
 
-/** A proxy that spoils the server's answers on one connection, or on every one. */
+/** A proxy that corrupts the server's replies on one connection or on all of them. */
 export class SpoiledLink {
   readonly port: number;
   readonly #server: Server;
@@ -53,7 +55,7 @@ export class SpoiledLink {
     return link;
   }
 
-  /** Number of bytes that the server has answered on spoiled connections. */
+  /** The number of bytes that the server has sent on corrupted connections. */
   get answered(): number {
     return this.#answered;
   }
@@ -90,7 +92,9 @@ export class SpoiledLink {
       over = spoiled.last === true || spoiled.mute === true;
       sent = sent.then(() => deliver(client, spoiled));
     });
-    upstream.on("end", () => void sent.then(() => client.destroySoon()));
+    upstream.on("end", () => {
+      void sent.then(() => client.destroySoon());
+    });
   }
 }
 
@@ -99,9 +103,11 @@ async function deliver(client: Socket, { chunk, delay, singly, last }: SpoiledCh
   if (singly) {
     for (const byte of chunk) {
       client.write(Buffer.of(byte));
-      // So that each byte goes into a TCP segment of its own.
+      // Yield so that each byte goes into its own TCP segment.
       await new Promise((resolve) => setImmediate(resolve));
     }
-  } else if (chunk.length > 0) client.write(chunk);
+  } else if (chunk.length > 0) {
+    client.write(chunk);
+  }
   if (last) client.destroySoon();
 }

@@ -1,11 +1,11 @@
 import { judge, Stopwatch } from "@dlock/conformance";
 
-/** ms by which each time in such a test may be disturbed on a quiet machine. */
+/** How far a timing in a paced test may be off on an idle machine. */
 const tolerance = 100;
 
 /**
- * Returns the body of a test that is about times in which the machine has to keep up. `run` gets the factor by which they must be longer
- * than on a quiet machine, and runs again with a larger one if the machine stood still: see `judge`.
+ * Wraps the body of a timing-sensitive test. `run` must multiply its durations by `pace`. If the machine stalls,
+ * `judge` runs the body again with a higher pace.
  */
 export function paced<Context extends { readonly task: { readonly name: string } }>(
   run: (pace: number, context: Context) => Promise<void>,
@@ -13,35 +13,32 @@ export function paced<Context extends { readonly task: { readonly name: string }
   return (context) => judge(tolerance, context.task.name, (pace) => run(pace, context));
 }
 
-/** Returns monotonic time in ms, the clock of the deadlines in core's contract. */
+/** Returns monotonic time in milliseconds, which is the clock that deadlines in the adapter contract use. */
 export function now(): number {
   return performance.now();
 }
 
-/** Resolves after `ms`. Use it to outlast something, such as a ttl, never in the hope that something has happened by then. */
+/** Resolves after `ms`. Use it to outlast something such as a ttl. To wait for something to happen, use `until`. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Returns a deadline for a call: the moment in `ms` from now. */
+/** Returns a deadline that is `ms` from now. */
 export function soon(ms = 5_000): number {
   return now() + ms;
 }
 
-/**
- * Resolves when the condition is true; asks every few ms. Rejects after `ms`, of which the time in which the machine stood still is no
- * part.
- */
+/** Polls until `condition` is true. Rejects after `timeoutMs`, not counting time during which the machine stalled. */
 export async function until(condition: () => boolean | Promise<boolean>, ms = 30_000): Promise<void> {
   const since = now();
-  // A condition often asks a server. In a long wait that is work for nothing, which all other tests pay for.
+  // Conditions often query a server, so back off during a long wait to leave CPU time for other tests.
   const pause = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
   for (const watch = new Stopwatch(); !(await condition()); await sleep(pause())) {
     if (await watch.passed(ms)) throw new Error(`not within ${ms} ms: ${condition.toString()}`);
   }
 }
 
-/** Resolves with the ms until the promise resolves, without the time in which the machine stood still. Rejects like the promise. */
+/** Measures how many milliseconds the promise takes to resolve, not counting machine stalls. Rejects if it rejects. */
 export async function took(promise: Promise<unknown>): Promise<number> {
   const watch = new Stopwatch();
   await promise;

@@ -3,14 +3,14 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 
-/** Names software that is not installed, and the packages that contain it. */
+/** Software to install, and the Debian packages that provide it. */
 interface MissingSoftware {
   readonly backend: string;
   readonly packages: { readonly apt: readonly string[] };
 }
 
 const systemPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-// The programs that packages call to enable and start their services.
+// Package scripts call these programs to enable and start their services.
 const serviceCommands = [
   "deb-systemd-helper",
   "deb-systemd-invoke",
@@ -20,24 +20,28 @@ const serviceCommands = [
   "update-rc.d",
 ];
 
-/** Held while apt-get runs. Several test processes may miss a server at the same time. */
+/** Locked while apt-get runs, because several test processes may try to install a server at the same time. */
 const lockFile = "/run/lock/dlock-apt.lock";
 
-/** Blocks while another test process installs packages: a program exists before its package is ready for use. */
+/**
+ * Blocks while another test process installs packages, because a program appears before its package is ready to use.
+ */
 export function waitForApt(): void {
   if (existsSync(lockFile)) spawnSync("flock", ["--shared", lockFile, "true"]);
 }
 
-/** Returns true on Debian and on distributions that are based on it. */
+/** Returns true on Debian and its derivatives. */
 export function hasApt(): boolean {
   return existsSync("/etc/debian_version") && existsSync("/usr/bin/apt-get");
 }
 
-/** Installs packages without starting anything: while they are set up, the programs that would enable or start services do nothing. */
+/**
+ * Installs packages without enabling or starting their services, by putting no-op service commands first on the path.
+ */
 export async function installWithApt({ backend, packages }: MissingSoftware): Promise<void> {
   const names = packages.apt;
   process.stderr.write(
-    `dlock testbed: no ${backend} on this machine, installing ${names.join(" ")} with apt-get (no service is enabled or started)\n`,
+    `dlock testbed: ${backend} is not installed; installing ${names.join(" ")} with apt-get (no service is enabled or started)\n`,
   );
   const folder = mkdtempSync(join(tmpdir(), "dlock-apt-"));
   try {
@@ -51,7 +55,7 @@ export async function installWithApt({ backend, packages }: MissingSoftware): Pr
       "-y",
       "-qq",
       "--no-install-recommends",
-      // MariaDB and MySQL exclude each other: what is installed stays.
+      // The MariaDB and MySQL packages conflict, and installing one must not remove the other.
       "--no-remove",
       "-o",
       `DPkg::Path=${path}`,
@@ -60,7 +64,7 @@ export async function installWithApt({ backend, packages }: MissingSoftware): Pr
       ...names,
     ];
     if (aptGet(install, path).status === 0) return;
-    // The package lists are missing or old, as in a fresh container.
+    // The package lists may be missing or stale, as in a fresh container.
     aptGet(["update", "-qq"], path);
     const { status, stderr } = aptGet(install, path);
     if (status !== 0) throw new Error(`apt-get could not install ${names.join(" ")}:\n${stderr.trim()}`);

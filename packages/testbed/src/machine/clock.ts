@@ -7,8 +7,8 @@ const multiarch: Readonly<Record<string, string>> = { x64: "x86_64", arm64: "aar
 const library = `/usr/lib/${multiarch[process.arch]}-linux-gnu/faketime/libfaketimeMT.so.1`;
 
 /**
- * The wall clock of one server. It can be moved while the server runs. The monotonic clock of the server is not affected, as when a real
- * clock is set.
+ * One server's wall clock, which a test can move while the server runs. As with a real clock change, the server's
+ * monotonic clock is unaffected.
  */
 export class Clock {
   /** Environment variables for the server's process. */
@@ -19,27 +19,30 @@ export class Clock {
   private constructor(file: string) {
     this.#file = file;
     this.env = {
-      // Redis allocates memory with jemalloc, which asks for the time before libfaketime is ready. With libc loaded before it, libc does the
-      // allocation.
+      // Redis uses jemalloc, which reads the time before libfaketime has initialized. Preloading libc makes its
+      // allocator take precedence over jemalloc.
       LD_PRELOAD: `${library} libc.so.6`,
       FAKETIME_TIMESTAMP_FILE: file,
       FAKETIME_NO_CACHE: "1",
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
-      // The workaround of libfaketime for an old libc makes the JVM wait too long.
+      // libfaketime's workaround for old libc versions makes timed waits in the JVM last too long.
       FAKETIME_FORCE_MONOTONIC_FIX: "0",
       NO_FAKE_STAT: "1",
     };
     this.#write();
   }
 
-  /** Creates a clock whose setting is kept in `folder`. Resolves with undefined if libfaketime is not installed and cannot be installed. */
+  /**
+   * Creates a clock that stores its offset in `folder`. Resolves with `undefined` if libfaketime is missing and cannot
+   * be installed.
+   */
   static async in(folder: string): Promise<Clock | undefined> {
     if (!existsSync(library) && (!hasApt() || process.getuid?.() !== 0)) return undefined;
     await ensureInstalled({ name: "libfaketime", files: [library], apt: ["libfaketime"] });
     return new Clock(join(folder, "clock"));
   }
 
-  /** Moves the clock by `ms`, forward or (negative) back. */
+  /** Moves the clock forward by `ms`, or back if `ms` is negative. */
   move(ms: number): void {
     this.#offset += ms;
     this.#write();
@@ -51,7 +54,7 @@ export class Clock {
   }
 
   #write(): void {
-    // The server reads the file each time it looks at the clock, so the file is replaced as a whole and is never half written.
+    // The server reads this file whenever it reads the clock, so replace the file atomically.
     const draft = `${this.#file}.new`;
     writeFileSync(draft, `${this.#offset < 0 ? "-" : "+"}${Math.abs(this.#offset) / 1_000}\n`);
     chmodSync(draft, 0o644);

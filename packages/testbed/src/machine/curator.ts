@@ -11,7 +11,7 @@ const jars = [
   "slf4j-nop",
 ].map((name) => `/usr/share/java/${name}.jar`);
 
-/** Apache Curator and a JDK, from Debian's packages. `classPath`: for `java`. */
+/** Apache Curator and a JDK, from Debian's packages. Pass `classPath` to `java`. */
 export const curator: InstallableSoftware & { readonly classPath: string } = {
   name: "Apache Curator",
   files: [...jars, "/usr/bin/javac"],

@@ -1,7 +1,10 @@
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 
-/** Returns the path of a program, or undefined. In an absolute path `*` stands for any folder; the folder with the highest number wins. */
+/**
+ * Returns the path of a program, or `undefined`. In an absolute path, `*` matches any folder, and the highest version
+ * number wins.
+ */
 export function findCommand(command: string): string | undefined {
   if (isAbsolute(command)) return expand(command).find(isExecutable);
   const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/usr/local/sbin"];

@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 
-/** Returns true if users without rights of their own can reach all of the paths: home folders are often closed to others. */
+/** Returns true if an unprivileged user can reach all of the paths. Home folders often deny access to other users. */
 export function isOpenToAll(...paths: readonly string[]): boolean {
   return paths.every((path) => isOpen(realpathSync(path)));
 }

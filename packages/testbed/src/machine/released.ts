@@ -17,16 +17,17 @@ import { fileURLToPath } from "node:url";
 export const releases = ["0.1.0", "0.2.0", "0.3.0"] as const;
 export type Release = (typeof releases)[number];
 
-/** As in the table of SUPPORT.md. */
+/** Must match the table in SUPPORT.md. */
 const commits: Readonly<Record<Release, string>> = { "0.1.0": "6afe1c5", "0.2.0": "8d56bfed", "0.3.0": "c93a9afb" };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const cache = join(root, "node_modules", ".cache", "dlock-released");
-/** In the order in which they are built. */
+/** The packages of a release, in build order. */
 const packages = ["core", "conformance", "redis", "sql", "zookeeper"];
 
 /**
- * Returns a `require` that finds the packages of a release, or of any commit. Where the history is not there, it says so and returns undefined.
+ * Returns a `require` that loads the packages of a release or of any commit. If the Git history lacks that commit, it
+ * prints a warning and returns `undefined`.
  *
  * ```ts
  * describe.each(releases)("a fleet with %s", (release) => {
@@ -35,7 +36,8 @@ const packages = ["core", "conformance", "redis", "sql", "zookeeper"];
  *     const { createLocks } = old?.("@dlock/core") as typeof import("@dlock/core");
  * ```
  *
- * A child process can import `old.resolve("@dlock/core")`. The first call builds the packages, the next ones find them.
+ * A child process can import `old.resolve("@dlock/core")`. The first call builds the packages, and later calls reuse
+ * the build.
  */
 export function released(release: string): NodeJS.Require | undefined {
   const commit = commits[release as Release] ?? release;
@@ -43,7 +45,7 @@ export function released(release: string): NodeJS.Require | undefined {
   if (!existsSync(folder)) {
     if (!isInHistory(commit)) {
       console.warn(
-        `skipped: what runs beside ${release}, which is not in this copy's history; git fetch --unshallow gets it`,
+        `Skipping the compatibility tests for ${release}, which this clone's history lacks. Run: git fetch --unshallow`,
       );
       return undefined;
     }
@@ -61,7 +63,7 @@ function isInHistory(commit: string): boolean {
   }
 }
 
-/** Builds in a folder of its own, since several test processes may do this at the same time. */
+/** Builds in a temporary folder and then renames it, because several test processes may build at the same time. */
 function build(commit: string, target: string): void {
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, "building-"));
@@ -78,7 +80,7 @@ function build(commit: string, target: string): void {
       const manifest = JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"));
       linkDrivers(folder, { ...manifest.devDependencies, ...manifest.dependencies });
       const PATH = [join(root, "node_modules", ".bin"), process.env["PATH"]].join(delimiter);
-      // Its types were checked when it was released.
+      // Skip type checking, which already passed when the version was released.
       const command = manifest.scripts.build.replace(/^.*?\btsc /, "tsc --noCheck ");
       execFileSync("sh", ["-c", command], { cwd, env: { ...process.env, PATH }, encoding: "utf8" });
     }
@@ -89,14 +91,14 @@ function build(commit: string, target: string): void {
   }
 }
 
-/** Lends the release what the packages of today have installed: it needs no network. */
+/** Links the release to the dependencies that the workspace has installed, so that the build needs no network. */
 function linkDrivers(folder: string, dependencies: Record<string, string>): void {
-  for (const name of Object.keys(dependencies).filter((each) => !each.startsWith("@dlock/"))) {
-    const places = readdirSync(join(root, "packages")).map((home) =>
-      join(root, "packages", home, "node_modules", name),
+  for (const name of Object.keys(dependencies).filter((dependency) => !dependency.startsWith("@dlock/"))) {
+    const candidates = readdirSync(join(root, "packages")).map((workspace) =>
+      join(root, "packages", workspace, "node_modules", name),
     );
-    const place = places.find((each) => existsSync(each));
-    if (place !== undefined) link(folder, name, place);
+    const installed = candidates.find((path) => existsSync(path));
+    if (installed !== undefined) link(folder, name, installed);
   }
 }
 

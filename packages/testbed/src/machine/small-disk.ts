@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { removeFolder } from "../processes/remove-folder.js";
 import { removeOnExit } from "../processes/watchdog.js";
 
-/** A folder on a small file system of its own in memory. `fill` makes that file system full. */
+/** A folder on its own small tmpfs, for testing what happens when the disk is full. */
 export class SmallDisk {
   readonly path: string;
   readonly #undo: string;
@@ -18,7 +18,9 @@ export class SmallDisk {
     this.#forget = removeOnExit({ kind: "folder", path, undo: this.#undo });
   }
 
-  /** Creates a file system with room for `bytes`. Resolves with undefined if we may not mount one: only root on Linux may. */
+  /**
+   * Mounts a file system of `bytes` bytes. Resolves with `undefined` if that fails, since it requires root on Linux.
+   */
   static async make(bytes: number): Promise<SmallDisk | undefined> {
     const path = await mkdtemp(join(tmpdir(), "dlock-disk-"));
     const disk = new SmallDisk(path);

@@ -6,7 +6,7 @@ export interface User {
   readonly gid: number;
 }
 
-/** Returns the first user of `names` that exists. Throws if there is none. */
+/** Returns the first of `names` that is an existing non-root user. Throws if none is. */
 export function unprivilegedUser(names: readonly string[]): User {
   for (const name of names) {
     const [uid, gid] = ["-u", "-g"]
@@ -14,5 +14,5 @@ export function unprivilegedUser(names: readonly string[]): User {
       .map((id) => (id.status === 0 ? Number(id.stdout) : 0));
     if (uid && gid) return { uid, gid };
   }
-  throw new Error(`servers are not run as root, and there is none of the users ${names.join(", ")}`);
+  throw new Error(`The testbed does not run servers as root. Create one of these users: ${names.join(", ")}.`);
 }

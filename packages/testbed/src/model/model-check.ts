@@ -6,21 +6,25 @@ import { ReferenceModel } from "./reference-model.js";
 import { schedules } from "./schedule.js";
 import type { Schedule } from "./schedule.js";
 
-/** Time in ms for one answer; below, the time for all attempts when a busy machine delays the answers. */
+/** The timeout of one request. */
 const timeout = 10_000;
+/** How long to keep retrying when a busy machine delays the replies. */
 const busyTimeout = 120_000;
 
 /** Options of `modelCheck`. */
 export interface ModelCheck {
-  /** Two providers of the same backend, as two processes would have them. */
+  /** Two providers for the same backend, which stand in for two processes. */
   readonly providers: readonly [LockProvider, LockProvider];
-  /** Number of schedules. Default: twelve for each round of the fuzz, so that `pnpm --filter scripts fuzz` runs more. */
+  /** The number of schedules. Defaults to twelve per fuzz round, so `pnpm --filter scripts fuzz` runs more of them. */
   readonly count?: number | undefined;
-  /** Number of schedules that run at the same time; default 16. */
+  /** The number of schedules that run concurrently. Defaults to 16. */
   readonly atOnce?: number | undefined;
 }
 
-/** Runs random schedules of readers, writers and semaphore users on a backend and on the reference model. Rejects if their answers differ. */
+/**
+ * Runs random schedules of readers, writers and semaphore users against both a backend and the reference model. Rejects
+ * if their results differ.
+ */
 export async function modelCheck({ providers, count = 12 * fuzzRounds, atOnce = 16 }: ModelCheck): Promise<void> {
   const semaphores = providers[0].guarantees.modes.includes("semaphore");
   const waiting = [...schedules(count, fuzzSeed, semaphores).entries()];
@@ -64,7 +68,7 @@ class ScheduleRun {
   async run(): Promise<void> {
     for (const step of this.#schedule.steps) {
       this.done.push(step);
-      if (step.does === "ask") await this.#ask(step.claim);
+      if (step.does === "acquire") await this.#ask(step.claim);
       else if (step.does === "release") await this.#release(step.claim);
       else await this.#downgrade(step.claim);
     }
@@ -80,14 +84,15 @@ class ScheduleRun {
     const token = await this.#answer(index, expected === "granted");
     this.done.push(token === undefined ? "refused" : "granted");
     if (expected !== "either") assert.equal(token === undefined ? "refused" : "granted", expected, `claim ${index}`);
-    if (token !== undefined && this.#reference.holds(index)) assert.equal(token, this.#tokens.get(index), "its token");
-    else if (token !== undefined) {
-      // Shared holders may learn of their grants in any order. An exclusive holder has a larger token than all before it, and a smaller one than
-      // all after it.
+    if (token !== undefined && this.#reference.holds(index)) {
+      assert.equal(token, this.#tokens.get(index), `the token of claim ${index} changed`);
+    } else if (token !== undefined) {
+      // Shared holders may receive their grants in any order. An exclusive holder's token must be larger than every
+      // earlier token and smaller than every later one.
       const alone = terms.mode === "exclusive" && terms.limit === 1;
       assert.ok(
         token > (alone ? this.#largestToken : this.#largestExclusiveToken),
-        `claim ${index} got too small a token`,
+        `claim ${index} got a token that is too small`,
       );
       assert.ok(!this.#seen.has(token), `claim ${index} got the token of another hold`);
       this.#seen.add(token);
@@ -98,7 +103,10 @@ class ScheduleRun {
     this.#reference.answered(index, terms, token !== undefined, join);
   }
 
-  /** In a backend without fifo order, a released lock may take a moment until a claim gets it. So it is asked again where the model grants. */
+  /**
+   * Retries while the model expects a grant, because a backend without FIFO order may take a moment to free a released
+   * lock.
+   */
   async #answer(index: number, granted: boolean): Promise<FencingToken | undefined> {
     const fifo = this.#providers[0]?.guarantees.order === "fifo";
     for (const since = performance.now(); ;) {
@@ -109,7 +117,7 @@ class ScheduleRun {
 
   async #release(index: number): Promise<void> {
     await retryWhileBusy(async () => this.#claims.get(index)?.release());
-    // A claim is used only once: the next step makes a new claim on the same terms.
+    // A claim cannot be reused, so the next step creates a new one with the same options.
     this.#claims.delete(index);
     this.#reference.released(index);
   }
@@ -134,7 +142,7 @@ class ScheduleRun {
   }
 }
 
-/** Repeats a request whose answer a busy machine has delayed too long. The same claim gets the same answer when it asks again. */
+/** Retries a request that timed out on a busy machine. This is safe because a claim's requests are idempotent. */
 async function retryWhileBusy<Value>(ask: () => Promise<Value>): Promise<Value> {
   for (const since = performance.now(); ;) {
     try {

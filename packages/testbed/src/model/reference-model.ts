@@ -1,6 +1,6 @@
 import type { LockMode } from "@dlock/core";
 
-/** The parts of a claim that matter to other claims. */
+/** The options of a claim that affect other claims. */
 export interface ClaimTerms {
   readonly mode: LockMode;
   readonly limit: number;
@@ -8,7 +8,7 @@ export interface ClaimTerms {
 
 type ExpectedAnswer = "granted" | "refused" | "either";
 
-/** Describes what shared, exclusive and limited claims of one key may do to each other. It has no notion of time. */
+/** Specifies how the shared, exclusive and semaphore claims on one key interact. It has no notion of time. */
 export class ReferenceModel {
   readonly #fifo: boolean;
   readonly #holds = new Map<number, ClaimTerms>();
@@ -23,8 +23,8 @@ export class ReferenceModel {
   }
 
   /**
-   * Returns the answer that the claim must get. Without fifo order the backend may take waiting claims into account or not; then the result
-   * is `either`.
+   * Returns the result that the claim's next attempt must have. A backend without FIFO order may let the claim overtake
+   * waiters, so the result can be `either`.
    */
   expect(claim: number, terms: ClaimTerms): ExpectedAnswer {
     if (this.#holds.has(claim)) return "granted";
@@ -39,7 +39,9 @@ export class ReferenceModel {
     if (granted) {
       this.#waiting.delete(claim);
       if (!this.#holds.has(claim)) this.#holds.set(claim, terms);
-    } else if (join && !this.#waiting.has(claim)) this.#waiting.set(claim, terms);
+    } else if (join && !this.#waiting.has(claim)) {
+      this.#waiting.set(claim, terms);
+    }
   }
 
   released(claim: number): void {

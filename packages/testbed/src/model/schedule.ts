@@ -2,11 +2,11 @@ import fc from "fast-check";
 import type { ClaimTerms } from "./reference-model.js";
 
 interface ScheduleStep {
-  readonly does: "ask" | "release" | "downgrade";
+  readonly does: "acquire" | "release" | "downgrade";
   readonly claim: number;
 }
 
-/** A list of steps that a few claims of one key do one after the other. */
+/** A sequence of steps that a few claims perform on one key. */
 export interface Schedule {
   readonly claims: readonly (ClaimTerms & { readonly join: boolean; readonly peer: number })[];
   readonly steps: readonly ScheduleStep[];
@@ -23,18 +23,21 @@ const usersOfSemaphore = fc
   .map((limit) => Array<ClaimTerms>(claims).fill({ mode: "exclusive", limit }));
 
 const step: fc.Arbitrary<ScheduleStep> = fc.record({
-  // Weighted, because most waiters ask most of the time.
-  does: fc.constantFrom("ask", "ask", "ask", "release", "release", "downgrade"),
+  // Repeated values act as weights: acquire attempts are the most common step in practice.
+  does: fc.constantFrom("acquire", "acquire", "acquire", "release", "release", "downgrade"),
   claim: fc.nat(claims - 1),
 });
 
-/** Returns the same schedules for the same seed: readers and writers, and also semaphore users if the backend has semaphores. */
+/** Generates schedules from a seed. They mix readers and writers, and include semaphores if the backend has them. */
 export function schedules(count: number, seed: number, semaphores: boolean): readonly Schedule[] {
   const terms = semaphores ? fc.oneof(readersAndWriters, usersOfSemaphore) : readersAndWriters;
   const waits = fc.array(fc.record({ join: fc.boolean(), peer: fc.nat(1) }), { minLength: claims, maxLength: claims });
   const schedule = fc.record({ terms, waits, steps: fc.array(step, { minLength: 10, maxLength: 30 }) });
-  return fc.sample(schedule, { numRuns: count, seed }).map(({ terms: wanted, waits: ways, steps }) => ({
-    claims: wanted.map((each, index) => ({ ...each, ...(ways[index] as { join: boolean; peer: number }) })),
-    steps,
+  return fc.sample(schedule, { numRuns: count, seed }).map((sample) => ({
+    claims: sample.terms.map((options, index) => ({
+      ...options,
+      ...(sample.waits[index] as { join: boolean; peer: number }),
+    })),
+    steps: sample.steps,
   }));
 }

@@ -5,34 +5,39 @@ import type { Extension, JsonGeneralName } from "@peculiar/x509";
 /** A certificate and its private key, both as PEM. */
 export interface Certificate {
   readonly cert: string;
-  /** Private key as PKCS #8. */
+  /** The private key in PKCS #8 format. */
   readonly key: string;
 }
 
 /** Properties of a certificate that `issue` creates. */
 export interface CertificateOptions {
-  /** Common name; default `localhost`. Some servers recognise a user by it. */
+  /** The common name, by which some servers identify a user. Defaults to `localhost`. */
   readonly name?: string | undefined;
-  /** Host names and IP addresses that the certificate is valid for; default `localhost`, `127.0.0.1` and `::1`. */
+  /**
+   * The host names and IP addresses that the certificate is valid for. Defaults to `localhost`, `127.0.0.1` and `::1`.
+   */
   readonly hosts?: readonly string[] | undefined;
-  /** Validity from now in ms, rounded to seconds; default one hour. Negative: the certificate has expired. */
+  /**
+   * Milliseconds until the certificate expires, rounded to seconds. Defaults to one hour. A negative value gives an
+   * expired certificate.
+   */
   readonly validFor?: number | undefined;
-  /** The side that may present the certificate; default both. */
+  /** The side that may present the certificate. Defaults to both. */
   readonly purpose?: "server" | "client" | undefined;
 }
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const hour = 3_600_000;
 
-/** Loaded only when a certificate is made: this library is more than half of the code that the testbed loads. */
+/** Imports the library lazily, because it is more than half of all the code that the testbed loads. */
 async function x509() {
   await import("reflect-metadata");
   return import("@peculiar/x509");
 }
 
-/** A certificate authority for one test. Nobody else trusts it. */
+/** A throwaway certificate authority for one test. */
 export class CertificateAuthority {
-  /** The certificate of the authority itself, as PEM. */
+  /** The authority's own certificate, as PEM. */
   readonly ca: string;
   readonly #name: string;
   readonly #keys: webcrypto.CryptoKeyPair;
@@ -61,7 +66,7 @@ export class CertificateAuthority {
     return new CertificateAuthority(ca.toString("pem"), name, keys);
   }
 
-  /** Creates a certificate that this authority has signed. */
+  /** Creates a certificate signed by this authority. */
   async issue({
     name = "localhost",
     hosts = ["localhost", "127.0.0.1", "::1"],
@@ -104,7 +109,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
   return crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
 }
 
-/** Valid since yesterday, because tests move the clocks of servers back. */
+/** Backdates the certificate by a day, because tests move server clocks back. */
 function validity(validFor: number) {
   const now = Date.now();
   return { notBefore: new Date(now - 24 * hour), notAfter: new Date(now + validFor), signingAlgorithm: algorithm };

@@ -3,32 +3,39 @@ import { createServer, type Server } from "node:net";
 /** The IPv4 loopback address. */
 export const loopback = "127.0.0.1";
 
-/** Ports for one process. */
+/** The number of ports in each process's range. */
 const share = 500;
 const ranges = Array.from({ length: 20 }, (_, index) => 10_000 + index * share);
 
-/** The first port of this process. */
+/** The first port of this process's range. */
 let range: Promise<number> | undefined;
-/** A port looks free before its server listens and during a restart, so ports are given in order. */
+/**
+ * Ports are handed out round-robin, because a port appears free until its server listens and again during a restart.
+ */
 let turn = Math.floor(Math.random() * share);
 
 /**
- * Finds a free port between 10000 and 19999, in the part that is for this process. The port that is 10000 higher is free too: Redis Cluster uses it for its bus. The range is
- * below the one that the system uses for outgoing connections; inside that one a client that retries a closed port can end up connected to
- * itself.
+ * Finds a free port in this process's part of 10,000 to 19,999. The port 10,000 higher is free too, because Redis
+ * Cluster uses it for its bus.
+ *
+ * These ports lie below the system's ephemeral range. Inside that range, a client that retries a closed port can end up
+ * connected to itself.
  */
 export async function freePort(): Promise<number> {
-  const first = await (range ??= claimRange());
+  range ??= claimRange();
+  const first = await range;
   for (let attempt = 0; attempt < share; attempt++) {
-    const port = first + (turn++ % share);
+    const port = first + (turn % share);
+    turn += 1;
     if ((await isFree(port)) && (await isFree(port + 10_000))) return port;
   }
   throw new Error(`no free port between ${first} and ${first + share - 1}`);
 }
 
 /**
- * Resolves with the first port of a range that no other process uses, also none of another test run: a server that is restarted has to find
- * its port free. The process listens on that port until it ends. If all ranges are taken, it shares one.
+ * Reserves a port range by listening on its first port until the process exits. This keeps out other processes, even
+ * those of another test run, so a restarted server finds its port free. If every range is taken, the process shares
+ * one.
  */
 async function claimRange(): Promise<number> {
   for (const first of ranges) if (await listen(first)) return first;
@@ -41,7 +48,7 @@ async function isFree(port: number): Promise<boolean> {
   return server !== undefined;
 }
 
-/** Resolves with undefined if the port is taken. The server does not keep the process alive. */
+/** Resolves with `undefined` if the port is in use. The server does not keep the process alive. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());

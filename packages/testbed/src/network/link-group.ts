@@ -1,6 +1,6 @@
 import type { Direction, Link } from "./link.js";
 
-/** Several links that are disturbed together. */
+/** Applies each fault to several links at the same time. */
 export class LinkGroup implements Omit<Link, "port"> {
   readonly #links: readonly Omit<Link, "port">[];
 

@@ -2,27 +2,36 @@ import type { Direction } from "@dlock/conformance";
 
 export type { Direction };
 
-/** A connection to a server that a test can disturb. A disturbance affects connections that are open and new ones. */
+/** A proxied route to a server, into which a test can inject faults. A fault affects both open and new connections. */
 export interface Link {
   readonly port: number;
-  /** Number of disturbances so far: connections that were broken, and pieces of data that were held back, delayed or dropped. */
+  /** Counts the effects of faults so far: broken connections, and chunks that were held back, delayed or dropped. */
   readonly touched: number;
-  /** Holds back all data, without an error: sockets stay open, and new connections are accepted but get no answer. The data arrives after `heal`. */
+  /**
+   * Buffers all data until `heal`, without any error. Sockets stay open, and new connections are accepted but get no
+   * reply.
+   */
   freeze(direction?: Direction): void;
   /** Breaks every connection and refuses new ones until `heal`. */
   cut(): void;
   /** Delays data by `ms` in one direction, or in both. */
   delay(ms: number, direction?: Direction): void;
-  /** Forwards requests and drops replies. A connection that lost a reply is broken by `heal`, because a stream must not have gaps. */
+  /**
+   * Forwards requests but drops replies. `heal` breaks any connection that lost a reply, since a stream cannot have
+   * gaps.
+   */
   dropReplies(): void;
-  /** On every connection that is open now, sends only the first half of the next reply and then breaks the connection. */
+  /** On every open connection, sends the first half of the next reply and then breaks the connection. */
   truncate(): void;
-  /** Ends all disturbances. Data that was held back arrives now. */
+  /** Clears all faults and delivers the buffered data. */
   heal(): void;
 }
 
-/** A link that can look at the requests on it. */
+/** A link that can inspect the requests that pass through it. */
 export interface ReadingLink extends Link {
-  /** Forwards the next request that matches `to` and breaks the connection before the answer arrives. Resolves when that has happened. */
+  /**
+   * Forwards the next request that matches `request`, breaks the connection before the reply arrives, and then
+   * resolves.
+   */
   cutAnswer(to: RegExp): Promise<void>;
 }

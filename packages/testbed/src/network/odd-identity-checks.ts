@@ -1,12 +1,14 @@
-/** Faulty implementations of a user's `checkServerIdentity`, each with the text that the resulting error must contain. */
-export const oddIdentityChecks: readonly (readonly [way: string, check: () => unknown, said: string])[] = [
+/**
+ * Faulty implementations of a user's `checkServerIdentity`, each with the text that the resulting error must contain.
+ */
+export const oddIdentityChecks: readonly (readonly [title: string, check: () => unknown, message: string])[] = [
   [
     "throws",
     () => {
-      throw new Error("not that one");
+      throw new Error("wrong server identity");
     },
-    "not that one",
+    "wrong server identity",
   ],
-  ["says why in a string", () => "not that one", "not that one"],
-  ["answers later", () => Promise.reject(new Error("not that one")), "synchronously"],
+  ["returns a string", () => "wrong server identity", "wrong server identity"],
+  ["returns a promise", () => Promise.reject(new Error("wrong server identity")), "synchronously"],
 ];

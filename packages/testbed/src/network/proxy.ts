@@ -3,7 +3,7 @@ import { freePort, loopback } from "./free-port.js";
 
 export type Proxy = TcpProxy;
 
-/** Starts proxies on ports of this process's own range, so that no other test takes a port while its link is cut. */
+/** Starts proxies in this process's port range, so that another test cannot take a port while its link is cut. */
 export const Proxy = {
   async start(port: number, host: string = loopback, options?: TcpProxyOptions): Promise<Proxy> {
     return TcpProxy.start({ host, port }, { ...options, listenPort: await freePort() });

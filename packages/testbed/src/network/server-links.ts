@@ -11,13 +11,13 @@ interface Reachable extends Address {
   link(): Promise<Link & { close(): Promise<void> }>;
 }
 
-/** Links to several servers that are disturbed together. */
+/** One link to each of several servers. A fault applies to all of the links. */
 export class ServerLinks extends LinkGroup {
-  /** The addresses that clients connect to, in the order of the servers. */
+  /** The addresses that clients connect to, in the same order as the servers. */
   readonly addresses: readonly Address[];
-  /** For the option `natMap` of ioredis: maps the address that servers tell clients to the address of the link. */
+  /** The `natMap` option for ioredis, which maps the address that each server announces to the address of its link. */
   readonly natMap: Readonly<Record<string, Address>>;
-  /** The links one by one, in the order of the servers. */
+  /** The individual links, in the same order as the servers. */
   readonly each: readonly Link[];
   readonly #close: () => Promise<unknown>;
 

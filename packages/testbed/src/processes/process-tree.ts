@@ -2,46 +2,46 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { until } from "./until.js";
 
-/** Sends SIGKILL to a program and to all processes that it has started. Resolves when they are gone. */
+/** Sends SIGKILL to a process and its descendants, and resolves once they have exited. */
 export async function killTree(root: number): Promise<void> {
   const family = signalTree(root, "SIGSTOP");
   for (const pid of family) signal(pid, "SIGKILL");
   await until(
     () => family.every(hasEnded),
     10_000,
-    () => `process ${root} and its children do not end`,
+    () => `process ${root} and its children did not exit`,
   );
 }
 
 /**
- * Sends SIGSTOP to a program and its descendants. Resolves when all their threads have stopped: a thread that still runs may still answer a
- * client.
+ * Sends SIGSTOP to a process and its descendants. Resolves once all their threads have stopped, because a running
+ * thread could still reply to a client.
  */
 export async function pauseTree(root: number): Promise<void> {
   const family = signalTree(root, "SIGSTOP");
   await until(
     () => family.every(standsStill),
     10_000,
-    () => `process ${root} and its children do not stop`,
+    () => `process ${root} and its children did not stop`,
   );
 }
 
-/** Sends SIGCONT to a program and its descendants. */
+/** Sends SIGCONT to a process and its descendants. */
 export function resumeTree(root: number): void {
   signalTree(root, "SIGCONT");
 }
 
-/** Returns true also for a zombie. */
+/** A zombie counts as exited. */
 function hasEnded(pid: number): boolean {
   return statesOf(pid).every((state) => /^[ZX]/.test(state));
 }
 
-/** Returns true also for a process that is gone. */
+/** A process that has exited counts as stopped. */
 function standsStill(pid: number): boolean {
   return statesOf(pid).every((state) => /^[TtZX]/.test(state));
 }
 
-/** Returns the states of the threads of a process; only the state of the process where threads cannot be seen. */
+/** Returns the state of each thread on Linux, and the state of the whole process elsewhere. */
 function statesOf(pid: number): readonly string[] {
   if (process.platform !== "linux") return fromPs().flatMap(([id, state]) => (id === String(pid) ? [state ?? ""] : []));
   try {
@@ -51,7 +51,7 @@ function statesOf(pid: number): readonly string[] {
   }
 }
 
-/** Signals the parent first: a stopped process starts no further children. */
+/** Signals each parent before its children, so that a stopped parent cannot spawn children that the scan misses. */
 function signalTree(root: number, name: NodeJS.Signals): readonly number[] {
   const family = [root];
   signal(root, name);
@@ -67,7 +67,7 @@ function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // The process is gone.
+    // The process has already exited.
   }
 }
 
@@ -78,7 +78,7 @@ interface Process {
 
 /** Lists the processes of this machine, without zombies. */
 function processes(): readonly Process[] {
-  // Small Linux systems have no `ps`.
+  // Minimal Linux systems have no `ps`.
   const rows = process.platform === "linux" ? fromProc() : fromPs();
   return rows
     .filter(([, state]) => !/^[ZX]/.test(state ?? ""))
@@ -94,14 +94,14 @@ function fromProc(): readonly (readonly string[])[] {
     });
 }
 
-/** Returns the state and the parent's id. */
+/** Reads the state and the parent's pid from a `stat` file. */
 function stateIn(file: string): readonly string[] | undefined {
   try {
     const stat = readFileSync(file, "utf8");
-    // The program's name stands in brackets before this part and may itself contain brackets and spaces.
+    // These fields follow the program name, which is in parentheses and may itself contain parentheses and spaces.
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ", 2);
   } catch {
-    // The process is gone.
+    // The process has already exited.
     return undefined;
   }
 }

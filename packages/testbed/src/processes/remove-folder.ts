@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 
-/** Removes a folder. Before that it runs `undo`, a shell line, in the folder: this removes what the program left outside of it. */
+/** Removes a folder. First runs the shell command `undo` in it, to clean up what a program left elsewhere. */
 export async function removeFolder(path: string, undo?: string): Promise<void> {
   if (undo !== undefined && existsSync(path)) {
     spawnSync("sh", ["-c", undo], { cwd: path, stdio: "ignore", timeout: 5_000 });

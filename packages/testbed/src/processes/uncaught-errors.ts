@@ -5,18 +5,18 @@ import { join } from "node:path";
 const program = new URL("uncaught-program.js", import.meta.url).href;
 
 /**
- * Collects errors that child processes and their descendants did not catch, and processes that ran out of memory. A child reports when it is
- * started with `env`; a child that is killed reports nothing.
+ * Collects uncaught errors and out-of-memory crashes from child processes and their descendants. A child must be
+ * started with `env` to report them. A child that is killed reports nothing.
  */
 export class UncaughtErrors {
-  /** The folder in which reports stay until `take` reads them. */
+  /** The folder that holds the reports until `take` reads them. */
   readonly folder: string;
 
   private constructor(folder: string) {
     this.folder = folder;
   }
 
-  /** Starts to collect. The folder for the reports is made inside `place`. */
+  /** Starts collecting reports in a new folder inside `parentFolder`. */
   static watch(place: string = tmpdir()): UncaughtErrors {
     const folder = mkdtempSync(join(place, "dlock-uncaught-"));
     // A child may run as another user.
@@ -26,7 +26,7 @@ export class UncaughtErrors {
 
   /** Environment variables that make a Node process, and every process that it starts, report its errors. */
   get env(): { readonly NODE_OPTIONS: string; readonly DLOCK_UNCAUGHT: string } {
-    // Strict: a rejection that a handler of the process would swallow is reported as an uncaught error first.
+    // Strict mode raises a rejection as an uncaught error before the child's own handler can swallow it.
     const options = ["--unhandled-rejections=strict", "--report-on-fatalerror", `"--report-directory=${this.folder}"`];
     const all = [process.env["NODE_OPTIONS"] ?? "", `--import=${program}`, ...options];
     return { NODE_OPTIONS: all.join(" ").trim(), DLOCK_UNCAUGHT: this.folder };
@@ -34,7 +34,7 @@ export class UncaughtErrors {
 
   /** Returns the errors that were reported since the last call, each with its stack. */
   take(): readonly string[] {
-    // Also read the folders that other collectors made inside this one: their last reports may have come after they stopped to look.
+    // Include the folders of nested collectors, where reports may have arrived after their last check.
     const names = readdirSync(this.folder, { recursive: true, encoding: "utf8" }).filter((name) =>
       /\.(?:txt|json)$/.test(name),
     );
@@ -57,7 +57,7 @@ export class UncaughtErrors {
   }
 }
 
-/** Shortens the diagnostic report that Node writes about a process that it aborts. */
+/** Summarizes the diagnostic report that Node writes on a fatal error. */
 function fatalError(report: string): string {
   const { header, javascriptStack } = JSON.parse(report) as NodeReport;
   const program = header.commandLine.slice(1).join(" ");

@@ -2,8 +2,8 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 
-// Loaded before the program of every process that `UncaughtErrors` observes. A monitor does not change how the process ends, and it also hears of
-// an error that a handler of the process swallows.
+// Preloaded into every process that `UncaughtErrors` watches. Unlike a handler, a monitor does not change how the
+// process exits, and it also sees errors that the process's own handlers swallow.
 const folder = process.env["DLOCK_UNCAUGHT"];
 process.on("uncaughtExceptionMonitor", (error, origin) => {
   const program = process.argv.slice(1).join(" ");
@@ -14,6 +14,6 @@ process.on("uncaughtExceptionMonitor", (error, origin) => {
       `${origin} in process ${process.pid} (${program}): ${inspect(error)}\n`,
     );
   } catch {
-    // The process that collects has ended and has removed the folder.
+    // The collecting process has exited and removed the folder.
   }
 });

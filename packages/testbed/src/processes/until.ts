@@ -1,4 +1,4 @@
-/** Calls `probe` again and again until it returns true. Rejects after `timeout` ms; `describe` says in the message what did not happen. */
+/** Polls `probe` until it returns true. After `timeoutMs`, rejects with the message that `describe` returns. */
 export async function until(
   probe: () => boolean | Promise<boolean>,
   timeout: number,
@@ -11,7 +11,7 @@ export async function until(
   }
 }
 
-/** Resolves or rejects like `promise`. Rejects with an error that names `what` if that takes more than `timeout` ms. */
+/** Settles like `promise`, or rejects after `timeoutMs` with an error that names the `operation`. */
 export async function settledWithin<Value>(timeout: number, promise: Promise<Value>, what: string): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

@@ -14,10 +14,12 @@ createInterface({ input: process.stdin })
     if (leftover) leftovers.set(id, leftover);
     else leftovers.delete(id);
   })
-  .on("close", () => void cleanUp());
+  .on("close", () => {
+    void cleanUp();
+  });
 
 async function cleanUp(): Promise<void> {
-  // The latest first, so that programs end before the folders that they write to are removed.
+  // Go in reverse order, so that each program is killed before the folder that it writes to is removed.
   for (const leftover of [...leftovers.values()].toReversed()) await remove(leftover).catch(() => {});
   process.exit();
 }
@@ -34,7 +36,7 @@ async function remove(leftover: Leftover): Promise<void> {
       const { getContainerRuntimeClient } = await import("testcontainers");
       const { dockerode } = (await getContainerRuntimeClient()).container;
       const away = (): Promise<void> => dockerode.getContainer(leftover.name).remove({ force: true, v: true });
-      // The engine may still be creating the container whose start our end interrupted.
+      // If the parent died while starting the container, Docker may still be creating it, so retry once.
       await away().catch(() => setTimeout(2_000).then(away));
       break;
     }

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-/** Something that must not outlive this process. */
+/** A resource that must not outlive this process. */
 export type Leftover =
   | { readonly kind: "process"; readonly pid: number }
   | { readonly kind: "folder"; readonly path: string; readonly undo?: string | undefined }
@@ -11,9 +11,10 @@ export type Leftover =
 let watchdog: ChildProcess | undefined;
 let requests = 0;
 
-/** Removes `leftover` when this process ends, also when it ends by SIGKILL. Returns a function that cancels this. */
+/** Removes `leftover` when this process exits, even by SIGKILL. Returns a function that cancels the removal. */
 export function removeOnExit(leftover: Leftover): () => void {
-  const id = ++requests;
+  requests += 1;
+  const id = requests;
   send({ id, leftover });
   return () => send({ id });
 }
@@ -29,8 +30,8 @@ function send(request: WatchdogRequest): void {
   watchdog.stdin?.write(`${JSON.stringify(request)}\n`);
 }
 
-// The watchdog notices our end because its standard input closes; this works however we die. It is detached, because a signal for our process group
-// must not reach it.
+// The watchdog cleans up when its stdin closes, which happens no matter how this process dies. It is detached so that
+// signals sent to this process group do not reach it.
 function start(): ChildProcess {
   const program = fileURLToPath(new URL("watchdog-program.js", import.meta.url));
   const child = spawn(process.execPath, [program], { cwd: "/", detached: true, stdio: ["pipe", "ignore", "ignore"] });

@@ -2,21 +2,21 @@ import { relative } from "node:path";
 import type { SerializedError } from "vitest";
 import type { TestCase, TestModule, TestSuite } from "vitest/node";
 
-/** A test that failed, or a file or a suite that could not be prepared. */
+/** A failed test, or a file or suite whose setup failed. */
 export interface Failure {
   readonly id: string;
-  /** Ids of the tests to run again. */
+  /** The ids of the tests to rerun. */
   readonly tests: readonly string[];
   readonly title: string;
   readonly module: TestModule;
   readonly errors: readonly SerializedError[];
-  /** Whether its test may not run again. */
+  /** True if the failure stands without a rerun. */
   readonly isFinal: boolean;
 }
 
 type Reported = TestModule | TestSuite | TestCase;
 
-/** Returns what failed in a file. */
+/** Returns the failures in a test file. */
 export function failuresOf(module: TestModule): readonly Failure[] {
   const file = relative(module.project.config.root, module.moduleId);
   return partsOf(module).flatMap((one) => {
@@ -30,8 +30,10 @@ export function failuresOf(module: TestModule): readonly Failure[] {
 }
 
 /**
- * Two holders of one lock are a defect however busy the machine is. So is an error that a child process did not catch, in a test that passes
- * otherwise: the error may belong to another test, and then a repeat shows nothing. Where the test fails too, the machine may have caused both.
+ * Returns true for errors that a busy machine cannot explain. Two holders of one lock are always a bug.
+ *
+ * So is an uncaught error in a child process when the test otherwise passes: the error may come from another test, so a
+ * rerun would prove nothing. If the test itself failed too, machine load may have caused both errors.
  */
 function showDefect(errors: readonly SerializedError[]): boolean {
   return errors.some(({ name }) => name === "Overlap") || errors[0]?.name === "Uncaught";
@@ -42,12 +44,12 @@ export function partsOf(module: TestModule): readonly Reported[] {
   return [module, ...module.children.allSuites(), ...module.children.allTests()];
 }
 
-/** Returns false also for a part that was skipped. */
+/** A skipped part has not passed. */
 export function hasPassed(part: Reported): boolean {
   return (part.type === "test" ? part.result().state : part.state()) === "passed";
 }
 
-/** Compares ids, which are the same in every run. */
+/** Compares by id, because ids are stable across runs. */
 export function has(list: readonly (Failure | Reported)[], { id }: Failure | Reported): boolean {
   return list.some((one) => one.id === id);
 }

@@ -4,18 +4,20 @@ import type { SerializedError } from "vitest";
 import { createVitest, type Vitest } from "vitest/node";
 import { type Failure, failuresOf, has, hasPassed, partsOf } from "./failures.js";
 
-/** How often a test that failed has to pass alone. */
+/** How many times a failed test must pass in isolation. */
 export const repeats = 5;
-/** The largest factor that a repeat gets for its times. `judge` takes a larger one on a very slow machine. */
+/** The largest factor by which a rerun's timings are stretched. `judge` may go higher on a very slow machine. */
 const slowestPace = 3;
 
-/** What went wrong in a run. */
+/** The failures and unhandled errors of a run. */
 interface Outcome {
   readonly failures: readonly Failure[];
   readonly unhandled: readonly SerializedError[];
 }
 
-/** Runs tests again, while nothing else runs, until they fail or have passed often enough. Resolves with what failed. */
+/**
+ * Reruns failed tests in isolation until each fails again or has passed `repeats` times. Resolves with the failures.
+ */
 export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
   console.log(`dlock: ${accidents.length} failed beside others; each runs again alone, ${repeats} times …`);
   const rounds: Outcome[] = [];
@@ -30,7 +32,7 @@ export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[])
   };
 }
 
-/** Runs tests one after the other. One that was skipped has not passed, so it counts as failed again. */
+/** Reruns the tests once, sequentially. A skipped test has not passed, so it counts as failing again. */
 async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
   const { config, vite } = vitest;
   const pace = Math.max(Number(accidents[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
@@ -39,7 +41,7 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
     root: config.root,
     config: vite.config.configFile ?? false,
     watch: false,
-    // What they prepared is still there.
+    // The main run's global setup is still in effect.
     globalSetup: [],
     reporters: [{}],
     isolate: true,
@@ -52,7 +54,7 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
   }
   const specifications = [...new Set(accidents.map(({ module }) => module))].map((module) => {
     const here = accidents.filter((accident) => accident.module === module);
-    // A file that could not be loaded does not know its tests.
+    // A file that failed to load has no test ids, so it is rerun in full.
     const tests = has(here, module) ? {} : { testIds: here.flatMap(({ tests }) => tests) };
     return alone.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
   });
@@ -66,11 +68,11 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
 }
 
 /**
- * Resolves with the factor by which other programs slow the machine down; call it while no test runs. Only they may give a repeat more time:
- * on a quiet machine that would let code pass that is always too slow.
+ * Measures how much other programs slow the machine down. Call it while no test is running. Only outside load may
+ * stretch a rerun's timings, or code that is always too slow would pass on an idle machine.
  */
 async function paceOfMachine(): Promise<number> {
-  // The monitor tells of the last second.
+  // The monitor reports on the last second, which must not include the tests' own load.
   await sleep(1_000);
   return Math.min(slowestPace, Math.round(StallMonitor.get().slowness()));
 }

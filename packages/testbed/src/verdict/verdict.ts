@@ -4,20 +4,21 @@ import type { Reporter, TestModule, TestRunEndReason, Vitest } from "vitest/node
 import { failuresOf, has } from "./failures.js";
 import { repeatAlone, repeats } from "./repeats.js";
 
-/** More failures are no accident, and nobody would read a longer list. */
+/** With more failures than this, machine load is an unlikely cause and the tests are not rerun. */
 const mostAccidents = 20;
-/** Of each failure so many lines are said at the end. */
+/** The number of lines that the summary prints for each failure. */
 const lines = 12;
 
 /**
- * A reporter of vitest that judges the run. A test that fails beside others runs again at the end, alone: if the machine disturbed it, it passes then; a defect
- * shows again. The last lines say what failed, and how many passed.
+ * A Vitest reporter that decides whether the run passed. It reruns each failed test in isolation at the end: a test
+ * that machine load disturbed then passes, while a real bug shows up again. The last lines of output list the failures
+ * and the totals.
  */
 export class Verdict implements Reporter {
   readonly #leftOut: string | undefined;
   #vitest!: Vitest;
 
-  /** `leftOut` says which tests do not belong to this run, and how to run them. */
+  /** `leftOut` is appended to the totals. It names the tests that this run excludes and how to run them. */
   constructor(leftOut?: string) {
     this.#leftOut = leftOut;
   }
@@ -33,21 +34,21 @@ export class Verdict implements Reporter {
   ): Promise<void> {
     const passed = modules.flatMap(({ children }) => [...children.allTests("passed")]).length;
     const failures = modules.flatMap(failuresOf);
-    // No repeat speaks for the tests that an interrupted run left out.
+    // An interrupted run skipped tests, so successful reruns must not turn it green.
     const mayRepeat = reason !== "interrupted" && failures.length <= mostAccidents;
     const accidents = mayRepeat ? failures.filter(({ isFinal }) => !isFinal) : [];
     const again = accidents.length > 0 ? await repeatAlone(this.#vitest, accidents) : { failures: [], unhandled: [] };
     const harmless = accidents.filter((accident) => !has(again.failures, accident));
     const defects = [
       ...failures.filter((failure) => !harmless.includes(failure)),
-      // The tests of a file or a suite that could not be prepared ran for the first time.
+      // If a file's or suite's setup failed, the rerun was the first run of its tests and may reveal new failures.
       ...again.failures.filter((failure) => !has(failures, failure)),
       ...[...unhandled, ...again.unhandled].map((error) => ({
         title: "an error that nobody handled",
         errors: [error],
       })),
     ];
-    // Vitest has set it for what has passed since.
+    // Vitest has already set a failing exit code because of tests that have now passed.
     if (harmless.length > 0 && defects.length === 0) process.exitCode = 0;
     // A mistyped path, or files whose tests all need a missing server, must not look like success. With
     // DLOCK_TEST_BACKENDS the user has left those tests out on purpose.
@@ -55,7 +56,7 @@ export class Verdict implements Reporter {
       console.log("dlock: no test ran.");
       process.exitCode = 1;
     }
-    // Then the servers have ended, and have said what child processes did not catch.
+    // Print on exit, after the teardown has stopped the servers and reported uncaught errors of child processes.
     process.once("exit", (status) => {
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);
       for (const { title, errors } of harmless) {

@@ -16,7 +16,7 @@ export async function openMongoDB(args: readonly string[] = []): Promise<MongoDB
   if (external === undefined) return startMongoDB(args);
   const client = await adminClient(external);
   await client.connect();
-  recordServer("mongodb", "lent by DLOCK_TEST_MONGODB_URL");
+  recordServer("mongodb", "external server from DLOCK_TEST_MONGODB_URL");
   return new MongoDB(external, client);
 }
 

@@ -1,7 +1,7 @@
 import { Redis as Client } from "ioredis";
 import { loopback } from "../../network/free-port.js";
 
-/** Resolves with true if the server at the port answers a ping. */
+/** Resolves with true if the server at `port` replies to a PING. */
 export async function answersRedis(port: number): Promise<boolean> {
   const client = new Client({
     port,
@@ -17,14 +17,14 @@ export async function answersRedis(port: number): Promise<boolean> {
     await client.connect();
     return (await client.ping()) === "PONG";
   } catch {
-    // The server does not listen yet, or still loads its data.
+    // The server is not listening yet, or is still loading its data.
     return false;
   } finally {
     client.disconnect();
   }
 }
 
-/** Returns a client of the testbed's own. It connects at the first command, and a command fails soon instead of waiting for the server. */
+/** Returns a client for the testbed's own commands. It connects lazily and fails fast when the server is down. */
 export function adminClient(url: string): Client {
   const client = new Client(url, {
     lazyConnect: true,

@@ -8,13 +8,16 @@ import type { StartedRedis } from "./redis.js";
 const slots = 16_384;
 const timeout = 90_000;
 
-/** Starts masters that share the slots evenly, and on request one replica for each. Resolves when all of them serve. */
+/**
+ * Starts `size` masters that split the slots evenly, each with a replica if `replicated` is set. Resolves once the
+ * cluster is ready.
+ */
 export async function startRedisCluster(
   size: number = 3,
   config: RedisConfig = {},
   { replicated = false, ...options }: ServerOptions & { readonly replicated?: boolean } = {},
 ): Promise<RedisCluster> {
-  // No replica is promoted unless a test asks for it.
+  // Automatic failover is off, so a replica is promoted only when a test calls `promote`.
   const clustered = {
     "cluster-enabled": "yes",
     "cluster-node-timeout": "2000",
@@ -32,16 +35,16 @@ export async function startRedisCluster(
   }
 }
 
-/** A Redis Cluster. A node that restarts without its data also forgets the cluster. */
+/** A Redis Cluster. A node that restarts without its data also loses its cluster configuration. */
 export class RedisCluster extends RedisGroup {
-  #replicas: readonly StartedRedis[];
+  readonly #replicas: readonly StartedRedis[];
 
   constructor(nodes: readonly StartedRedis[], replicas: readonly StartedRedis[] = []) {
     super("redis+cluster", nodes);
     this.#replicas = replicas;
   }
 
-  /** The replicas, each at the index of its master in `nodes`. They stay here when they are promoted. */
+  /** The replicas, each at the same index as its master in `nodes`. A promotion does not change either array. */
   get replicas(): readonly StartedRedis[] {
     return this.#replicas;
   }
@@ -64,7 +67,10 @@ export class RedisCluster extends RedisGroup {
     await this.settle();
   }
 
-  /** Resolves when every node knows all others and serves, and every replica follows its master. */
+  /**
+   * Resolves once every node knows all the others and reports a healthy cluster, and every replica is linked to its
+   * master.
+   */
   async settle(): Promise<void> {
     const all = [...this.nodes, ...this.#replicas];
     const signs = ["cluster_state:ok", `cluster_slots_ok:${slots}`, `cluster_known_nodes:${all.length}`];
@@ -74,24 +80,24 @@ export class RedisCluster extends RedisGroup {
         const { role, master_link_status: link } = await node.info("replication").catch(() => ({}) as Answer);
         return signs.every((sign) => info.includes(`${sign}\r\n`)) && (role === "master" || link === "up");
       };
-      await until(serves, timeout, () => `${node.url} does not become part of the cluster`);
+      await until(serves, timeout, () => `${node.url} did not join the cluster`);
     }
   }
 
-  /** Resolves with the nodes that are masters now. */
+  /** Resolves with the current masters. */
   async masters(): Promise<readonly StartedRedis[]> {
     const all = [...this.nodes, ...this.#replicas];
     const roles = await Promise.all(all.map((node) => node.info("replication").catch(() => ({}) as Answer)));
     return all.filter((_, n) => roles[n]?.["role"] === "master");
   }
 
-  /** Kills a master and lets the cluster promote its replica. Resolves when the replica is a master. */
+  /** Kills a master, and resolves once the cluster has promoted its replica. */
   async promote(master: StartedRedis): Promise<void> {
     const replica = await this.#replicaOf(master);
     await replica.client.config("SET", "cluster-replica-no-failover", "no");
     await master.server.kill();
     const promoted = async (): Promise<boolean> => (await replica.info("replication"))["role"] === "master";
-    await until(promoted, timeout, () => `the cluster does not promote ${replica.url}`);
+    await until(promoted, timeout, () => `the cluster did not promote ${replica.url}`);
     await replica.client.config("SET", "cluster-replica-no-failover", "yes");
   }
 

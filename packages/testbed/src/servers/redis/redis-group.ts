@@ -5,7 +5,7 @@ import type { RedisConfig } from "./redis-server.js";
 import { startRedis } from "./redis.js";
 import type { StartedRedis } from "./redis.js";
 
-/** Starts independent servers, which do not know each other, for a quorum. */
+/** Starts independent servers for a quorum. */
 export async function startRedisQuorum(
   size: number = 3,
   config: RedisConfig = {},
@@ -30,7 +30,7 @@ export async function startNodes(
   }
 }
 
-/** Several Redis servers of equal rank. */
+/** A group of Redis servers that one URL addresses. */
 export class RedisGroup {
   /** A URL with the addresses of all nodes. */
   readonly url: string;
@@ -44,7 +44,7 @@ export class RedisGroup {
     this.secureUrl = `${scheme}://${nodes.map(({ host, peerPort }) => `${host}:${peerPort}`).join(",")}?tls=true`;
   }
 
-  /** Opens links to all nodes. The client of a cluster needs their `natMap`. */
+  /** Opens links to all nodes. A cluster client needs their `natMap`. */
   link(): Promise<ServerLinks> {
     return ServerLinks.to(this.nodes);
   }

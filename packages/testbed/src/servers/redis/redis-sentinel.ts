@@ -10,7 +10,7 @@ import type { RedisLink, StartedRedis } from "./redis.js";
 const name = "dlock";
 const timeout = 90_000;
 
-/** Starts a primary, a replica that follows it through a link, and a sentinel that watches both and decides alone (a quorum of one). */
+/** Starts a primary, a replica that replicates through a link, and a single sentinel that monitors them. */
 export async function startRedisSentinel(
   config: RedisConfig = {},
   options: ServerOptions = {},
@@ -36,11 +36,11 @@ function startSentinel(config: RedisConfig, options: ServerOptions): Promise<Sta
   return startRedisAs("sentinel", Object.fromEntries(ofTls), options);
 }
 
-/** A primary and a replica that a sentinel watches. */
+/** A primary and a replica, monitored by a sentinel. */
 export class RedisSentinel {
-  /** `redis+sentinel://` with the address of the sentinel and the name of the primary. */
+  /** A `redis+sentinel://` URL with the sentinel's address and the primary's name. */
   readonly url: string;
-  /** The same with the TLS address of the sentinel. */
+  /** Like `url`, but with the sentinel's TLS address. */
   readonly secureUrl: string;
   readonly name: string = name;
   readonly sentinel: StartedRedis;
@@ -64,26 +64,27 @@ export class RedisSentinel {
     return this.#replica;
   }
 
-  /** The link from the primary to the replica. Writes that happen while it is frozen are lost by a promotion. */
+  /** The link that carries replication. A failover loses the writes that were made while it was frozen. */
   get replication(): RedisLink {
-    if (!this.#replication) throw new Error("nothing is replicated yet");
+    if (!this.#replication) throw new Error("Replication has not started. Call watch() first.");
     return this.#replication;
   }
 
-  /** Lets the replica follow the primary and the sentinel watch both. Resolves when the sentinel knows both. */
+  /** Starts replication and monitoring, and resolves once the sentinel has discovered both servers. */
   async watch(): Promise<void> {
     await this.#follow();
     const { client } = this.sentinel;
     await client.call("SENTINEL", "MONITOR", name, this.#primary.host, this.#primary.peerPort, 1);
     await client.call("SENTINEL", "SET", name, "down-after-milliseconds", 1_000);
-    // The replica follows the address of the link, which the sentinel does not know. The sentinel tolerates that until this timeout ends.
+    // The replica connects to the link's address, which the sentinel does not recognize as the primary. The sentinel
+    // tolerates that only until this timeout expires.
     await client.call("SENTINEL", "SET", name, "failover-timeout", 600_000);
     await this.#untilKnown();
   }
 
   /**
-   * Kills or pauses the primary. Resolves when the sentinel has promoted the replica and announces it. After that `primary` is the promoted
-   * server, and `replica` the one that was killed or paused.
+   * Kills or pauses the primary, and resolves once the sentinel has promoted the replica and announces it. The
+   * `primary` and `replica` properties then swap.
    */
   async promote(how: "kill" | "pause" = "kill"): Promise<void> {
     await this.#primary.server[how]();
@@ -92,20 +93,20 @@ export class RedisSentinel {
       const address = (await this.sentinel.client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)) as string[] | null;
       return Number(address?.[1]) === port && (await this.#replica.info("replication"))["role"] === "master";
     };
-    await until(announced, timeout, () => `the sentinel does not promote ${this.#replica.url}`);
+    await until(announced, timeout, () => `the sentinel did not promote ${this.#replica.url}`);
     [this.#primary, this.#replica] = [this.#replica, this.#primary];
   }
 
-  /** Starts the server again that `promote` killed or paused, as a replica of the present primary. After that another promotion is possible. */
+  /** Restarts the former primary as a replica of the current one, so that `promote` can be called again. */
   async rejoin(): Promise<void> {
     await this.#replica.server.restart({ keepData: true });
     await this.#replication?.close();
-    // The sentinel would ask the replica for its state only every ten seconds. A new watch asks at once.
+    // The sentinel polls a replica only every ten seconds. Monitoring from scratch makes it poll immediately.
     await this.sentinel.client.call("SENTINEL", "REMOVE", name);
     await this.watch();
   }
 
-  /** Opens links to primary, replica and sentinel, in this order. Pass their `natMap` to the client. */
+  /** Opens links to the primary, the replica and the sentinel, in that order. Pass their `natMap` to the client. */
   link(): Promise<ServerLinks> {
     return ServerLinks.to([this.#primary, this.#replica, this.sentinel]);
   }
@@ -119,7 +120,7 @@ export class RedisSentinel {
     await this.#replica.client.replicaof(loopback, this.#replication.port);
     const follows = async (): Promise<boolean> =>
       (await this.#replica.info("replication"))["master_link_status"] === "up";
-    await until(follows, timeout, () => `${this.#replica.url} does not follow ${this.#primary.url}`);
+    await until(follows, timeout, () => `${this.#replica.url} did not start replicating from ${this.#primary.url}`);
   }
 
   async #untilKnown(): Promise<void> {
@@ -128,6 +129,6 @@ export class RedisSentinel {
       const said = JSON.stringify(replicas);
       return replicas.length === 1 && said.includes('"master-link-status","ok"') && said.includes('"flags","slave"');
     };
-    await until(known, timeout, () => `the sentinel does not see ${this.#replica.url}`);
+    await until(known, timeout, () => `the sentinel did not discover ${this.#replica.url}`);
   }
 }

@@ -4,23 +4,23 @@ import { Server } from "../../engine/server.js";
 import { software } from "../../engine/software.js";
 import { loopback } from "../../network/free-port.js";
 
-/** Directives as in redis.conf. A list stands for a directive with several values. */
+/** Directives as in redis.conf. Use an array for a directive with several values. */
 export type RedisConfig = Readonly<Record<string, string | readonly string[]>>;
 
 const defaults: RedisConfig = {
   bind: loopback,
   save: "",
-  // Acknowledged writes survive SIGKILL: they are in the file, though perhaps not on the disk.
+  // Acknowledged writes survive SIGKILL, because they have reached the OS even if they are not on disk yet.
   appendonly: "yes",
-  // With another value Redis postpones writes while it waits for a slow disk, and acknowledges them all the same.
+  // With other values, Redis may postpone writes while it waits for a slow disk, yet still acknowledge them.
   appendfsync: "no",
   "repl-diskless-sync-delay": "0",
 };
 
-/** Loaded with its driver only here, because tests of other backends do not need it. */
+/** Imports the driver lazily, because tests of other backends do not need it. */
 const loadAdmin = () => import("./redis-admin.js");
 
-/** Starts a redis-server as a data server or as a sentinel. Resolves when it answers. */
+/** Starts `redis-server` as a data server or a sentinel, and resolves once it is ready. */
 export async function startRedisServer(
   port: number,
   config: RedisConfig,
@@ -34,7 +34,7 @@ export async function startRedisServer(
   const program =
     role === "data"
       ? { software: redis, args, clock, files }
-      : // A sentinel stores what it learns in its configuration file.
+      : // A sentinel needs a configuration file in which to store its state.
         { software: redis, args: ["sentinel.conf", "--sentinel", ...args], files: { ...files, "sentinel.conf": "" } };
   return Server.start(await engineFor(redis), program, () => answersRedis(port));
 }

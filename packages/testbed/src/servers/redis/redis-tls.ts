@@ -2,15 +2,16 @@ import type { ServerOptions } from "../../engine/engine.js";
 import type { Certificate } from "../../network/certificate-authority.js";
 import type { RedisConfig } from "./redis-server.js";
 
-/** Arguments for `startRedis` that make the server speak TLS. */
+/** Arguments for `startRedis` that enable TLS. */
 export interface RedisTls {
   readonly config: RedisConfig;
   readonly extras: ServerOptions;
 }
 
 /**
- * Returns the arguments that make one or several servers speak TLS on a second port (`tlsPort`), also with each other. The plain port stays
- * open for the testbed's own connection. With `clients` every client must present a certificate of the same authority.
+ * Returns arguments that make servers accept TLS on a second port and use TLS between themselves. The plain port stays
+ * open for the testbed's own connection. With `clients`, each client must present a certificate from the same
+ * authority.
  */
 export function redisTls(
   ca: string,

@@ -9,7 +9,7 @@ import { Proxy } from "../../network/proxy.js";
 import { startRedisServer } from "./redis-server.js";
 import type { RedisConfig } from "./redis-server.js";
 
-/** Loaded with its driver only here, because tests of other backends do not need it. */
+/** Imports the driver lazily, because tests of other backends do not need it. */
 const loadAdmin = () => import("./redis-admin.js");
 
 /** Returns the server at `DLOCK_TEST_REDIS_URL` if that is set. Otherwise starts one. */
@@ -19,7 +19,7 @@ export async function openRedis(): Promise<Redis> {
   const { adminClient } = await loadAdmin();
   const redis = new Redis(external, adminClient(external));
   await redis.client.ping();
-  recordServer("redis", "lent by DLOCK_TEST_REDIS_URL");
+  recordServer("redis", "external server from DLOCK_TEST_REDIS_URL");
   return redis;
 }
 
@@ -28,7 +28,10 @@ export async function startRedis(config: RedisConfig = {}, options: ServerOption
   return startRedisAs("data", config, options);
 }
 
-/** Starts a server in a role. If its configuration has a certificate (`redisTls`), it also listens for TLS on a second port. */
+/**
+ * Starts a data server or a sentinel. If `config` has a certificate (see `redisTls`), it also accepts TLS on a second
+ * port.
+ */
 export async function startRedisAs(
   role: "data" | "sentinel",
   config: RedisConfig,
@@ -43,12 +46,12 @@ export async function startRedisAs(
   return new Redis(url, adminClient(url), server, tlsPort) as StartedRedis;
 }
 
-/** A Redis server that the testbed started, so that `server` is always there. */
+/** A Redis server that the testbed started, so `server` is always defined. */
 export type StartedRedis = Redis & { readonly server: Server };
 /** A link to a Redis server. */
 export type RedisLink = ReadingLink & {
   readonly url: string;
-  /** Number of connected clients. */
+  /** The number of connected clients. */
   readonly connections: number;
   moveTo(port: number): void;
   close(): Promise<void>;
@@ -59,13 +62,13 @@ export class Redis {
   readonly url: string;
   readonly host: string;
   readonly port: number;
-  /** The port that other Redis servers connect to: the TLS port if there is one. */
+  /** The port that other Redis servers connect to, which is the TLS port if the server has one. */
   readonly peerPort: number;
-  /** The URL for TLS; the same as `url` if the server has no TLS port. */
+  /** The TLS URL, or `url` if the server has no TLS port. */
   readonly secureUrl: string;
-  /** Pauses, kills and restarts the server process. Undefined for an external server: the testbed does not kill what it did not start. */
+  /** Controls the server process. It is `undefined` for an external server, which the testbed must not kill. */
   readonly server: Server | undefined;
-  /** A connection of the testbed's own, which does not go through any link. */
+  /** The testbed's own connection, which bypasses all links. */
   readonly client: Client;
   readonly #links: Proxy[] = [];
 
@@ -80,7 +83,7 @@ export class Redis {
     this.client = client;
   }
 
-  /** Opens a proxy in front of the server, with which a test can simulate network faults. */
+  /** Opens a proxy in front of the server for injecting network faults. */
   async link(): Promise<RedisLink> {
     const proxy = await Proxy.start(this.peerPort, this.host);
     this.#links.push(proxy);
@@ -99,12 +102,12 @@ export class Redis {
     );
   }
 
-  /** Counts the commands that the server executes for any client while `work` runs, also those inside scripts. */
+  /** Counts the commands that the server runs during `work`, from all clients and including those inside scripts. */
   async countCommands(work: () => Promise<unknown>): Promise<Readonly<Record<string, number>>> {
     const before = await this.#commands();
     await work();
     const after = await this.#commands();
-    // The second `INFO` also counts the first one.
+    // The second `INFO` counts the first one, which is not part of `work`.
     after["info"] = (after["info"] ?? 0) - 1;
     const counts = Object.entries(after).map(([name, calls]) => [name, calls - (before[name] ?? 0)] as const);
     return Object.fromEntries(counts.filter(([, calls]) => calls > 0));

@@ -5,22 +5,22 @@ import { Proxy } from "../../network/proxy.js";
 
 /** A row of a query result, by column name. */
 export type Row = Readonly<Record<string, unknown>>;
-/** A link to a server, with the URL that leads through it. */
+/** A link to a server, with a URL that connects through it. */
 export type UrlLink = ReadingLink & { readonly url: string; close(): Promise<void> };
 
 /** The connection of one client, as the server sees it. */
 export interface Session {
   readonly id: number;
-  /** The application name that the client set; otherwise the name of its program or user. */
+  /** The application name that the client set, or else the name of its program or user. */
   readonly application: string;
   readonly state: string;
-  /** The statement that runs now or ran last. */
+  /** The current or most recent statement. */
   readonly statement: string;
-  /** True while the session waits for a lock of another session. */
+  /** True while the session is waiting for a lock that another session holds. */
   readonly waits: boolean;
 }
 
-/** A connection of the testbed's own to an SQL server. It does not go through any link, and it reconnects after an error. */
+/** The testbed's own connection to a SQL server. It bypasses all links and reconnects after an error. */
 export interface AdminConnection {
   query(sql: string, params?: readonly unknown[]): Promise<readonly Row[]>;
   sessions(): Promise<readonly Session[]>;
@@ -28,15 +28,15 @@ export interface AdminConnection {
   close(): Promise<void>;
 }
 
-/** An SQL server that the testbed started, so that `server` is always there. */
+/** A SQL server that the testbed started, so `server` is always defined. */
 export type StartedDatabase = Database & { readonly server: Server };
 
-/** An SQL server for tests. */
+/** A SQL server for tests. */
 export class Database {
   readonly url: string;
   readonly host: string;
   readonly port: number;
-  /** Pauses, kills and restarts the server process. Undefined for an external server: the testbed does not kill what it did not start. */
+  /** Controls the server process. It is `undefined` for an external server, which the testbed must not kill. */
   readonly server: Server | undefined;
   readonly #admin: AdminConnection;
   readonly #links: Proxy[] = [];
@@ -50,7 +50,7 @@ export class Database {
     this.#admin = admin;
   }
 
-  /** Opens a proxy in front of the server, with which a test can simulate network faults. */
+  /** Opens a proxy in front of the server for injecting network faults. */
   async link(): Promise<UrlLink> {
     const proxy = await Proxy.start(this.port, this.host);
     this.#links.push(proxy);
@@ -67,7 +67,7 @@ export class Database {
     return this.#admin.sessions();
   }
 
-  /** Ends a session from outside, as an administrator can. */
+  /** Terminates a session, as an administrator would. */
   terminate(id: number): Promise<void> {
     return this.#admin.terminate(id);
   }
@@ -80,12 +80,12 @@ export class Database {
   async stop(): Promise<void> {
     await this.closeLinks();
     await this.server?.stop();
-    // Closed after the server, which may be paused or gone. An error does not matter here.
+    // Close the connection last, because a paused server would block the call. Errors no longer matter by then.
     await this.#admin.close().catch(() => {});
   }
 }
 
-/** Returns the URL with its host and port replaced by a port of this machine. */
+/** Returns the URL with its host and port replaced by the loopback address and `port`. */
 export function viaPort(url: string, port: number): string {
   const changed = new URL(url);
   [changed.hostname, changed.port] = [loopback, String(port)];

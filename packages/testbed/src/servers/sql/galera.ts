@@ -7,8 +7,8 @@ import type { MysqlConfig } from "./mysql.js";
 const library = "/usr/lib/galera/libgalera_smm.so";
 
 /**
- * Returns the options that make a MariaDB the only node of a Galera cluster. Resolves with undefined if the Galera library is not installed
- * and cannot be installed.
+ * Returns options that run MariaDB as a single-node Galera cluster, or `undefined` if the Galera library is missing and
+ * cannot be installed.
  */
 export async function galeraConfig(): Promise<MysqlConfig | undefined> {
   if (!existsSync(library) && (!hasApt() || process.getuid?.() !== 0)) return undefined;

@@ -36,7 +36,7 @@ export class MysqlAdmin implements AdminConnection {
         application: String(row["User"]),
         state: String(row["State"] || row["Command"]),
         statement: typeof row["Info"] === "string" ? row["Info"] : "",
-        // The data of the storage engine may be slightly old, and it does not list waits for GET_LOCK.
+        // InnoDB's transaction table can be slightly stale, and it does not list sessions that wait in GET_LOCK.
         waits: row["Command"] !== "Sleep" && (waiting.has(Number(row["Id"])) || row["State"] === "User lock"),
       }));
   }
@@ -50,7 +50,7 @@ export class MysqlAdmin implements AdminConnection {
   }
 }
 
-/** Resolves with true if a server answers a statement at this URL. */
+/** Resolves with true if the server at `url` can run a query. */
 export async function answersMysql(url: string): Promise<boolean> {
   try {
     const connection = await createConnection({
@@ -66,7 +66,7 @@ export async function answersMysql(url: string): Promise<boolean> {
       connection.destroy();
     }
   } catch {
-    // The server does not listen yet, or still recovers.
+    // The server is not listening yet, or is still recovering.
     return false;
   }
 }

@@ -3,27 +3,27 @@ import type { CertificateAuthority, Certificate } from "../../network/certificat
 import type { Database } from "./database.js";
 import type { MysqlConfig } from "./mysql.js";
 
-/** Arguments for `startMariadb` and `startMysql` that make the server speak TLS. */
+/** Arguments for `startMariadb` and `startMysql` that enable TLS. */
 export interface MysqlTls {
   readonly config: MysqlConfig;
   readonly files: Readonly<Record<string, string>>;
 }
 
 /**
- * Returns the configuration and files with which `startMariadb(config, { files })`, or `startMysql`, accepts TLS beside plain connections.
- * Each user of `addMysqlUser` says whether it requires TLS.
+ * Returns arguments that make `startMariadb(config, { files })` or `startMysql` accept both TLS and plain connections.
+ * To require TLS for a user, see `addMysqlUser`.
  */
 export function mysqlTls(authority: Pick<CertificateAuthority, "ca">, certificate: Certificate): MysqlTls {
   return {
-    // Paths relative to the data directory, where the server looks for them.
+    // The server resolves these paths relative to its data directory.
     config: { "ssl-ca": "../ca.crt", "ssl-cert": "../server.crt", "ssl-key": "../server.key" },
     files: { "ca.crt": authority.ca, "server.crt": certificate.cert, "server.key": certificate.key },
   };
 }
 
 /**
- * Creates a user with all rights in the database `dlock`, who can log in only if the connection meets `requires`. Resolves with the URL of
- * the user.
+ * Creates a user who has all privileges on the `dlock` database and whose connections must meet `requires`. Resolves
+ * with a URL that logs in as that user.
  */
 export async function addMysqlUser(
   database: Database,

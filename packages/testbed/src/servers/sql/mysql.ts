@@ -10,38 +10,38 @@ import { freePort, loopback } from "../../network/free-port.js";
 import { Database } from "./database.js";
 import type { StartedDatabase } from "./database.js";
 
-/** Options of the server, as in my.cnf. */
+/** Server options as in my.cnf. */
 export type MysqlConfig = Readonly<Record<string, string>>;
 type Flavour = "mariadb" | "mysql";
 
 const defaults: MysqlConfig = {
   "bind-address": loopback,
-  // Relative to the data directory, because the path of a socket must be short.
+  // A socket path must be short, so this one is relative to the data directory.
   socket: "socket",
   "skip-name-resolve": "ON",
   "skip-log-bin": "ON",
   "performance-schema": "OFF",
   "innodb-buffer-pool-size": "32M",
-  // Committed data survives SIGKILL: it is in the files, though perhaps not on the disk.
+  // Committed data survives SIGKILL, because it has reached the OS even if it is not on disk yet.
   "innodb-flush-log-at-trx-commit": "2",
   "innodb-doublewrite": "OFF",
 };
 
 const flavours = {
   mariadb: {
-    // The script splits a folder for temporary files at its blanks.
+    // The install script breaks on a temporary folder whose path contains spaces.
     initialize: `TMPDIR="$PWD/tmp" "$(dirname "$(readlink -f "$SERVER")")/../bin/mariadb-install-db" --no-defaults --datadir="$PWD/db" --skip-test-db`,
     config: { "innodb-log-file-size": "16M" },
   },
   mysql: {
     initialize: `"$SERVER" --no-defaults --datadir="$PWD/db" --tmpdir="$PWD/tmp" --initialize-insecure`,
-    // The default names a folder that does not exist on every system.
+    // The default of `secure-file-priv` is a folder that some systems lack.
     config: { mysqlx: "OFF", "secure-file-priv": "NULL" },
   },
 } as const satisfies Record<Flavour, { initialize: string; config: MysqlConfig }>;
 
-// The server runs the init file at every start, one statement per line. For this it deletes all temporary tables in its temporary folder.
-// Neighbours that shared the folder would crash, so each server has its own.
+// The server runs the init file on every start and expects one statement per line. It also deletes all temporary tables
+// in its tmpdir, which would crash other servers that shared the folder, so each server gets its own.
 const setup = (flavour: Flavour): string => `
 mkdir tmp
 ${reuseOrMakeData(flavour, `mkdir db\n${flavours[flavour].initialize}`)}
@@ -54,17 +54,17 @@ END
 printf '[mysqld]\\ndatadir=%s\\ntmpdir=%s\\ninit-file=%s\\n' "$PWD/db" "$PWD/tmp" "$PWD/init.sql" > my.cnf
 `;
 
-/** Loaded with its driver only here, because tests of other backends do not need it. */
+/** Imports the driver lazily, because tests of other backends do not need it. */
 const loadAdmin = () => import("./mysql-admin.js");
 
 /** Returns the server at `DLOCK_TEST_MARIADB_URL` if that is set. Otherwise starts one. */
 export const openMariadb = (): Promise<Database> => open("mariadb");
 /** Returns the server at `DLOCK_TEST_MYSQL_URL` if that is set. Otherwise starts one. */
 export const openMysql = (): Promise<Database> => open("mysql");
-/** Starts a MariaDB. Its data survives `server.restart({ keepData: true })`. */
+/** Starts a MariaDB server. Its data survives `server.restart({ keepData: true })`. */
 export const startMariadb = (config: MysqlConfig = {}, options: ServerOptions = {}): Promise<StartedDatabase> =>
   start("mariadb", config, options);
-/** Starts a MySQL. Its data survives `server.restart({ keepData: true })`. */
+/** Starts a MySQL server. Its data survives `server.restart({ keepData: true })`. */
 export const startMysql = (config: MysqlConfig = {}, options: ServerOptions = {}): Promise<StartedDatabase> =>
   start("mysql", config, options);
 
@@ -74,7 +74,7 @@ async function open(flavour: Flavour): Promise<Database> {
   const { MysqlAdmin } = await loadAdmin();
   const database = new Database(external, new MysqlAdmin(external));
   await database.query("select 1");
-  recordServer(flavour, `lent by DLOCK_TEST_${flavour.toUpperCase()}_URL`);
+  recordServer(flavour, `external server from DLOCK_TEST_${flavour.toUpperCase()}_URL`);
   return database;
 }
 
@@ -86,7 +86,7 @@ async function start(
   const { answersMysql, MysqlAdmin } = await loadAdmin();
   const [port, password] = [await freePort(), randomUUID()];
   const url = `${flavour}://dlock:${password}@${loopback}:${port}/dlock`;
-  // Without a certificate, MariaDB 11.4 and later make one at each start, which takes seconds.
+  // Given no certificate, MariaDB 11.4 and later generate one on every start, which takes seconds.
   const plain = flavour === "mariadb" && config["ssl-cert"] === undefined ? { ssl: "OFF" } : {};
   const options = Object.entries({ ...defaults, ...flavours[flavour].config, ...plain, ...config, port: String(port) });
   const program = {

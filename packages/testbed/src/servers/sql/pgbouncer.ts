@@ -9,7 +9,7 @@ import { viaPort } from "./database.js";
 import type { Row, UrlLink } from "./database.js";
 import type { PostgresAdmin } from "./postgres-admin.js";
 
-/** Directives of the section [pgbouncer], as in pgbouncer.ini. */
+/** Directives for the `[pgbouncer]` section of pgbouncer.ini. */
 export type PgbouncerConfig = Readonly<Record<string, string>>;
 
 const defaults: PgbouncerConfig = {
@@ -19,7 +19,7 @@ const defaults: PgbouncerConfig = {
   auth_file: "users.txt",
   admin_users: "console",
   pool_mode: "transaction",
-  // Drivers send this parameter in every start-up message.
+  // Drivers send this parameter in every startup message.
   ignore_startup_parameters: "extra_float_digits",
 };
 
@@ -28,7 +28,7 @@ printf %s "$INI" > pgbouncer.ini
 printf %s "$USERS" > users.txt
 `;
 
-/** Starts a pgbouncer in front of a Postgres server or of a link to one. The pool mode is `transaction` unless `config` changes it. */
+/** Starts PgBouncer in front of a Postgres server or a link to one. The pool mode defaults to `transaction`. */
 export async function startPgbouncer(
   postgres: { readonly url: string },
   config: PgbouncerConfig = {},
@@ -49,7 +49,7 @@ export async function startPgbouncer(
     USERS: `${quote(username)} ${quote(password)}\n"console" "${secret}"\n`,
   };
   const program = { software: software("pgbouncer"), args: ["pgbouncer.ini"], setup, env, files };
-  // Asks pgbouncer's own console. A query to a database would leave pgbouncer with an open connection to Postgres.
+  // The readiness check uses the admin console, because querying a database would leave a connection in the pool.
   const console = `postgres://console:${secret}@${loopback}:${port}/pgbouncer`;
   const server = await Server.start(await engineFor(program.software), program, () =>
     answersPostgres(console, "show version"),
@@ -82,7 +82,7 @@ export class Pgbouncer {
     return Object.assign(proxy, { url: viaPort(this.url, proxy.port) });
   }
 
-  /** Resolves with the answer of `SHOW` on the console, for example of `pools`, `clients` or `servers`. */
+  /** Runs `SHOW` on the admin console, for example with `pools`, `clients` or `servers`. */
   show(what: string): Promise<readonly Row[]> {
     return this.#console.query(`show ${what}`);
   }
@@ -90,7 +90,7 @@ export class Pgbouncer {
   async stop(): Promise<void> {
     await Promise.all(this.#links.map((link) => link.close()));
     await this.server.stop();
-    // Closed after the server, which may be paused or gone. An error does not matter here.
+    // Close the connection last, because a paused server would block the call. Errors no longer matter by then.
     await this.#console.close().catch(() => {});
   }
 }

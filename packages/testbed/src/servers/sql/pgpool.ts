@@ -28,7 +28,7 @@ export async function startPgpool(
   const { hostname, port: backendPort, username, password } = new URL(postgres.url);
   const port = await freePort();
   const folder = await mkdtemp(join(tmpdir(), "dlock-pgpool-"));
-  // Started by root, it runs as another user.
+  // When the tests run as root, Pgpool-II runs as another user and needs write access.
   await chmod(folder, 0o777);
   const pidFile = join(folder, "pid");
   const directives = {
@@ -54,20 +54,20 @@ export async function startPgpool(
   };
   const lines = Object.entries(directives).map(([name, value]) => `${name} = '${value}'\n`);
   const program = {
-    // It counts as a part of the backend behind it: `DLOCK_TEST_BACKENDS` has no name for it.
+    // `DLOCK_TEST_BACKENDS` has no name for Pgpool-II, so it counts as part of the Postgres backend.
     software: { ...software("postgres"), commands: [command] },
     args: ["-n", "-D", "-f", "pgpool.conf", "-F", "pcp.conf"],
     files: { "pgpool.conf": lines.join(""), "pcp.conf": "" },
   };
   const engine = findLocalEngine(program.software);
-  if (engine === undefined) throw new Error(`${command} cannot be run`);
+  if (engine === undefined) throw new Error(`${command} is not executable.`);
   const url = viaPort(postgres.url, port);
   const server = await Server.start(engine, program, () => answersPostgres(url));
   const stop = async (): Promise<void> => {
     // SIGKILL would leave its shared memory and its semaphores behind.
     process.kill(Number.parseInt(await readFile(pidFile, "utf8"), 10), "SIGINT");
     const hasEnded = async (): Promise<boolean> => !(await server.isRunning());
-    await until(hasEnded, 30_000, () => "Pgpool-II does not end");
+    await until(hasEnded, 30_000, () => "Pgpool-II did not exit");
     await server.stop();
     await removeFolder(folder);
   };

@@ -32,7 +32,7 @@ export class PostgresAdmin implements AdminConnection {
        where client_port is not null and datname = current_database() and application_name <> $1`,
       [application],
     );
-    return rows as unknown as readonly Session[]; // The columns have the names of the fields.
+    return rows as unknown as readonly Session[]; // The column aliases match the fields of `Session`.
   }
 
   async terminate(id: number): Promise<void> {
@@ -44,7 +44,7 @@ export class PostgresAdmin implements AdminConnection {
   }
 }
 
-/** Resolves with true if a server answers a statement at this URL. */
+/** Resolves with true if the server at `url` can run the statement. */
 export async function answersPostgres(url: string, statement = "select 1"): Promise<boolean> {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000, query_timeout: 10_000 });
   client.on("error", () => {});
@@ -53,7 +53,7 @@ export async function answersPostgres(url: string, statement = "select 1"): Prom
     await client.query(statement);
     return true;
   } catch {
-    // The server does not listen yet, or still recovers.
+    // The server is not listening yet, or is still recovering.
     return false;
   } finally {
     await client.end().catch(() => {});

@@ -3,16 +3,16 @@ import type { CertificateAuthority, Certificate } from "../../network/certificat
 import type { Database } from "./database.js";
 import type { PostgresConfig } from "./postgres.js";
 
-/** Arguments for `startPostgres` that say who must use TLS. */
+/** Arguments for `startPostgres` that set up TLS and decide which users must use it. */
 export interface PostgresTls {
   readonly config: PostgresConfig;
   readonly files: Readonly<Record<string, string>>;
 }
 
 /**
- * Returns the configuration and files for `startPostgres(config, { files })`. Without a certificate the server has no TLS. With `only` users
- * must connect over TLS, with `clientCert` they must also present a certificate of the authority. The user `postgres` may always connect
- * without TLS: the testbed's own connection needs that.
+ * Returns arguments for `startPostgres(config, { files })`. Without a certificate, the server does not offer TLS.
+ * `only` makes users connect over TLS, and `clientCert` also makes them present a certificate from the authority. The
+ * user `postgres` is exempt, because the testbed's own connection does not use TLS.
  */
 export function postgresTls(
   authority: Pick<CertificateAuthority, "ca">,
@@ -31,7 +31,7 @@ export function postgresTls(
   return {
     config: {
       ...config,
-      // Paths relative to the data directory, where the server looks for them.
+      // The server resolves these paths relative to its data directory.
       ssl: "on",
       ssl_cert_file: "../server.crt",
       ssl_key_file: "../server.key",
@@ -41,7 +41,10 @@ export function postgresTls(
   };
 }
 
-/** Creates a user who may create tables and to whom the rules of `postgresTls` apply. Resolves with the URL of the user. */
+/**
+ * Creates a user who can create tables and is subject to the rules of `postgresTls`. Resolves with a URL that logs in
+ * as that user.
+ */
 export async function addPostgresUser(database: Database, name = "app"): Promise<string> {
   const password = randomUUID();
   await database.query(`CREATE ROLE ${name} LOGIN PASSWORD '${password}'`);

@@ -16,11 +16,11 @@ export type PostgresConfig = Readonly<Record<string, string>>;
 const defaults: PostgresConfig = {
   listen_addresses: loopback,
   unix_socket_directories: "",
-  // Committed data survives SIGKILL: it is in the files, though perhaps not on the disk.
+  // Committed data survives SIGKILL, because it has reached the OS even if it is not on disk yet.
   fsync: "off",
   full_page_writes: "off",
   shared_buffers: "16MB",
-  // Keeps shared memory in files inside the data directory, which are removed with it.
+  // This keeps dynamic shared memory in the data directory, so removing the directory frees it.
   dynamic_shared_memory_type: "mmap",
 };
 
@@ -31,11 +31,11 @@ ${reuseOrMakeData("postgres", initdb)}
 printf "alter user postgres password '%s'" "$HASH" | "$SERVER" --single -D db postgres > /dev/null
 `;
 
-// A killed server leaves a small segment of shared memory, and a system has only a few thousand of these. The id of the segment is the last word of
-// line 7.
+// A killed server leaks a small shared memory segment, and the system allows only a few thousand of them. The segment's
+// id is the last word on line 7 of postmaster.pid.
 const undo = `[ ! -f db/postmaster.pid ] || ipcrm -m "$(sed -n '7s/.* //p' db/postmaster.pid)"`;
 
-/** Loaded with its driver only here, because tests of other backends do not need it. */
+/** Imports the driver lazily, because tests of other backends do not need it. */
 const loadAdmin = () => import("./postgres-admin.js");
 
 /** Returns the server at `DLOCK_TEST_POSTGRES_URL` if that is set. Otherwise starts one. */
@@ -45,7 +45,7 @@ export async function openPostgres(): Promise<Database> {
   const { PostgresAdmin } = await loadAdmin();
   const postgres = new Database(external, new PostgresAdmin(external));
   await postgres.query("select 1");
-  recordServer("postgres", "lent by DLOCK_TEST_POSTGRES_URL");
+  recordServer("postgres", "external server from DLOCK_TEST_POSTGRES_URL");
   return postgres;
 }
 
@@ -59,7 +59,7 @@ export async function startPostgres(
   const url = `postgres://postgres:${password}@${loopback}:${port}/postgres`;
   const directives = Object.entries({ ...defaults, ...config, port: String(port) });
   const args = ["-D", "db", ...directives.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
-  // To check a password against a SCRAM secret takes the server 4 096 rounds of hashing, and tests log in thousands of times.
+  // Use MD5, because SCRAM costs the server 4,096 hash rounds per login and the tests log in thousands of times.
   const env = { PASSWORD: password, HASH: `md5${createHash("md5").update(`${password}postgres`).digest("hex")}` };
   const program = { software: software("postgres"), args, setup, undo, env, clock, files };
   const server = await Server.start(await engineFor(program.software), program, () => answersPostgres(url));

@@ -2,10 +2,10 @@ import { connect } from "node:net";
 import { loopback } from "../../network/free-port.js";
 import { settledWithin } from "../../processes/until.js";
 
-/** The four-letter commands of ZooKeeper for administrators. The server answers each on a connection of its own. */
+/** ZooKeeper's four-letter admin commands. Each command needs its own connection. */
 export type FourLetterCommand = "ruok" | "srvr" | "mntr" | "wchs" | "wchc" | "wchp" | "dump" | "cons" | "conf";
 
-/** Sends a command and resolves with the answer. Rejects after 5 s. */
+/** Sends a command and resolves with the response. Rejects after 5 seconds. */
 export async function say(command: FourLetterCommand, port: number, host: string = loopback): Promise<string> {
   const socket = connect({ port, host });
   const answer = new Promise<string>((resolve, reject) => {
@@ -14,7 +14,7 @@ export async function say(command: FourLetterCommand, port: number, host: string
       .setEncoding("utf8")
       .on("data", (data) => {
         said += data;
-        // A server that is starting may leave the connection open after this answer.
+        // A server that is still starting may leave the connection open after this response.
         if (said.endsWith("is not currently serving requests\n")) resolve(said);
       })
       .once("error", reject)

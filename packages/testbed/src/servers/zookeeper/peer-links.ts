@@ -3,8 +3,8 @@ import { LinkGroup } from "../../network/link-group.js";
 import { Proxy } from "../../network/proxy.js";
 import type { ZooKeeperConfig } from "./zookeeper-server.js";
 
-// A server that was just elected does not listen at once. A follower that is refused tries again; a follower whose connection is accepted and then
-// broken starts a new election.
+// A newly elected leader takes a moment to start listening, so the proxies keep trying to connect. A follower retries a
+// refused connection, but it starts a new election if the proxy accepts the connection and then drops it.
 const connectTimeout = 1_000;
 
 interface Ports {
@@ -20,8 +20,7 @@ interface PeerLink {
 }
 
 /**
- * The links through which the servers of an ensemble reach each other. From each server to each other one there is a link for following and
- * a link for elections.
+ * The links between the servers of an ensemble. Each ordered pair of servers has a quorum link and an election link.
  */
 export class PeerLinks {
   readonly #members: readonly Ports[];
@@ -41,7 +40,9 @@ export class PeerLinks {
     return links;
   }
 
-  /** Returns the lines of zoo.cfg that name the members, with the addresses at which the server `own` reaches the others. */
+  /**
+   * Returns the `server.N` lines of zoo.cfg for the server at `ownIndex`, which route its peer traffic through links.
+   */
   config(own: number): ZooKeeperConfig {
     const lines = this.#members.map((member, n) => {
       const link = this.#link(own, n);
@@ -51,7 +52,7 @@ export class PeerLinks {
     return Object.fromEntries(lines) as ZooKeeperConfig;
   }
 
-  /** Returns all links from and to one server, or only those between two. */
+  /** Returns all links to and from the server at `index`, or only those that it shares with `peerIndex`. */
   at(one: number, other?: number): LinkGroup {
     const ends = (link: PeerLink): readonly number[] => [link.from, link.to];
     const links = this.#links.filter(
@@ -60,7 +61,9 @@ export class PeerLinks {
     return new LinkGroup(links.flatMap(({ quorum, election }) => [quorum, election]));
   }
 
-  /** Cuts a server off from all others, of whom only the others notice. All links of the server heal together: see `at`. */
+  /**
+   * Isolates a server so that its peers notice immediately but the server does not. Undo it with `at(index).heal()`.
+   */
   deceive(one: number): void {
     for (const { from, to, quorum, election } of this.#links) {
       if (from !== one && to !== one) continue;
@@ -77,9 +80,9 @@ export class PeerLinks {
   async #connect(from: number, to: number): Promise<void> {
     const [caller, called] = [this.#members[from], this.#members[to]];
     if (!caller || !called) return;
-    // Of two servers, the one with the greater id makes the connection for elections: it closes a connection that the other one made, and connects
-    // to the address that this one sent. So that address must be a link too. All ports have five digits, so the length of the message does not
-    // change.
+    // In each pair, the server with the higher id owns the election connection. It closes a connection from its peer
+    // and dials the address in the peer's greeting, so that address must point to a link too. All ports have five
+    // digits, so the rewrite does not change the message length.
     const rewriteGreeting = (first: Uint8Array): Buffer => {
       const back = this.#link(to, from)?.election.port;
       return Buffer.from(Buffer.from(first).toString("latin1").replace(`:${caller.election}`, `:${back}`), "latin1");

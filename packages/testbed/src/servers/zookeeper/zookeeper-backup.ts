@@ -11,13 +11,13 @@ interface Node {
 }
 
 /**
- * Copies the data of servers that run on this machine. Resolves with a function that kills them and starts them with that copy. It can be
- * called again.
+ * Backs up the data of local servers. Resolves with a function that kills them and restarts them from the backup, and
+ * that can be called more than once.
  */
 export async function backUp(nodes: readonly Node[]): Promise<() => Promise<void>> {
   const folders = await Promise.all(nodes.map(dataFolder));
   const copies = folders.map((folder) => `${folder}-backup`);
-  // All of them stand still, so that the copies belong together.
+  // Pause all servers so that their copies are consistent with each other.
   await Promise.all(nodes.map(({ server }) => server.pause()));
   try {
     await Promise.all(folders.map((folder, n) => copy(folder, copies[n] ?? "")));
@@ -34,13 +34,13 @@ export async function backUp(nodes: readonly Node[]): Promise<() => Promise<void
 async function copy(from: string, to: string): Promise<void> {
   await rm(join(to, "version-2"), { recursive: true, force: true });
   await mkdir(to, { recursive: true });
-  // The server may run as another user, who has to own the copy.
+  // `cp -a` preserves ownership, which matters when the server runs as another user.
   await promisify(execFile)("cp", ["-a", join(from, "version-2"), to]);
 }
 
-/** The testbed's servers have their data in their working directory. */
+/** Returns the server's working directory, where the testbed keeps its data. */
 async function dataFolder({ port }: Node): Promise<string> {
   const [, folder] = /^dataDir=(\S+?)\/\.\//m.exec(await say("conf", port)) ?? [];
-  if (folder === undefined) throw new Error(`the server at ${port} does not tell where its data is`);
+  if (folder === undefined) throw new Error(`The server on port ${port} did not report its data directory.`);
   return folder;
 }

@@ -13,7 +13,7 @@ import type { StartedZooKeeper } from "./zookeeper.js";
 
 const timeout = 90_000;
 
-/** Starts servers that elect a leader and reach each other only through links. Resolves when all of them serve. */
+/** Starts an ensemble whose servers reach each other only through links. Resolves once all of them serve clients. */
 export async function startZooKeeperEnsemble(
   size: number = 3,
   config: ZooKeeperConfig = {},
@@ -39,7 +39,7 @@ export async function startZooKeeperEnsemble(
   }
 }
 
-/** Several ZooKeeper servers that serve clients as one. */
+/** A ZooKeeper ensemble that a test can partition. */
 export class ZooKeeperEnsemble {
   /** A URL with the addresses of all nodes. */
   readonly url: string;
@@ -57,30 +57,30 @@ export class ZooKeeperEnsemble {
     return this.#peerLinks.at(this.nodes.indexOf(one), this.nodes.indexOf(other));
   }
 
-  /** Returns the links between a node and all others. Clients still reach the node. */
+  /** Returns the links between a node and all its peers. Faults on them do not affect the node's clients. */
   around(node: StartedZooKeeper): LinkGroup {
     return this.#peerLinks.at(this.nodes.indexOf(node));
   }
 
   /**
-   * Cuts a leader off, of which only the others learn: they elect another one, while it goes on leading for `syncLimit` ticks. Ends with
-   * `around(leader).heal()`.
+   * Isolates the leader without its noticing. The other nodes elect a new leader, while the old one keeps acting as
+   * leader for `syncLimit` ticks. Undo it with `around(leader).heal()`.
    */
   depose(leader: StartedZooKeeper): void {
     this.#peerLinks.deceive(this.nodes.indexOf(leader));
   }
 
-  /** See `backUp` of `zookeeper-backup.ts`. */
+  /** Backs up the data of all nodes. Resolves with a function that restarts them from the backup. */
   backUp(): Promise<() => Promise<void>> {
     return backUp(this.nodes);
   }
 
-  /** Opens links for a client to all nodes, in their order. For a single node call its own `link()`. */
+  /** Opens a client link to each node, in the order of `nodes`. For a single node, call that node's `link()`. */
   link(): Promise<ServerLinks> {
     return ServerLinks.to(this.nodes);
   }
 
-  /** Resolves with the leader as soon as one is elected. A former leader that does not know of the election yet does not count. */
+  /** Resolves with the leader once one is elected. If several nodes claim to lead, the newest epoch wins. */
   async leader(): Promise<StartedZooKeeper> {
     let leader: StartedZooKeeper | undefined;
     const elected = async (): Promise<boolean> => {
@@ -91,17 +91,17 @@ export class ZooKeeperEnsemble {
       leader = last && last.epoch > 0n ? last.node : undefined;
       return leader !== undefined;
     };
-    await until(elected, timeout, () => `${this.url} elects no leader`);
+    await until(elected, timeout, () => `${this.url} did not elect a leader`);
     return leader as unknown as StartedZooKeeper;
   }
 
-  /** Resolves with the nodes that follow a leader now. */
+  /** Resolves with the current followers. */
   async followers(): Promise<readonly StartedZooKeeper[]> {
     const roles = await Promise.all(this.nodes.map((node) => node.role()));
     return this.nodes.filter((_, n) => roles[n] === "follower");
   }
 
-  /** Resolves when one of `nodes` leads and all others follow it and have its data. */
+  /** Resolves once one of `nodes` is the leader and all the others are synced followers. */
   async settle(nodes: readonly StartedZooKeeper[] = this.nodes): Promise<void> {
     const settled = async (): Promise<boolean> => {
       const roles = await Promise.all(nodes.map((node) => node.role()));
@@ -109,7 +109,7 @@ export class ZooKeeperEnsemble {
       if (!leader || roles.filter((role) => role === "follower").length !== nodes.length - 1) return false;
       return (await leader.counters())["synced_followers"] === nodes.length - 1;
     };
-    await until(settled, timeout, () => `${this.url} does not settle`);
+    await until(settled, timeout, () => `${this.url} did not reach one leader with synced followers`);
   }
 
   async stop(): Promise<void> {
@@ -118,7 +118,7 @@ export class ZooKeeperEnsemble {
   }
 }
 
-/** Returns the epoch of a leader: the upper half of its transaction ids. */
+/** Returns a leader's epoch, which is the upper 32 bits of its zxid. */
 async function epochOf(node: StartedZooKeeper): Promise<bigint> {
   const answer = await node.say("srvr").catch(() => "");
   return BigInt(/^Zxid: (0x[\da-f]+)$/m.exec(answer)?.[1] ?? 0) >> 32n;

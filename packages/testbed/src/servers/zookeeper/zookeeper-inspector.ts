@@ -2,13 +2,13 @@ import type { Client, Exception } from "node-zookeeper-client";
 import { settledWithin } from "../../processes/until.js";
 import { say } from "./four-letter-commands.js";
 
-/** Loaded only here, because tests of other backends do not need it. */
+/** Imports the driver lazily, because tests of other backends do not need it. */
 const driver = async () => (await import("node-zookeeper-client")).default;
 const noNode = -101;
 
 /**
- * Reads and changes the tree without going through a link. Every call opens a session of its own, as super user if the testbed started the
- * server.
+ * Reads and modifies znodes directly, bypassing all links. Each call opens its own session, which has superuser
+ * permissions if the testbed started the server.
  */
 export class ZooKeeperInspector {
   readonly #host: string;
@@ -19,7 +19,7 @@ export class ZooKeeperInspector {
     this.#port = port;
   }
 
-  /** Resolves with the paths of all nodes below a path, sorted, without ZooKeeper's own nodes. */
+  /** Resolves with the sorted paths of all nodes under `below`, excluding ZooKeeper's internal nodes. */
   paths(below: string = "/"): Promise<readonly string[]> {
     return this.#session(async (client) => (await walk(client, below)).toSorted());
   }
@@ -48,7 +48,7 @@ export class ZooKeeperInspector {
     });
   }
 
-  /** Resolves with the leader's wall clock in ms since 1970. Every write returns it. */
+  /** Resolves with the leader's wall clock in Unix milliseconds, taken from the `mtime` of a write. */
   clock(): Promise<number> {
     return this.#session(async (client) => {
       const { mtime } = await call<{ readonly mtime: Buffer }>((done) => client.setData("/", Buffer.alloc(0), done));
@@ -66,14 +66,14 @@ export class ZooKeeperInspector {
 
   async #session<Value>(work: (client: Client) => Promise<Value>): Promise<Value> {
     const answer = await say("srvr", this.#port, this.#host);
-    // Checked first, because this client retries forever and cannot be closed while it has no session.
-    if (!answer.includes("Mode: ")) throw new Error(`${this.#host}:${this.#port} serves nobody: ${answer.trim()}`);
+    // Check the server first, because this client retries forever and cannot be closed until it has a session.
+    if (!answer.includes("Mode: ")) throw new Error(`${this.#host}:${this.#port} is not serving: ${answer.trim()}`);
     const { createClient } = await driver();
     const client = createClient(`${this.#host}:${this.#port}`, { sessionTimeout: 10_000, retries: 0 });
     client.addAuthInfo("digest", Buffer.from("super:dlock"));
     await untilEvent(client, "connected");
     try {
-      return await settledWithin(30_000, work(client), `a look at ${this.#host}:${this.#port}`);
+      return await settledWithin(30_000, work(client), `inspecting ${this.#host}:${this.#port}`);
     } finally {
       await untilEvent(client, "disconnected");
     }
@@ -88,7 +88,7 @@ async function walk(client: Client, path: string): Promise<readonly string[]> {
   return (await Promise.all(own.map((child) => subtree(client, child)))).flat();
 }
 
-/** Lists a node and everything below it. Returns an empty list if the node was removed meanwhile. */
+/** Lists a node and its descendants. Returns an empty array if the node has been deleted in the meantime. */
 async function subtree(client: Client, path: string): Promise<readonly string[]> {
   try {
     return [path, ...(await walk(client, path))];
@@ -98,19 +98,19 @@ async function subtree(client: Client, path: string): Promise<readonly string[]>
   }
 }
 
-/** Connects or disconnects the client, and waits until that has happened. */
+/** Connects or disconnects the client, and waits for the matching event. */
 async function untilEvent(client: Client, event: "connected" | "disconnected"): Promise<void> {
   const happened = new Promise<void>((resolve) => client.once(event, resolve));
   if (event === "connected") client.connect();
   else client.close();
-  await settledWithin(20_000, happened, `being ${event}`);
+  await settledWithin(20_000, happened, `waiting for the "${event}" event`);
 }
 
 type Done = (error: Error | Exception | null, value?: unknown) => void;
 
 function call<Value>(start: (done: Done) => void): Promise<Value> {
   return new Promise((resolve, reject) =>
-    // The exceptions of this client are errors, though its types do not say so.
+    // This client's exceptions are `Error` objects, although its types do not declare that.
     start((error, value) => (error ? reject(error as Error) : resolve(value as Value))),
   );
 }

@@ -12,14 +12,17 @@ const config: ZooKeeperConfig = {
   "-Dzookeeper.authProvider.sasl": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
 };
 
-/** Sets a server up for SASL DIGEST-MD5. `passwords` has the password of each user. */
+/** Configures a server for SASL DIGEST-MD5. `passwords` maps user names to passwords. */
 export function zookeeperSasl(passwords: Readonly<Record<string, string>>): SaslSetup {
   const users = Object.entries(passwords).map(([user, password]) => `user_${user}=${JSON.stringify(password)}`);
   const module = `org.apache.zookeeper.server.auth.DigestLoginModule required ${users.join(" ")}`;
   return { config, files: { "jaas.conf": `Server { ${module}; };` } };
 }
 
-/** Sets a server up for Kerberos. It only accepts logins, so it starts without a KDC or keys, and no client can log in. */
+/**
+ * Configures a server for Kerberos. The server is only an acceptor, so it starts without a KDC or keytab, but no client
+ * can log in.
+ */
 export function zookeeperKerberos(): SaslSetup {
   const options = `isInitiator=false useKeyTab=true storeKey=true keyTab="./none.keytab" principal="zookeeper/localhost@DLOCK.TEST"`;
   return {

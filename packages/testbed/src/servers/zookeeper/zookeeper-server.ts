@@ -7,43 +7,43 @@ import { software } from "../../engine/software.js";
 import { loopback } from "../../network/free-port.js";
 import { say } from "./four-letter-commands.js";
 
-/** Settings as in zoo.cfg. A name that begins with `-D` is a system property of the JVM: some settings exist only there. */
+/** Settings as in zoo.cfg. A name that starts with `-D` sets a JVM system property, which some settings require. */
 export type ZooKeeperConfig = Readonly<Record<string, string>>;
 
 const defaults: ZooKeeperConfig = {
   clientPortAddress: loopback,
-  // The server checks for expired sessions at each tick. A short tick makes short sessions possible.
+  // The server checks for expired sessions on each tick, so short session timeouts need a short tick.
   tickTime: "100",
   maxSessionTimeout: "60000",
   initLimit: "100",
   syncLimit: "20",
-  // Empty containers are removed within a second instead of a minute.
+  // Remove empty container nodes within a second instead of a minute.
   "-Dznode.container.checkIntervalMs": "500",
-  // The thread that waits for the sockets also reads and writes them: to hand that to further threads costs more than the work. Benchmarks
-  // and fault runs keep the threads that a server has in production.
+  // In tests, the selector thread does the socket I/O itself, because dispatching to worker threads costs more than the
+  // work. Benchmarks and fault runs keep the production default.
   ...(process.env["VITEST"] === undefined ? {} : { "-Dzookeeper.nio.numWorkerThreads": "0" }),
   maxClientCnxns: "0",
   "admin.enableServer": "false",
   "4lw.commands.whitelist": "*",
-  // Acknowledged writes survive SIGKILL: they are in the file, though perhaps not on the disk.
+  // Acknowledged writes survive SIGKILL, because they have reached the OS even if they are not on disk yet.
   forceSync: "no",
   preAllocSize: "1024",
-  // The password of the super user is `dlock`; `ZooKeeperInspector` uses it.
+  // `ZooKeeperInspector` logs in as this superuser, whose password is `dlock`.
   "DigestAuthenticationProvider.superDigest": "super:MqhGFigJhYpcEKMht/JoxZrTQHk=",
 };
 
-// With these flags the server answers after half a second instead of a whole one, and a killed server leaves no file in the system's temporary
-// folder.
+// These flags halve the startup time to half a second, and keep a killed server from leaving a file in the system's
+// temporary folder.
 const jvm = [
   "-Xmx64m",
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
-  // The classes are the same at each start, and need no check.
+  // The classes are the same on every start, so skip bytecode verification.
   "-XX:+UnlockDiagnosticVMOptions",
   "-XX:-BytecodeVerificationRemote",
   "-XX:-UsePerfData",
 ];
-// Debian's server has no logger on its class path, and no Netty, which TLS needs. On other systems these files do not exist, which does no harm.
+// Debian's class path lacks a logger and Netty, which TLS needs. On other systems, the JVM ignores these missing files.
 const jars = [
   "slf4j-api",
   "slf4j-simple",
@@ -58,7 +58,10 @@ const jars = [
 ];
 const classes = `-Xbootclasspath/a:${jars.map((jar) => `/usr/share/java/${jar}.jar`).join(":")}`;
 
-/** Starts a server; `id` is its number in an ensemble. Resolves when it answers. A server of an ensemble answers before it serves clients. */
+/**
+ * Starts a server and resolves once it responds. `id` is its number in an ensemble. An ensemble member responds before
+ * it can serve clients.
+ */
 export async function startZooKeeperServer(
   port: number,
   config: ZooKeeperConfig,
@@ -66,7 +69,7 @@ export async function startZooKeeperServer(
   { clock, files }: ServerOptions = {},
 ): Promise<Server> {
   const zookeeper = software("zookeeper");
-  // The working directory. The server cannot read a single dot.
+  // `./.` is the working directory. The server does not accept a single dot.
   const given = Object.entries({ ...defaults, ...config, dataDir: "./.", clientPort: String(port) });
   const isProperty = ([name]: readonly [string, string]): boolean => name.startsWith("-D");
   const line = ([name, value]: readonly [string, string]): string => `${name}=${value}`;
@@ -86,7 +89,7 @@ export async function startZooKeeperServer(
     clock,
     files,
   };
-  // The server opens the port for TLS later than the plain one.
+  // The server opens its TLS port after the plain one.
   const secure = config["secureClientPort"];
   const ready = async (): Promise<boolean> =>
     (await answers(port, id === undefined)) && (secure === undefined || (await listens(Number(secure))));
@@ -109,7 +112,7 @@ async function answers(port: number, alone: boolean): Promise<boolean> {
   try {
     return alone ? (await say("srvr", port)).includes("Mode: standalone") : (await say("ruok", port)) === "imok";
   } catch {
-    // The server does not listen yet.
+    // The server is not listening yet.
     return false;
   }
 }

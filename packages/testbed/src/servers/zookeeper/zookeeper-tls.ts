@@ -4,15 +4,15 @@ import type { ZooKeeperConfig } from "./zookeeper-server.js";
 
 /** Options of `zookeeperTls`. */
 export interface ZooKeeperTls {
-  /** The certificate of the server. */
+  /** The server's certificate. */
   readonly certificate: Certificate;
-  /** Certificate of the authority whose client certificates the server accepts, as PEM. */
+  /** The CA certificate against which the server verifies client certificates, as PEM. */
   readonly ca: string;
-  /** True if clients must present a certificate; default false. */
+  /** Requires clients to present a certificate. Defaults to false. */
   readonly demandsCertificate?: boolean | undefined;
 }
 
-/** A second port of a server, for TLS. The testbed's own connections use the plain port. */
+/** A server's additional TLS port. The testbed's own connections use the plain port. */
 export interface TlsPort {
   readonly port: number;
   /** `zookeeper://127.0.0.1:port`, without a chroot. */
@@ -22,7 +22,7 @@ export interface TlsPort {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** Returns the configuration and files with which a ZooKeeper server speaks TLS on a second port. */
+/** Returns the configuration and files that make a ZooKeeper server accept TLS on a second port. */
 export async function zookeeperTls({
   certificate: { cert, key },
   ca,
@@ -41,9 +41,9 @@ export async function zookeeperTls({
     "ssl.trustStore.location": "./ca.pem",
     "ssl.trustStore.type": "PEM",
     "ssl.clientAuth": demandsCertificate ? "need" : "none",
-    // A client has no host name that could be compared with its certificate.
+    // A client has no host name to check against its certificate.
     "ssl.hostnameVerification": "false",
-    // The certificates of the testbed use elliptic curves.
+    // The testbed's certificates use elliptic curve keys.
     "ssl.protocol": "TLSv1.3",
     "ssl.enabledProtocols": "TLSv1.3,TLSv1.2",
   };

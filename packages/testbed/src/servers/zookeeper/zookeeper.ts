@@ -12,13 +12,13 @@ import { ZooKeeperInspector } from "./zookeeper-inspector.js";
 import { startZooKeeperServer } from "./zookeeper-server.js";
 import type { ZooKeeperConfig } from "./zookeeper-server.js";
 
-/** Returns the server at `DLOCK_TEST_ZOOKEEPER_URL` if that is set; `config` does not apply to it. Otherwise starts one. */
+/** Returns the server at `DLOCK_TEST_ZOOKEEPER_URL` if that is set, and ignores `config`. Otherwise starts one. */
 export async function openZooKeeper(config: ZooKeeperConfig = {}): Promise<ZooKeeper> {
   const external = externalUrl("zookeeper");
   if (external === undefined) return startZooKeeper(config);
   const zookeeper = new ZooKeeper(external);
   await zookeeper.tree.paths();
-  recordServer("zookeeper", "lent by DLOCK_TEST_ZOOKEEPER_URL");
+  recordServer("zookeeper", "external server from DLOCK_TEST_ZOOKEEPER_URL");
   return zookeeper;
 }
 
@@ -32,11 +32,11 @@ export async function startZooKeeper(
   return new ZooKeeper(`zookeeper://${loopback}:${port}`, server) as StartedZooKeeper;
 }
 
-/** A ZooKeeper server that the testbed started, so that `server` is always there. */
+/** A ZooKeeper server that the testbed started, so `server` is always defined. */
 export type StartedZooKeeper = ZooKeeper & { readonly server: Server };
 /** A link to a ZooKeeper server. */
 export type ZooKeeperLink = ReadingLink & { readonly url: string; close(): Promise<void> };
-/** The role of a server; `none` if it serves no clients. */
+/** A server's role, which is `none` while it is not serving clients. */
 export type Role = "standalone" | "leader" | "follower" | "none";
 
 /** A ZooKeeper server for tests. */
@@ -44,9 +44,9 @@ export class ZooKeeper {
   readonly url: string;
   readonly host: string;
   readonly port: number;
-  /** Pauses, kills and restarts the server process. Undefined for an external server: the testbed does not kill what it did not start. */
+  /** Controls the server process. It is `undefined` for an external server, which the testbed must not kill. */
   readonly server: Server | undefined;
-  /** Reads and changes the tree without going through a link. */
+  /** Reads and modifies znodes directly, bypassing all links. */
   readonly tree: ZooKeeperInspector;
   readonly #links: Proxy[] = [];
 
@@ -59,7 +59,7 @@ export class ZooKeeper {
     this.tree = new ZooKeeperInspector(this.host, this.port);
   }
 
-  /** Opens a proxy in front of the server, with which a test can simulate network faults. */
+  /** Opens a proxy in front of the server for injecting network faults. */
   async link(): Promise<ZooKeeperLink> {
     const proxy = await Proxy.start(this.port, this.host);
     this.#links.push(proxy);
@@ -68,18 +68,18 @@ export class ZooKeeper {
     return Object.assign(proxy, { url: url.href.replace(/\/$/, "") });
   }
 
-  /** Sends a four-letter command. Resolves with the answer. */
+  /** Sends a four-letter command and resolves with the response. */
   say(command: FourLetterCommand): Promise<string> {
     return say(command, this.port, this.host);
   }
 
-  /** Resolves with the role of the server; `none` if it serves no clients or does not run. */
+  /** Resolves with the server's role, or with `none` if it is down or not serving clients. */
   async role(): Promise<Role> {
     const answer = await this.say("srvr").catch(() => "");
     return (/^Mode: (\w+)$/m.exec(answer)?.[1] ?? "none") as Role;
   }
 
-  /** Resolves with the counters of the command `mntr`, without their prefix `zk_`. */
+  /** Resolves with the counters that `mntr` reports, without their `zk_` prefix. */
   async counters(): Promise<Readonly<Record<string, number>>> {
     const lines = (await this.say("mntr")).split("\n").map((line) => line.split("\t"));
     return Object.fromEntries(
@@ -90,8 +90,8 @@ export class ZooKeeper {
   }
 
   /**
-   * Resolves with the differences of the counters before and after `work`, which include the effects of all clients. Averages and
-   * percentiles are left out, because their difference has no meaning.
+   * Resolves with how much each counter changed during `work`, across all clients. Averages and percentiles are
+   * omitted, because their differences are meaningless.
    */
   async count(work: () => Promise<unknown>): Promise<Readonly<Record<string, number>>> {
     const before = await this.counters();
@@ -103,13 +103,17 @@ export class ZooKeeper {
     );
   }
 
-  /** Resolves with the number of sessions that watch each path at this server. */
+  /** Resolves with the number of sessions that watch each path on this server. */
   async watches(): Promise<ReadonlyMap<string, number>> {
     const watches = new Map<string, number>();
     let path = "";
     for (const line of (await this.say("wchp")).split("\n")) {
-      if (line.startsWith("/")) watches.set((path = line), 0);
-      else if (line.startsWith("\t")) watches.set(path, (watches.get(path) ?? 0) + 1);
+      if (line.startsWith("/")) {
+        path = line;
+        watches.set(path, 0);
+      } else if (line.startsWith("\t")) {
+        watches.set(path, (watches.get(path) ?? 0) + 1);
+      }
     }
     return watches;
   }
@@ -122,9 +126,9 @@ export class ZooKeeper {
     return new Map(sessions.map(([, id = "", paths = ""]) => [id, paths.trim().split(/\n\t?/)]));
   }
 
-  /** Copies the data. Resolves with a function that kills the server and starts it with the copy, as after a restore from a backup. */
+  /** Backs up the data. Resolves with a function that kills the server and restarts it from the backup. */
   async backUp(): Promise<() => Promise<void>> {
-    if (this.server === undefined) throw new Error("only a server of the testbed can be restored");
+    if (this.server === undefined) throw new Error("Cannot back up an external server. Use startZooKeeper instead.");
     return backUp([{ port: this.port, server: this.server }]);
   }
 
