@@ -9,10 +9,10 @@ import { aroundEach } from "vitest";
 /** One execution of a test. */
 interface Attempt {
   /** The reasons of the unhandled rejections that occurred during the test. */
-  readonly unread: unknown[];
+  readonly unhandled: unknown[];
   /** Returns true once the test has failed, including during its cleanup. */
   hasFailed(): boolean;
-  isOver: boolean;
+  hasFinished: boolean;
 }
 
 /**
@@ -23,11 +23,11 @@ shared.dlockAttempts ??= watchRejections();
 const attempts = shared.dlockAttempts;
 
 aroundEach(async (run, { task }) => {
-  const attempt: Attempt = { unread: [], hasFailed: () => task.result?.state === "fail", isOver: false };
+  const attempt: Attempt = { unhandled: [], hasFailed: () => task.result?.state === "fail", hasFinished: false };
   await attempts.run(attempt, run);
-  attempt.isOver = true;
-  if (attempt.hasFailed() || attempt.unread.length === 0) return;
-  for (const reason of attempt.unread) void Promise.reject(reason);
+  attempt.hasFinished = true;
+  if (attempt.hasFailed() || attempt.unhandled.length === 0) return;
+  for (const reason of attempt.unhandled) void Promise.reject(reason);
   // Wait a tick, because Vitest attributes the error to whichever test is running when it arrives.
   await setImmediate();
 });
@@ -39,8 +39,8 @@ function watchRejections(): AsyncLocalStorage<Attempt> {
     if (attempt?.hasFailed()) return;
     const isOverlap = reason instanceof Error && reason.name === "Overlap";
     // Vitest does not report rejections while another listener exists, but it does report an error thrown here.
-    if (attempt === undefined || attempt.isOver || isOverlap) throw reason;
-    attempt.unread.push(reason);
+    if (attempt === undefined || attempt.hasFinished || isOverlap) throw reason;
+    attempt.unhandled.push(reason);
   });
   return storage;
 }

@@ -5,13 +5,13 @@ import { UncaughtErrors } from "./processes/uncaught-errors.js";
 // A Vitest setup file. An uncaught error in a child process fails the test that is running when the error is noticed.
 // After the last test it fails the file, and after the last file it fails the run. Vitest itself reports uncaught
 // errors in the test process.
-const { DLOCK_UNCAUGHT_IN: place, NODE_OPTIONS: before = "" } = process.env;
-const errors = UncaughtErrors.watch(place);
+const { DLOCK_UNCAUGHT_IN: parentFolder, NODE_OPTIONS: originalOptions = "" } = process.env;
+const errors = UncaughtErrors.watch(parentFolder);
 Object.assign(process.env, errors.env);
 afterEach(() => errors.check());
 afterAll(() => {
   // The next file in this process installs its own collector.
-  process.env["NODE_OPTIONS"] = before;
+  process.env["NODE_OPTIONS"] = originalOptions;
   errors.check();
 });
 // Node 20 does not resolve symlinks to packages while the last file that it called `stat` on is a socket. That happens

@@ -1,12 +1,12 @@
 import { StallMonitor, longestStall } from "@dlock/conformance";
-import { engineFor, remedy } from "./engine/choose-engine.js";
+import { engineFor, installInstructions } from "./engine/choose-engine.js";
 import { shareDataTemplates } from "./engine/data-templates.js";
 import { recordServers } from "./engine/run-record.js";
 import {
   externalUrl,
   missingBackends,
   neededBackends,
-  onRequest,
+  optInBackends,
   selectedBackends,
 } from "./engine/selected-backends.js";
 import { type Backend, backends, software } from "./engine/software.js";
@@ -20,35 +20,37 @@ import { removeOnExit } from "./processes/watchdog.js";
  */
 export default async function setup(): Promise<() => Promise<void>> {
   await prepareServers();
-  const stopRecord = recordServers();
-  const forgetTemplates = shareDataTemplates();
+  const stopRecording = recordServers();
+  const removeTemplates = shareDataTemplates();
   // Start the stall monitor here, so that all test processes share it through the environment.
   const monitor = StallMonitor.get();
   const since = performance.now();
   const errors = UncaughtErrors.watch();
-  const forget = removeOnExit({ kind: "folder", path: errors.folder });
+  const cancelCleanup = removeOnExit({ kind: "folder", path: errors.folder });
   process.env["DLOCK_UNCAUGHT_IN"] = errors.folder;
   return async () => {
-    const [span, stalls] = [performance.now() - since, await monitor.stalls(since, performance.now())];
-    const lost = stalls.reduce((sum, { from, to }) => sum + to - from, 0);
+    const [elapsedMs, stalls] = [performance.now() - since, await monitor.stalls(since, performance.now())];
+    const stalledMs = stalls.reduce((sum, { from, to }) => sum + to - from, 0);
     process.stdout.write(
-      `dlock testbed: processes waited for a CPU ${Math.round((100 * lost) / span)}% of the time; the longest stall was ${Math.round(longestStall(stalls))} ms\n`,
+      `dlock testbed: processes waited for a CPU ${Math.round((100 * stalledMs) / elapsedMs)}% of the time; the longest stall was ${Math.round(longestStall(stalls))} ms\n`,
     );
-    forgetTemplates();
-    const notes = stopRecord();
+    removeTemplates();
+    const records = stopRecording();
     for (const backend of backends) {
-      const ways = notes.filter((note) => note.backend === backend).map((note) => note.how);
-      const counts = [...new Set(ways)].map((how) => `${ways.filter((way) => way === how).length} × ${how}`);
+      const sources = records.filter((record) => record.backend === backend).map((record) => record.how);
+      const counts = [...new Set(sources)].map(
+        (how) => `${sources.filter((source) => source === how).length} × ${how}`,
+      );
       process.stdout.write(`dlock testbed: ${backend}: ${counts.join(", ") || whyNotRun(backend)}\n`);
     }
     // Print on exit, so that this comes after the verdict as the last output of the run.
     process.once("exit", reportMissing);
-    const late = errors.take();
+    const lateErrors = errors.take();
     errors.close();
-    forget();
-    if (late.length === 0) return;
+    cancelCleanup();
+    if (lateErrors.length === 0) return;
     // Vitest would print an error thrown here but still pass the run, so set the exit code instead.
-    process.stderr.write(`${describeUncaught(late)}\n`);
+    process.stderr.write(`${describeUncaught(lateErrors)}\n`);
     process.exitCode = 1;
   };
 }
@@ -56,7 +58,7 @@ export default async function setup(): Promise<() => Promise<void>> {
 /** Reports all missing servers together and exits, so that the user can install them in one go. */
 async function prepareServers(): Promise<void> {
   const problems: string[] = [];
-  for (const backend of neededBackends().filter((each) => !externalUrl(each))) {
+  for (const backend of neededBackends().filter((candidate) => !externalUrl(candidate))) {
     await engineFor(software(backend)).catch((error: unknown) => problems.push((error as Error).message));
   }
   if (problems.length === 0) return;
@@ -69,7 +71,7 @@ async function prepareServers(): Promise<void> {
 function whyNotRun(backend: Backend): string {
   if (selectedBackends().includes(backend)) return "not used by the tests of this run";
   if (missingBackends().includes(backend)) return "NOT RUN, its server is not installed";
-  if (onRequest.includes(backend)) return "NOT RUN, DLOCK_TEST_BACKENDS does not name it";
+  if (optInBackends.includes(backend)) return "NOT RUN, DLOCK_TEST_BACKENDS does not name it";
   return "NOT RUN, left out by DLOCK_TEST_BACKENDS";
 }
 
@@ -77,5 +79,5 @@ function reportMissing(): void {
   const missing = missingBackends();
   if (missing.length === 0 || process.env["DLOCK_TEST_BACKENDS"]) return;
   process.stdout.write(`Not tested, because their servers are not installed: ${missing.join(", ")}.\n`);
-  process.stdout.write(`To test them, ${remedy(missing.map(software))}\n`);
+  process.stdout.write(`To test them, ${installInstructions(missing.map(software))}\n`);
 }

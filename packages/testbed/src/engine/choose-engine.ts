@@ -4,25 +4,25 @@ import type { Engine } from "./engine.js";
 import { findLocalEngine } from "./local-engine.js";
 import type { Software } from "./software.js";
 
-const found = new Map<string, Promise<Engine>>();
+const enginesByBackend = new Map<string, Promise<Engine>>();
 
 /**
  * Returns the engine that runs a backend's servers, and installs missing software if it can. `DLOCK_TEST_ENGINE`
  * (`docker`, `local` or `auto`) selects the engine, and the choice is cached for each backend.
  */
 export function engineFor(software: Software): Promise<Engine> {
-  const engine = found.get(software.backend) ?? chooseEngine(software);
-  found.set(software.backend, engine);
+  const engine = enginesByBackend.get(software.backend) ?? chooseEngine(software);
+  enginesByBackend.set(software.backend, engine);
   return engine;
 }
 
 /** Resolves with true if `engineFor` would find or install the software. It installs nothing and pulls no image. */
 export async function canProvide(software: Software): Promise<boolean> {
-  const wanted = process.env["DLOCK_TEST_ENGINE"] || "auto";
+  const requestedEngine = process.env["DLOCK_TEST_ENGINE"] || "auto";
   // The user explicitly requested Docker, so `engineFor` must report why it does not work.
-  if (wanted !== "auto" && wanted !== "local") return true;
+  if (requestedEngine !== "auto" && requestedEngine !== "local") return true;
   if (findLocalEngine(software) || canInstall(software)) return true;
-  return wanted === "auto" && (await (await import("./docker-engine.js")).findDocker()) !== undefined;
+  return requestedEngine === "auto" && (await (await import("./docker-engine.js")).findDocker()) !== undefined;
 }
 
 function canInstall({ packages }: Software): boolean {
@@ -37,9 +37,9 @@ async function findDockerEngine(software: Software): Promise<Engine | string> {
 
 /** Like `engineFor`, but does not cache the choice. */
 export async function chooseEngine(software: Software): Promise<Engine> {
-  const wanted = process.env["DLOCK_TEST_ENGINE"] || "auto";
+  const requestedEngine = process.env["DLOCK_TEST_ENGINE"] || "auto";
   const command = software.commands[0];
-  switch (wanted) {
+  switch (requestedEngine) {
     case "docker": {
       const docker = await findDockerEngine(software);
       if (typeof docker === "string") throw new Error(`DLOCK_TEST_ENGINE is docker, but ${docker}`);
@@ -50,9 +50,11 @@ export async function chooseEngine(software: Software): Promise<Engine> {
       waitForApt();
       const local = findLocalEngine(software);
       if (local) return local;
-      const docker = wanted === "auto" ? await findDockerEngine(software) : "DLOCK_TEST_ENGINE is local";
+      const docker = requestedEngine === "auto" ? await findDockerEngine(software) : "DLOCK_TEST_ENGINE is local";
       if (typeof docker !== "string") return docker;
-      if (!canInstall(software)) throw new Error(`there is no ${command} and ${docker}; ${remedy([software])}`);
+      if (!canInstall(software)) {
+        throw new Error(`there is no ${command} and ${docker}; ${installInstructions([software])}`);
+      }
       const { apt, conda } = software.packages;
       await (conda === undefined ? installWithApt(software) : installWithConda(conda));
       const installed = findLocalEngine(software);
@@ -60,22 +62,24 @@ export async function chooseEngine(software: Software): Promise<Engine> {
       return installed;
     }
     default:
-      throw new Error(`DLOCK_TEST_ENGINE is "${wanted}"; it can be docker, local or auto`);
+      throw new Error(`DLOCK_TEST_ENGINE is "${requestedEngine}"; it can be docker, local or auto`);
   }
 }
 
 /** Returns instructions for installing the missing software, as a single command if the system has packages for it. */
-export function remedy(missing: readonly Software[]): string {
+export function installInstructions(missing: readonly Software[]): string {
   const brew = missing.flatMap(({ packages }) => packages.brew);
   const apt = missing.flatMap(({ packages }) => packages.apt);
   if (process.platform === "darwin") return `run: brew install ${brew.join(" ")}`;
-  const others = missing.filter(({ packages }) => !hasApt() || packages.apt.length === 0);
+  const withoutAptPackage = missing.filter(({ packages }) => !hasApt() || packages.apt.length === 0);
   const steps: string[] = [];
-  if (others.length < missing.length) {
+  if (withoutAptPackage.length < missing.length) {
     steps.push(`run: sudo apt-get update && sudo apt-get install --no-install-recommends ${apt.join(" ")}`);
   }
-  if (others.length > 0) {
-    const names = others.map(({ commands, packages }) => `${commands[0]}${packages.conda ? " (or micromamba)" : ""}`);
+  if (withoutAptPackage.length > 0) {
+    const names = withoutAptPackage.map(
+      ({ commands, packages }) => `${commands[0]}${packages.conda ? " (or micromamba)" : ""}`,
+    );
     steps.push(`install ${names.join(", ")}, or start Docker`);
   }
   return steps.join("\nAlso ");

@@ -38,7 +38,7 @@ class DockerInstance implements ServerInstance {
   readonly #runtime: ContainerRuntimeClient;
   readonly #program: Program;
   #container: Container | undefined;
-  #forget: (() => void) | undefined;
+  #cancelCleanup: (() => void) | undefined;
 
   constructor(runtime: ContainerRuntimeClient, program: Program) {
     this.#runtime = runtime;
@@ -56,9 +56,9 @@ class DockerInstance implements ServerInstance {
 
   async kill(): Promise<void> {
     if (!(await this.isRunning())) return;
-    const gone = this.#container?.wait();
+    const exited = this.#container?.wait();
     await this.#container?.kill();
-    await gone;
+    await exited;
   }
 
   async pause(): Promise<void> {
@@ -75,7 +75,7 @@ class DockerInstance implements ServerInstance {
       if (error.statusCode !== 404) throw error;
     });
     this.#container = undefined;
-    this.#forget?.();
+    this.#cancelCleanup?.();
   }
 
   remove(): Promise<void> {
@@ -84,7 +84,7 @@ class DockerInstance implements ServerInstance {
 
   async log(): Promise<string> {
     const log = await this.#container?.logs({ stdout: true, stderr: true, tail: 20 });
-    return log === undefined ? "" : text(log).trim();
+    return log === undefined ? "" : stripFrameHeaders(log).trim();
   }
 
   async #create(): Promise<void> {
@@ -98,7 +98,7 @@ class DockerInstance implements ServerInstance {
       'for name in $COMMANDS; do SERVER="$(command -v "$name")" && break; done',
       setup === undefined ? 'exec "$SERVER" "$@"' : `export SERVER\n${startScript(setup)}`,
     ].join("\n");
-    this.#forget = removeOnExit({ kind: "container", name });
+    this.#cancelCleanup = removeOnExit({ kind: "container", name });
     const container = new GenericContainer(software.image);
     if (software.imageUser !== undefined) container.withUser(software.imageUser);
     container
@@ -106,7 +106,7 @@ class DockerInstance implements ServerInstance {
       // Cluster nodes and sentinels announce their addresses to clients. With host networking, those addresses are
       // valid both inside and outside the container.
       .withNetworkMode("host")
-      .withEnvironment({ ...env, FILES: inBase64(files), COMMANDS: software.commands.join(" ") })
+      .withEnvironment({ ...env, FILES: encodeFiles(files), COMMANDS: software.commands.join(" ") })
       .withEntrypoint(["sh", "-c", script, "sh"])
       .withCommand([...args]);
     // Keep the handle before starting, because a container that fails to start must be removed too.
@@ -116,18 +116,18 @@ class DockerInstance implements ServerInstance {
 }
 
 /** Encodes each file as one word, `name=base64`, separated by spaces. */
-function inBase64(files: Readonly<Record<string, string>>): string {
-  const words = Object.entries(files).map(([name, text]) => `${name}=${Buffer.from(text).toString("base64")}`);
-  return words.join(" ");
+function encodeFiles(files: Readonly<Record<string, string>>): string {
+  const entries = Object.entries(files).map(([name, content]) => `${name}=${Buffer.from(content).toString("base64")}`);
+  return entries.join(" ");
 }
 
 /** Strips the frame headers from a Docker log. Each frame starts with eight bytes that give its stream and length. */
-function text(log: Buffer): string {
-  const pieces: Buffer[] = [];
-  for (let at = 8; at <= log.length;) {
-    const end = at + log.readUInt32BE(at - 4);
-    pieces.push(log.subarray(at, end));
-    at = end + 8;
+function stripFrameHeaders(log: Buffer): string {
+  const frames: Buffer[] = [];
+  for (let offset = 8; offset <= log.length;) {
+    const end = offset + log.readUInt32BE(offset - 4);
+    frames.push(log.subarray(offset, end));
+    offset = end + 8;
   }
-  return Buffer.concat(pieces).toString();
+  return Buffer.concat(frames).toString();
 }

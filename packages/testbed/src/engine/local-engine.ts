@@ -31,7 +31,7 @@ class LocalInstance implements ServerInstance {
   readonly #program: Program;
   readonly #user: User | undefined;
   readonly #folder: string;
-  readonly #forget: () => void;
+  readonly #cancelCleanup: () => void;
   #clock: Clock | undefined;
   #child: ChildProcess | undefined;
 
@@ -40,21 +40,21 @@ class LocalInstance implements ServerInstance {
     this.#program = program;
     this.#user = user;
     this.#folder = folder;
-    const forget = [
+    const cancellations = [
       removeOnExit({ kind: "folder", path: folder }),
-      removeOnExit({ kind: "folder", path: this.#data, undo: program.undo }),
+      removeOnExit({ kind: "folder", path: this.#dataFolder, undo: program.undo }),
     ];
-    this.#forget = () => {
-      for (const cancel of forget) cancel();
+    this.#cancelCleanup = () => {
+      for (const cancel of cancellations) cancel();
     };
   }
 
   static async prepare(command: string, program: Program, user: User | undefined): Promise<LocalInstance> {
     const folder = await mkdtemp(join(tmpdir(), `dlock-${program.software.backend}-`));
     const instance = new LocalInstance(command, program, user, folder);
-    await instance.#own(folder);
+    await instance.#chownToUser(folder);
     if (program.clock === true) instance.#clock = await Clock.in(folder);
-    await instance.#furnish();
+    await instance.#createDataFolder();
     return instance;
   }
 
@@ -63,14 +63,14 @@ class LocalInstance implements ServerInstance {
   }
 
   async run(): Promise<void> {
-    const log = await open(this.#log, "a");
+    const log = await open(this.#logFile, "a");
     try {
       const { args, env, setup } = this.#program;
       const [command, ...rest] =
         setup === undefined ? [this.#command, ...args] : ["sh", "-c", startScript(setup), "sh", ...args];
       const child = spawn(command, rest, {
         ...this.#user,
-        cwd: this.#data,
+        cwd: this.#dataFolder,
         env: { ...process.env, ...this.#clock?.env, ...env, SERVER: this.#command },
         detached: true,
         stdio: ["ignore", log.fd, log.fd],
@@ -78,13 +78,13 @@ class LocalInstance implements ServerInstance {
       await once(child, "spawn");
       const pid = child.pid ?? 0;
       const leftovers = this.#clock ? Clock.leftovers(pid) : [];
-      const forget = [
+      const cancellations = [
         ...leftovers.map((path) => removeOnExit({ kind: "folder", path })),
         removeOnExit({ kind: "process", pid }),
       ];
       child.once("exit", () => {
         for (const path of leftovers) rmSync(path, { force: true });
-        for (const cancel of forget) cancel();
+        for (const cancel of cancellations) cancel();
       });
       // A running server must not keep the test process alive.
       child.unref();
@@ -95,65 +95,65 @@ class LocalInstance implements ServerInstance {
   }
 
   isRunning(): Promise<boolean> {
-    return Promise.resolve(alive(this.#child));
+    return Promise.resolve(isAlive(this.#child));
   }
 
   async kill(): Promise<void> {
     const child = this.#child;
-    if (!alive(child)) return;
+    if (!isAlive(child)) return;
     child.ref();
-    const gone = once(child, "exit");
+    const exited = once(child, "exit");
     await killTree(child.pid);
-    await gone;
+    await exited;
   }
 
   async pause(): Promise<void> {
-    if (alive(this.#child)) await pauseTree(this.#child.pid);
+    if (isAlive(this.#child)) await pauseTree(this.#child.pid);
   }
 
   resume(): Promise<void> {
-    if (alive(this.#child)) resumeTree(this.#child.pid);
+    if (isAlive(this.#child)) resumeTree(this.#child.pid);
     return Promise.resolve();
   }
 
   async wipe(): Promise<void> {
-    await removeFolder(this.#data, this.#program.undo);
-    await this.#furnish();
+    await removeFolder(this.#dataFolder, this.#program.undo);
+    await this.#createDataFolder();
   }
 
   async remove(): Promise<void> {
     await this.kill();
-    await removeFolder(this.#data, this.#program.undo);
+    await removeFolder(this.#dataFolder, this.#program.undo);
     await removeFolder(this.#folder);
-    this.#forget();
+    this.#cancelCleanup();
   }
 
   async log(): Promise<string> {
-    return (await readFile(this.#log, "utf8")).split("\n").slice(-20).join("\n").trim();
+    return (await readFile(this.#logFile, "utf8")).split("\n").slice(-20).join("\n").trim();
   }
 
-  get #data(): string {
+  get #dataFolder(): string {
     return join(this.#folder, "data");
   }
 
-  get #log(): string {
+  get #logFile(): string {
     return join(this.#folder, "log");
   }
 
-  async #furnish(): Promise<void> {
-    await mkdir(this.#data);
-    await this.#own(this.#data);
+  async #createDataFolder(): Promise<void> {
+    await mkdir(this.#dataFolder);
+    await this.#chownToUser(this.#dataFolder);
     for (const [name, text] of Object.entries(this.#program.files ?? {})) {
-      await writeFile(join(this.#data, name), text, { mode: 0o600 });
-      await this.#own(join(this.#data, name));
+      await writeFile(join(this.#dataFolder, name), text, { mode: 0o600 });
+      await this.#chownToUser(join(this.#dataFolder, name));
     }
   }
 
-  async #own(path: string): Promise<void> {
+  async #chownToUser(path: string): Promise<void> {
     if (this.#user) await chown(path, this.#user.uid, this.#user.gid);
   }
 }
 
-function alive(child: ChildProcess | undefined): child is ChildProcess & { readonly pid: number } {
+function isAlive(child: ChildProcess | undefined): child is ChildProcess & { readonly pid: number } {
   return child?.pid !== undefined && child.exitCode === null && child.signalCode === null;
 }

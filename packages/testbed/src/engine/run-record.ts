@@ -5,11 +5,11 @@ import { removeOnExit } from "../processes/watchdog.js";
 import type { Backend } from "./software.js";
 
 // Holds the path of the record file. Test processes inherit the variable and append to that file.
-const variable = "DLOCK_TESTBED_RECORD";
+const recordVariable = "DLOCK_TESTBED_RECORD";
 
 /** Records that a test started a server or used an external one, for the summary at the end of the run. */
 export function recordServer(backend: Backend, how: string): void {
-  const file = process.env[variable];
+  const file = process.env[recordVariable];
   if (file) appendFileSync(file, `${backend}\t${how}\n`);
 }
 
@@ -20,14 +20,14 @@ export function recordServer(backend: Backend, how: string): void {
 export function recordServers(): () => readonly { readonly backend: string; readonly how: string }[] {
   const folder = mkdtempSync(join(tmpdir(), "dlock-record-"));
   const file = join(folder, "servers");
-  const forget = removeOnExit({ kind: "folder", path: folder });
-  process.env[variable] = file;
+  const cancelCleanup = removeOnExit({ kind: "folder", path: folder });
+  process.env[recordVariable] = file;
   appendFileSync(file, "");
   return () => {
     const lines = readFileSync(file, "utf8").split("\n").slice(0, -1);
     rmSync(folder, { recursive: true });
-    forget();
-    delete process.env[variable];
+    cancelCleanup();
+    delete process.env[recordVariable];
     return lines.map((line) => ({
       backend: line.slice(0, line.indexOf("\t")),
       how: line.slice(line.indexOf("\t") + 1),

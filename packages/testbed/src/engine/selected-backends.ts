@@ -2,7 +2,7 @@ import { backends } from "./software.js";
 import type { Backend } from "./software.js";
 
 /** These backends are tested only if `DLOCK_TEST_BACKENDS` lists them, because Debian has no MySQL package. */
-export const onRequest: readonly Backend[] = ["mysql"];
+export const optInBackends: readonly Backend[] = ["mysql"];
 
 /**
  * Returns the backends that this run tests. `DLOCK_TEST_BACKENDS` is a comma-separated list or `none`. The default is
@@ -10,12 +10,12 @@ export const onRequest: readonly Backend[] = ["mysql"];
  */
 export function selectedBackends(): readonly Backend[] {
   const chosen = process.env["DLOCK_TEST_BACKENDS"];
-  if (!chosen) return backends.filter((backend) => ![...onRequest, ...missingBackends()].includes(backend));
+  if (!chosen) return backends.filter((backend) => ![...optInBackends, ...missingBackends()].includes(backend));
   if (chosen === "none") return [];
   const names = chosen.split(",").map((name) => name.trim());
-  const odd = names.find((name) => !backends.some((backend) => backend === name));
-  if (odd !== undefined) {
-    throw new Error(`DLOCK_TEST_BACKENDS names "${odd}"; there are: ${backends.join(", ")}, or none`);
+  const unknownName = names.find((name) => !backends.some((backend) => backend === name));
+  if (unknownName !== undefined) {
+    throw new Error(`DLOCK_TEST_BACKENDS names "${unknownName}"; there are: ${backends.join(", ")}, or none`);
   }
   return backends.filter((backend) => names.includes(backend));
 }

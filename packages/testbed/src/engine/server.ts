@@ -3,26 +3,26 @@ import { until, settledWithin } from "../processes/until.js";
 import type { Engine, ServerInstance, Program } from "./engine.js";
 import { recordServer } from "./run-record.js";
 
-const timeout = 90_000;
+const timeoutMs = 90_000;
 
 /** A server that the testbed started, with methods for injecting process faults. */
 export class Server {
   readonly #instance: ServerInstance;
   readonly #name: string;
-  readonly #answers: () => Promise<boolean>;
+  readonly #isReady: () => Promise<boolean>;
 
-  private constructor(instance: ServerInstance, name: string, answers: () => Promise<boolean>) {
+  private constructor(instance: ServerInstance, name: string, isReady: () => Promise<boolean>) {
     this.#instance = instance;
     this.#name = name;
-    this.#answers = answers;
+    this.#isReady = isReady;
   }
 
   /**
    * Starts a server and polls `isReady` until it returns true. If the server exits or the wait times out, the error
    * includes the last lines of its log.
    */
-  static async start(engine: Engine, program: Program, answers: () => Promise<boolean>): Promise<Server> {
-    const server = new Server(await engine.prepare(program), program.software.backend, answers);
+  static async start(engine: Engine, program: Program, isReady: () => Promise<boolean>): Promise<Server> {
+    const server = new Server(await engine.prepare(program), program.software.backend, isReady);
     try {
       await server.#run();
     } catch (error) {
@@ -48,29 +48,29 @@ export class Server {
 
   /** Sends SIGKILL and resolves once the server has exited. */
   kill(): Promise<void> {
-    return this.#bounded("killing", this.#instance.kill());
+    return this.#withTimeout("killing", this.#instance.kill());
   }
 
   /** Sends SIGSTOP, which freezes the server but leaves its connections open. */
   pause(): Promise<void> {
-    return this.#bounded("pausing", this.#instance.pause());
+    return this.#withTimeout("pausing", this.#instance.pause());
   }
 
   /** Sends SIGCONT. */
   resume(): Promise<void> {
-    return this.#bounded("resuming", this.#instance.resume());
+    return this.#withTimeout("resuming", this.#instance.resume());
   }
 
   /** Kills the server if it is running, and starts it again at the same address. Resolves once it is ready. */
   async restart({ keepData }: { readonly keepData: boolean }): Promise<void> {
     await this.kill();
-    if (!keepData) await this.#bounded("wiping", this.#instance.wipe());
+    if (!keepData) await this.#withTimeout("wiping", this.#instance.wipe());
     await this.#run();
   }
 
   /** Kills the server and removes its data. */
   stop(): Promise<void> {
-    return this.#bounded("removing", this.#instance.remove());
+    return this.#withTimeout("removing", this.#instance.remove());
   }
 
   /** Resolves with the last lines of the server's log. */
@@ -78,18 +78,18 @@ export class Server {
     return this.#instance.log();
   }
 
-  #bounded(doing: string, work: Promise<void>): Promise<void> {
-    return settledWithin(timeout, work, `${doing} ${this.#name}`);
+  #withTimeout(action: string, work: Promise<void>): Promise<void> {
+    return settledWithin(timeoutMs, work, `${action} ${this.#name}`);
   }
 
   async #run(): Promise<void> {
     await this.#instance.run();
-    const ready = async (): Promise<boolean> => {
+    const checkReady = async (): Promise<boolean> => {
       if (!(await this.#instance.isRunning())) throw new Error(`${this.#name} ended`);
-      return this.#answers();
+      return this.#isReady();
     };
     try {
-      await until(ready, timeout, () => `${this.#name} did not become ready`);
+      await until(checkReady, timeoutMs, () => `${this.#name} did not become ready`);
     } catch (error) {
       throw new Error(`${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`, {
         cause: error,

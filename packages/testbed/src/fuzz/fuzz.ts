@@ -7,13 +7,13 @@ import { randomMangle } from "./random-mangle.js";
 import type { NamedMangle } from "./random-mangle.js";
 import { Random } from "./random.js";
 
-const atOnce = 8;
+const concurrency = 8;
 
 /** The largest factor by which timeouts are stretched on a busy machine. */
-const slowest = 8;
+const maxPace = 8;
 
 /** How long a fault-free round takes on an idle machine. */
-const quietRound = 500;
+const idleRoundMs = 500;
 
 /**
  * Corrupts the server's replies in a different way in each round, and checks that:
@@ -30,42 +30,42 @@ const quietRound = 500;
  */
 export async function fuzz(subject: FuzzSubject): Promise<void> {
   const providers = [await subject.openSound(), await subject.openSound()];
-  const sound: Locks[] = [];
+  const healthy: Locks[] = [];
   const running = new Map<number, string>();
   const problems: string[] = [];
-  const note = (error: unknown): void => {
-    const rounds = [...running].map(([seed, what]) => `${seed} (${what})`).join(", ");
+  const onUncaught = (error: unknown): void => {
+    const rounds = [...running].map(([seed, description]) => `${seed} (${description})`).join(", ");
     problems.push(`Uncaught error in one of rounds ${rounds}: ${error instanceof Error ? error.stack : String(error)}`);
   };
-  process.on("uncaughtException", note).on("unhandledRejection", note);
+  process.on("uncaughtException", onUncaught).on("unhandledRejection", onUncaught);
   try {
     const { length, pace } = await measure(subject, providers);
     const times = roundTimes(subject, pace);
-    for (const provider of providers) sound.push(await createLocks(provider, times));
-    let next = fuzzSeed;
+    for (const provider of providers) healthy.push(await createLocks(provider, times));
+    let nextSeed = fuzzSeed;
     const runRounds = async (): Promise<void> => {
-      while (next < fuzzSeed + fuzzRounds && problems.length === 0) {
-        const seed = next;
-        next += 1;
+      while (nextSeed < fuzzSeed + fuzzRounds && problems.length === 0) {
+        const seed = nextSeed;
+        nextSeed += 1;
         const random = new Random(seed);
         const mangle = randomMangle(random, length);
         const connection = random.below(subject.connections ?? 3);
-        const what = `connection ${connection} ${mangle.name}`;
-        running.set(seed, what);
+        const description = `connection ${connection} ${mangle.name}`;
+        running.set(seed, description);
         try {
-          await new Round(subject, times, sound, mangle, connection).run();
+          await new Round(subject, times, healthy, mangle, connection).run();
         } catch (error) {
-          problems.push(`seed ${seed}, ${what}: ${error instanceof Error ? error.stack : String(error)}`);
+          problems.push(`seed ${seed}, ${description}: ${error instanceof Error ? error.stack : String(error)}`);
         }
         running.delete(seed);
       }
     };
-    await Promise.all(Array.from({ length: atOnce }, runRounds));
+    await Promise.all(Array.from({ length: concurrency }, runRounds));
     // Give late errors from the last round a moment to surface.
     await sleep(20);
   } finally {
-    process.off("uncaughtException", note).off("unhandledRejection", note);
-    await Promise.all(sound.map((locks) => locks.close()));
+    process.off("uncaughtException", onUncaught).off("unhandledRejection", onUncaught);
+    await Promise.all(healthy.map((locks) => locks.close()));
     await Promise.all(providers.map(async (provider) => provider.close?.()));
   }
   if (problems.length > 0) {
@@ -79,19 +79,19 @@ async function measure(
   subject: FuzzSubject,
   providers: readonly LockProvider[],
 ): Promise<{ readonly length: number; readonly pace: number }> {
-  const times = roundTimes(subject, slowest);
-  const sound = await Promise.all(providers.map((provider) => createLocks(provider, times)));
-  const mangle: NamedMangle = { name: "is healthy", truthful: true, mangle: (chunk) => ({ chunk }) };
-  const round = new Round(subject, times, sound, mangle, 0);
+  const times = roundTimes(subject, maxPace);
+  const healthy = await Promise.all(providers.map((provider) => createLocks(provider, times)));
+  const mangle: NamedMangle = { name: "is healthy", preservesBytes: true, mangle: (chunk) => ({ chunk }) };
+  const round = new Round(subject, times, healthy, mangle, 0);
   const since = performance.now();
   try {
     await round.run();
   } finally {
-    await Promise.all(sound.map((locks) => locks.close()));
+    await Promise.all(healthy.map((locks) => locks.close()));
   }
   if (round.granted < 3) {
     throw new Error(`${subject.name} acquired only ${round.granted} locks in a fault-free round; expected at least 3.`);
   }
-  const pace = Math.min(slowest, Math.ceil((performance.now() - since) / quietRound));
+  const pace = Math.min(maxPace, Math.ceil((performance.now() - since) / idleRoundMs));
   return { length: round.replyBytes, pace };
 }

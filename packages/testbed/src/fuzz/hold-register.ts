@@ -6,22 +6,22 @@ import type { Lock } from "@dlock/core";
  */
 export class HoldRegister {
   readonly #live = new Map<string, Set<Lock>>();
-  readonly #largest = new Map<string, bigint>();
-  readonly wrong: string[] = [];
+  readonly #maxTokens = new Map<string, bigint>();
+  readonly violations: string[] = [];
 
   enter(lock: Lock): void {
     const { key, fencingToken } = lock;
     const live = this.#live.get(key) ?? new Set();
     this.#live.set(key, live);
-    if (isCertain(lock)) {
-      for (const other of live) {
-        if (isCertain(other)) {
-          this.wrong.push(`${key}: ${fencingToken} was granted while ${other.fencingToken} was still held`);
+    if (isProvablyHeld(lock)) {
+      for (const holder of live) {
+        if (isProvablyHeld(holder)) {
+          this.violations.push(`${key}: ${fencingToken} was granted while ${holder.fencingToken} was still held`);
         }
       }
-      const largest = this.#largest.get(key) ?? 0n;
-      if (fencingToken <= largest) this.wrong.push(`${key}: ${fencingToken} was granted after ${largest}`);
-      else this.#largest.set(key, fencingToken);
+      const maxToken = this.#maxTokens.get(key) ?? 0n;
+      if (fencingToken <= maxToken) this.violations.push(`${key}: ${fencingToken} was granted after ${maxToken}`);
+      else this.#maxTokens.set(key, fencingToken);
     }
     live.add(lock);
   }
@@ -31,7 +31,7 @@ export class HoldRegister {
   }
 }
 
-function isCertain(lock: Lock): boolean {
+function isProvablyHeld(lock: Lock): boolean {
   try {
     lock.throwIfLost();
     return true;

@@ -5,15 +5,15 @@ export class PendingCalls {
   readonly #pending = new Map<string, number>();
 
   /** Settles like `call`, or rejects with a `HangError` after `timeoutMs`. */
-  async within<Value>(limit: number, name: string, call: Promise<Value>): Promise<Value> {
+  async within<Value>(timeoutMs: number, name: string, call: Promise<Value>): Promise<Value> {
     const since = performance.now();
     const key = `${name} #${Math.round(since * 1_000)}`;
     this.#pending.set(key, since);
-    const over = new AbortController();
+    const settled = new AbortController();
     try {
-      return await Promise.race([call, this.#tooLate(limit, name, over.signal)]);
+      return await Promise.race([call, this.#rejectAfter(timeoutMs, name, settled.signal)]);
     } finally {
-      over.abort();
+      settled.abort();
       this.#pending.delete(key);
     }
   }
@@ -24,10 +24,10 @@ export class PendingCalls {
     return [...this.#pending].map(([name, since]) => `${name} (${Math.round(now - since)} ms)`).join(", ");
   }
 
-  async #tooLate(limit: number, name: string, over: AbortSignal): Promise<never> {
-    await sleep(limit, undefined, { signal: over }).catch(() => {});
-    if (over.aborted) return new Promise(() => {});
-    throw new HangError(`${name} did not settle within ${limit} ms; pending: ${this.pending}`);
+  async #rejectAfter(timeoutMs: number, name: string, settled: AbortSignal): Promise<never> {
+    await sleep(timeoutMs, undefined, { signal: settled }).catch(() => {});
+    if (settled.aborted) return new Promise(() => {});
+    throw new HangError(`${name} did not settle within ${timeoutMs} ms; pending: ${this.pending}`);
   }
 }
 

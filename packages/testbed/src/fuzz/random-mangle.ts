@@ -5,84 +5,91 @@ import type { Mangle, SpoiledChunk } from "./spoiled-link.js";
 export interface NamedMangle {
   readonly name: string;
   /** True if the client receives an unaltered prefix of what the server sent, or all of it. */
-  readonly truthful: boolean;
+  readonly preservesBytes: boolean;
   readonly mangle: Mangle;
 }
 
 /** Picks a random fault and applies it at a random offset within the first `length` bytes. */
 export function randomMangle(random: Random, length: number): NamedMangle {
-  const at = random.below(length);
-  return random.pick(kinds)(random, at);
+  const faultOffset = random.below(length);
+  return random.pick(faults)(random, faultOffset);
 }
 
-type Kind = (random: Random, at: number) => NamedMangle;
+type FaultFactory = (random: Random, faultOffset: number) => NamedMangle;
 
-const truthful: readonly Kind[] = [
-  (_random, at) => ending(`closes after byte ${at}`, at, { last: true }),
-  (_random, at) => ending(`stalls after byte ${at}`, at, { mute: true }),
-  () => ({ name: "delivers one byte at a time", truthful: true, mangle: (chunk) => ({ chunk, singly: true }) }),
+const transportFaults: readonly FaultFactory[] = [
+  (_random, faultOffset) => truncateAt(`closes after byte ${faultOffset}`, faultOffset, { last: true }),
+  (_random, faultOffset) => truncateAt(`stalls after byte ${faultOffset}`, faultOffset, { mute: true }),
+  () => ({ name: "delivers one byte at a time", preservesBytes: true, mangle: (chunk) => ({ chunk, singly: true }) }),
   (random) => {
     const delay = 1 + random.below(80);
-    return { name: `is delayed by ${delay} ms`, truthful: true, mangle: (chunk) => ({ chunk, delay }) };
+    return { name: `is delayed by ${delay} ms`, preservesBytes: true, mangle: (chunk) => ({ chunk, delay }) };
   },
 ];
 
-const untruthful: readonly Kind[] = [
-  (random, at) => {
+const corruptingFaults: readonly FaultFactory[] = [
+  (random, faultOffset) => {
     const bit = random.below(8);
-    return changing(`flips bit ${bit} of byte ${at}`, at, (rest) => {
+    return corruptAt(`flips bit ${bit} of byte ${faultOffset}`, faultOffset, (rest) => {
       rest[0] = (rest[0] ?? 0) ^ (1 << bit);
       return rest;
     });
   },
-  (random, at) => {
+  (random, faultOffset) => {
     const bytes = random.bytes(1 + random.below(4));
-    return changing(`overwrites the bytes at ${at} with ${bytes.toString("hex")}`, at, (rest) => {
+    return corruptAt(`overwrites the bytes at ${faultOffset} with ${bytes.toString("hex")}`, faultOffset, (rest) => {
       bytes.copy(rest);
       return rest;
     });
   },
-  (random, at) => {
+  (random, faultOffset) => {
     const junk = random.bytes(1 + random.below(200));
-    return changing(`inserts ${junk.length} random bytes at ${at}`, at, (rest) => Buffer.concat([junk, rest]));
+    return corruptAt(`inserts ${junk.length} random bytes at ${faultOffset}`, faultOffset, (rest) =>
+      Buffer.concat([junk, rest]),
+    );
   },
-  (random, at) => {
+  (random, faultOffset) => {
     const count = 1 + random.below(40);
-    return changing(`drops ${count} bytes at ${at}`, at, (rest) => rest.subarray(count));
+    return corruptAt(`drops ${count} bytes at ${faultOffset}`, faultOffset, (rest) => rest.subarray(count));
   },
-  (_random, at) => changing(`duplicates the data at ${at}`, at, (rest) => Buffer.concat([rest, rest])),
-  (random, at) => ({
-    name: `sends random bytes from ${at} on`,
-    truthful: false,
-    mangle: (chunk, offset) => ({ chunk: offset < at ? chunk : random.bytes(chunk.length) }),
+  (_random, faultOffset) =>
+    corruptAt(`duplicates the data at ${faultOffset}`, faultOffset, (rest) => Buffer.concat([rest, rest])),
+  (random, faultOffset) => ({
+    name: `sends random bytes from ${faultOffset} on`,
+    preservesBytes: false,
+    mangle: (chunk, offset) => ({ chunk: offset < faultOffset ? chunk : random.bytes(chunk.length) }),
   }),
   (random) => {
     // The interval ignores message boundaries, and the corruption continues for the life of the connection.
-    const step = 20 + random.below(300);
+    const interval = 20 + random.below(300);
     return {
-      name: `increments one byte in every ${step}`,
-      truthful: false,
+      name: `increments one byte in every ${interval}`,
+      preservesBytes: false,
       mangle: (chunk, offset) => ({
-        chunk: Buffer.from(chunk.map((byte, n) => ((offset + n) % step === step - 1 ? (byte + 1) & 0xff : byte))),
+        chunk: Buffer.from(
+          chunk.map((byte, n) => ((offset + n) % interval === interval - 1 ? (byte + 1) & 0xff : byte)),
+        ),
       }),
     };
   },
 ];
 
-const kinds = [...truthful, ...untruthful] as unknown as readonly [Kind, ...Kind[]];
+const faults = [...transportFaults, ...corruptingFaults] as unknown as readonly [FaultFactory, ...FaultFactory[]];
 
-function ending(name: string, at: number, end: Pick<SpoiledChunk, "last" | "mute">): NamedMangle {
+function truncateAt(name: string, faultOffset: number, end: Pick<SpoiledChunk, "last" | "mute">): NamedMangle {
   const mangle: Mangle = (chunk, offset) =>
-    offset + chunk.length <= at ? { chunk } : { chunk: chunk.subarray(0, Math.max(0, at - offset)), ...end };
-  return { name, truthful: true, mangle };
+    offset + chunk.length <= faultOffset
+      ? { chunk }
+      : { chunk: chunk.subarray(0, Math.max(0, faultOffset - offset)), ...end };
+  return { name, preservesBytes: true, mangle };
 }
 
 /** Applies `change` once, to the bytes from offset `at` to the end of the chunk that contains it. */
-function changing(name: string, at: number, change: (rest: Buffer) => Buffer): NamedMangle {
+function corruptAt(name: string, faultOffset: number, change: (rest: Buffer) => Buffer): NamedMangle {
   const mangle: Mangle = (chunk, offset) => {
-    const place = at - offset;
-    if (place < 0 || place >= chunk.length) return { chunk };
-    return { chunk: Buffer.concat([chunk.subarray(0, place), change(Buffer.from(chunk.subarray(place)))]) };
+    const index = faultOffset - offset;
+    if (index < 0 || index >= chunk.length) return { chunk };
+    return { chunk: Buffer.concat([chunk.subarray(0, index), change(Buffer.from(chunk.subarray(index)))]) };
   };
-  return { name, truthful: false, mangle };
+  return { name, preservesBytes: false, mangle };
 }

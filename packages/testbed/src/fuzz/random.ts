@@ -21,13 +21,13 @@ export class Random {
   }
 
   /** Returns a number in [`min`, `max`). */
-  between(least: number, most: number): number {
-    return least + this.next() * (most - least);
+  between(min: number, max: number): number {
+    return min + this.next() * (max - min);
   }
 
   /** Returns true with the given probability. */
-  chance(share: number): boolean {
-    return this.next() < share;
+  chance(probability: number): boolean {
+    return this.next() < probability;
   }
 
   /** Returns a random element. Throws if the array is empty. */

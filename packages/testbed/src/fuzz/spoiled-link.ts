@@ -32,7 +32,7 @@ export class SpoiledLink {
   readonly port: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  #answered = 0;
+  #replyBytes = 0;
 
   private constructor(server: Server) {
     this.#server = server;
@@ -45,9 +45,9 @@ export class SpoiledLink {
     const server = createServer({ noDelay: true }, (client) => {
       const upstream = connect({ port, host, noDelay: true });
       link.#join(client, upstream);
-      const spoils = connection === "every" || count === connection;
+      const isCorrupted = connection === "every" || count === connection;
       count += 1;
-      if (spoils) link.#spoil(client, upstream, mangle);
+      if (isCorrupted) link.#spoil(client, upstream, mangle);
       else upstream.pipe(client);
     });
     await new Promise<void>((resolve) => server.listen(0, loopback, resolve));
@@ -57,7 +57,7 @@ export class SpoiledLink {
 
   /** The number of bytes that the server has sent on corrupted connections. */
   get answered(): number {
-    return this.#answered;
+    return this.#replyBytes;
   }
 
   async close(): Promise<void> {
@@ -66,7 +66,7 @@ export class SpoiledLink {
   }
 
   #join(client: Socket, upstream: Socket): void {
-    for (const [socket, other] of [
+    for (const [socket, peer] of [
       [client, upstream],
       [upstream, client],
     ] as const) {
@@ -74,7 +74,7 @@ export class SpoiledLink {
       socket.on("error", () => {});
       socket.on("close", () => {
         this.#sockets.delete(socket);
-        other.destroySoon();
+        peer.destroySoon();
       });
     }
     client.pipe(upstream);
@@ -82,14 +82,14 @@ export class SpoiledLink {
 
   #spoil(client: Socket, upstream: Socket, mangle: Mangle): void {
     let sent = Promise.resolve();
-    let over = false;
+    let hasEnded = false;
     let offset = 0;
-    upstream.on("data", (whole) => {
-      if (over) return;
-      const spoiled = mangle(whole, offset);
-      offset += whole.length;
-      this.#answered += whole.length;
-      over = spoiled.last === true || spoiled.mute === true;
+    upstream.on("data", (chunk) => {
+      if (hasEnded) return;
+      const spoiled = mangle(chunk, offset);
+      offset += chunk.length;
+      this.#replyBytes += chunk.length;
+      hasEnded = spoiled.last === true || spoiled.mute === true;
       sent = sent.then(() => deliver(client, spoiled));
     });
     upstream.on("end", () => {

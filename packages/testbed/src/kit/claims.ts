@@ -8,22 +8,22 @@ export function name(): string {
 }
 
 /** Returns a request with a unique id for an exclusive lock with a 20-second ttl. `overrides` replaces any field. */
-export function requestFor(key: string, changes: Partial<ClaimRequest> = {}): ClaimRequest {
+export function requestFor(key: string, overrides: Partial<ClaimRequest> = {}): ClaimRequest {
   const id = randomUUID();
-  return { id, owner: "test", ttl: 20_000, mode: "exclusive", limit: 1, join: true, key, ...changes };
+  return { id, owner: "test", ttl: 20_000, mode: "exclusive", limit: 1, join: true, key, ...overrides };
 }
 
 /** Retries the claim until it holds the lock, and resolves with the fencing token. Rejects after `timeoutMs`. */
-export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, ms = 30_000): Promise<bigint> {
+export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, timeoutMs = 30_000): Promise<bigint> {
   const aborter = new AbortController();
-  const timer = setTimeout(() => aborter.abort(), ms);
+  const timer = setTimeout(() => aborter.abort(), timeoutMs);
   try {
     while (!aborter.signal.aborted) {
       const token = await claim.tryAcquire(soon());
       if (token !== undefined) return token;
       await (claim.waitTurn ? claim.waitTurn(aborter.signal) : sleep(20));
     }
-    throw new Error(`The claim did not acquire the lock within ${ms} ms.`);
+    throw new Error(`The claim did not acquire the lock within ${timeoutMs} ms.`);
   } finally {
     clearTimeout(timer);
   }
@@ -33,7 +33,7 @@ export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, ms = 30
  * Throws if a lock has more than `maxHolders` holders at the same time. A test that fails this way is never retried, so
  * use it only with leases that are too long to expire on a busy machine.
  */
-export function assertNoOverlap(holders: number, most = 1): void {
-  if (holders <= most) return;
-  throw Object.assign(new Error(`${holders} hold a lock that admits ${most}`), { name: "Overlap" });
+export function assertNoOverlap(holders: number, maxHolders = 1): void {
+  if (holders <= maxHolders) return;
+  throw Object.assign(new Error(`${holders} hold a lock that admits ${maxHolders}`), { name: "Overlap" });
 }

@@ -1,7 +1,7 @@
 import { judge, Stopwatch } from "@dlock/conformance";
 
 /** How far a timing in a paced test may be off on an idle machine. */
-const tolerance = 100;
+const toleranceMs = 100;
 
 /**
  * Wraps the body of a timing-sensitive test. `run` must multiply its durations by `pace`. If the machine stalls,
@@ -10,7 +10,7 @@ const tolerance = 100;
 export function paced<Context extends { readonly task: { readonly name: string } }>(
   run: (pace: number, context: Context) => Promise<void>,
 ): (context: Context) => Promise<void> {
-  return (context) => judge(tolerance, context.task.name, (pace) => run(pace, context));
+  return (context) => judge(toleranceMs, context.task.name, (pace) => run(pace, context));
 }
 
 /** Returns monotonic time in milliseconds, which is the clock that deadlines in the adapter contract use. */
@@ -29,20 +29,20 @@ export function soon(ms = 5_000): number {
 }
 
 /** Polls until `condition` is true. Rejects after `timeoutMs`, not counting time during which the machine stalled. */
-export async function until(condition: () => boolean | Promise<boolean>, ms = 30_000): Promise<void> {
+export async function until(condition: () => boolean | Promise<boolean>, timeoutMs = 30_000): Promise<void> {
   const since = now();
   // Conditions often query a server, so back off during a long wait to leave CPU time for other tests.
-  const pause = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
-  for (const watch = new Stopwatch(); !(await condition()); await sleep(pause())) {
-    if (await watch.passed(ms)) throw new Error(`not within ${ms} ms: ${condition.toString()}`);
+  const pollDelayMs = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
+  for (const stopwatch = new Stopwatch(); !(await condition()); await sleep(pollDelayMs())) {
+    if (await stopwatch.passed(timeoutMs)) throw new Error(`not within ${timeoutMs} ms: ${condition.toString()}`);
   }
 }
 
 /** Measures how many milliseconds the promise takes to resolve, not counting machine stalls. Rejects if it rejects. */
 export async function took(promise: Promise<unknown>): Promise<number> {
-  const watch = new Stopwatch();
+  const stopwatch = new Stopwatch();
   await promise;
-  return await watch.elapsed();
+  return await stopwatch.elapsed();
 }
 
 /** Resolves with true if the promise has not settled after `ms`. */

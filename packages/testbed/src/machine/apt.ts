@@ -45,9 +45,9 @@ export async function installWithApt({ backend, packages }: MissingSoftware): Pr
   );
   const folder = mkdtempSync(join(tmpdir(), "dlock-apt-"));
   try {
-    const idle = join(folder, "idle");
-    writeFileSync(idle, "#!/bin/sh\nexit 0\n");
-    chmodSync(idle, 0o755);
+    const noop = join(folder, "idle");
+    writeFileSync(noop, "#!/bin/sh\nexit 0\n");
+    chmodSync(noop, 0o755);
     for (const name of serviceCommands) symlinkSync("idle", join(folder, name));
     const path = [folder, ...systemPath].join(delimiter);
     const install = [

@@ -14,7 +14,7 @@ export class Clock {
   /** Environment variables for the server's process. */
   readonly env: Readonly<Record<string, string>>;
   readonly #file: string;
-  #offset = 0;
+  #offsetMs = 0;
 
   private constructor(file: string) {
     this.#file = file;
@@ -44,7 +44,7 @@ export class Clock {
 
   /** Moves the clock forward by `ms`, or back if `ms` is negative. */
   move(ms: number): void {
-    this.#offset += ms;
+    this.#offsetMs += ms;
     this.#write();
   }
 
@@ -55,9 +55,9 @@ export class Clock {
 
   #write(): void {
     // The server reads this file whenever it reads the clock, so replace the file atomically.
-    const draft = `${this.#file}.new`;
-    writeFileSync(draft, `${this.#offset < 0 ? "-" : "+"}${Math.abs(this.#offset) / 1_000}\n`);
-    chmodSync(draft, 0o644);
-    renameSync(draft, this.#file);
+    const tempFile = `${this.#file}.new`;
+    writeFileSync(tempFile, `${this.#offsetMs < 0 ? "-" : "+"}${Math.abs(this.#offsetMs) / 1_000}\n`);
+    chmodSync(tempFile, 0o644);
+    renameSync(tempFile, this.#file);
   }
 }

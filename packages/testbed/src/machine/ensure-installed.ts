@@ -15,12 +15,16 @@ const missingFile = ({ files }: InstallableSoftware): string | undefined => file
 export async function ensureInstalled(software: InstallableSoftware): Promise<void> {
   const { name, apt } = software;
   waitForApt();
-  const first = missingFile(software);
-  if (first === undefined) return;
-  const line = `apt-get install --no-install-recommends ${apt.join(" ")}`;
-  if (!hasApt()) throw new Error(`${name} is missing, and this test needs Debian's packages. On Debian, run: ${line}`);
-  if (process.getuid?.() !== 0) throw new Error(`${name} is not installed (${first} is missing). Run: sudo ${line}`);
+  const missing = missingFile(software);
+  if (missing === undefined) return;
+  const command = `apt-get install --no-install-recommends ${apt.join(" ")}`;
+  if (!hasApt()) {
+    throw new Error(`${name} is missing, and this test needs Debian's packages. On Debian, run: ${command}`);
+  }
+  if (process.getuid?.() !== 0) {
+    throw new Error(`${name} is not installed (${missing} is missing). Run: sudo ${command}`);
+  }
   await installWithApt({ backend: name, packages: { apt } });
-  const left = missingFile(software);
-  if (left !== undefined) throw new Error(`Installed ${apt.join(" ")}, but ${left} is still missing.`);
+  const stillMissing = missingFile(software);
+  if (stillMissing !== undefined) throw new Error(`Installed ${apt.join(" ")}, but ${stillMissing} is still missing.`);
 }

@@ -16,7 +16,7 @@ function expand(pattern: string): readonly string[] {
   if (before === undefined || after === undefined) return [pattern];
   const folders = existsSync(before) ? readdirSync(before) : [];
   return folders
-    .toSorted((one, other) => other.localeCompare(one, "en", { numeric: true }))
+    .toSorted((a, b) => b.localeCompare(a, "en", { numeric: true }))
     .map((folder) => join(before, folder, after));
 }
 

@@ -10,12 +10,12 @@ import { removeOnExit } from "../processes/watchdog.js";
 export class SmallDisk {
   readonly path: string;
   readonly #undo: string;
-  readonly #forget: () => void;
+  readonly #cancelCleanup: () => void;
 
   private constructor(path: string) {
     this.path = path;
     this.#undo = `cd / && umount -l '${path}'`;
-    this.#forget = removeOnExit({ kind: "folder", path, undo: this.#undo });
+    this.#cancelCleanup = removeOnExit({ kind: "folder", path, undo: this.#undo });
   }
 
   /**
@@ -35,21 +35,21 @@ export class SmallDisk {
 
   /** Removes the file that fills the disk. */
   clear(): void {
-    rmSync(this.#ballast, { force: true });
+    rmSync(this.#fillerFile, { force: true });
   }
 
   async remove(): Promise<void> {
     await removeFolder(this.path, this.#undo);
-    this.#forget();
+    this.#cancelCleanup();
   }
 
-  get #ballast(): string {
+  get #fillerFile(): string {
     return join(this.path, "ballast");
   }
 
   #append(size: number): void {
     try {
-      for (;;) appendFileSync(this.#ballast, Buffer.alloc(size));
+      for (;;) appendFileSync(this.#fillerFile, Buffer.alloc(size));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
     }

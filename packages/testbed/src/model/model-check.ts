@@ -7,9 +7,9 @@ import { schedules } from "./schedule.js";
 import type { Schedule } from "./schedule.js";
 
 /** The timeout of one request. */
-const timeout = 10_000;
+const requestTimeoutMs = 10_000;
 /** How long to keep retrying when a busy machine delays the replies. */
-const busyTimeout = 120_000;
+const retryTimeoutMs = 120_000;
 
 /** Options of `modelCheck`. */
 export interface ModelCheck {
@@ -26,18 +26,20 @@ export interface ModelCheck {
  * if their results differ.
  */
 export async function modelCheck({ providers, count = 12 * fuzzRounds, atOnce = 16 }: ModelCheck): Promise<void> {
-  const semaphores = providers[0].guarantees.modes.includes("semaphore");
-  const waiting = [...schedules(count, fuzzSeed, semaphores).entries()];
+  const hasSemaphores = providers[0].guarantees.modes.includes("semaphore");
+  const remaining = [...schedules(count, fuzzSeed, hasSemaphores).entries()];
   const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+    for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
       const [index, schedule] = next;
       const run = new ScheduleRun(providers, schedule, `model-${fuzzSeed}-${index}`);
       try {
         await run.run();
       } catch (error) {
-        waiting.length = 0;
-        const shown = JSON.stringify({ seed: fuzzSeed, index, ...schedule, steps: run.done });
-        throw new Error(`the backend and the model differ: ${(error as Error).message}\n${shown}`, { cause: error });
+        remaining.length = 0;
+        const reproduction = JSON.stringify({ seed: fuzzSeed, index, ...schedule, steps: run.history });
+        throw new Error(`the backend and the model differ: ${(error as Error).message}\n${reproduction}`, {
+          cause: error,
+        });
       } finally {
         await run.end();
       }
@@ -47,7 +49,7 @@ export async function modelCheck({ providers, count = 12 * fuzzRounds, atOnce = 
 }
 
 class ScheduleRun {
-  readonly done: unknown[] = [];
+  readonly history: unknown[] = [];
   readonly #providers: readonly LockProvider[];
   readonly #schedule: Schedule;
   readonly #key: string;
@@ -55,8 +57,8 @@ class ScheduleRun {
   readonly #claims = new Map<number, Claim>();
   readonly #tokens = new Map<number, FencingToken>();
   readonly #seen = new Set<FencingToken>();
-  #largestToken = 0n;
-  #largestExclusiveToken = 0n;
+  #maxToken = 0n;
+  #maxExclusiveToken = 0n;
 
   constructor(providers: readonly LockProvider[], schedule: Schedule, key: string) {
     this.#providers = providers;
@@ -67,9 +69,9 @@ class ScheduleRun {
 
   async run(): Promise<void> {
     for (const step of this.#schedule.steps) {
-      this.done.push(step);
-      if (step.does === "acquire") await this.#ask(step.claim);
-      else if (step.does === "release") await this.#release(step.claim);
+      this.history.push(step);
+      if (step.action === "acquire") await this.#attempt(step.claim);
+      else if (step.action === "release") await this.#release(step.claim);
       else await this.#downgrade(step.claim);
     }
   }
@@ -78,40 +80,40 @@ class ScheduleRun {
     await Promise.all([...this.#claims.values()].map((claim) => retryWhileBusy(() => claim.release())));
   }
 
-  async #ask(index: number): Promise<void> {
-    const { join, ...terms } = this.#schedule.claims[index] as Schedule["claims"][number];
-    const expected = this.#reference.expect(index, terms);
-    const token = await this.#answer(index, expected === "granted");
-    this.done.push(token === undefined ? "refused" : "granted");
+  async #attempt(index: number): Promise<void> {
+    const { join, ...options } = this.#schedule.claims[index] as Schedule["claims"][number];
+    const expected = this.#reference.expect(index, options);
+    const token = await this.#tryAcquire(index, expected === "granted");
+    this.history.push(token === undefined ? "refused" : "granted");
     if (expected !== "either") assert.equal(token === undefined ? "refused" : "granted", expected, `claim ${index}`);
     if (token !== undefined && this.#reference.holds(index)) {
       assert.equal(token, this.#tokens.get(index), `the token of claim ${index} changed`);
     } else if (token !== undefined) {
       // Shared holders may receive their grants in any order. An exclusive holder's token must be larger than every
       // earlier token and smaller than every later one.
-      const alone = terms.mode === "exclusive" && terms.limit === 1;
+      const isExclusive = options.mode === "exclusive" && options.limit === 1;
       assert.ok(
-        token > (alone ? this.#largestToken : this.#largestExclusiveToken),
+        token > (isExclusive ? this.#maxToken : this.#maxExclusiveToken),
         `claim ${index} got a token that is too small`,
       );
       assert.ok(!this.#seen.has(token), `claim ${index} got the token of another hold`);
       this.#seen.add(token);
-      if (token > this.#largestToken) this.#largestToken = token;
-      if (alone) this.#largestExclusiveToken = token;
+      if (token > this.#maxToken) this.#maxToken = token;
+      if (isExclusive) this.#maxExclusiveToken = token;
       this.#tokens.set(index, token);
     }
-    this.#reference.answered(index, terms, token !== undefined, join);
+    this.#reference.recordAttempt(index, options, token !== undefined, join);
   }
 
   /**
    * Retries while the model expects a grant, because a backend without FIFO order may take a moment to free a released
    * lock.
    */
-  async #answer(index: number, granted: boolean): Promise<FencingToken | undefined> {
-    const fifo = this.#providers[0]?.guarantees.order === "fifo";
+  async #tryAcquire(index: number, expectsGrant: boolean): Promise<FencingToken | undefined> {
+    const isFifo = this.#providers[0]?.guarantees.order === "fifo";
     for (const since = performance.now(); ;) {
-      const token = await retryWhileBusy(() => this.#claim(index).tryAcquire(performance.now() + timeout));
-      if (token !== undefined || fifo || !granted || performance.now() > since + busyTimeout) return token;
+      const token = await retryWhileBusy(() => this.#claim(index).tryAcquire(performance.now() + requestTimeoutMs));
+      if (token !== undefined || isFifo || !expectsGrant || performance.now() > since + retryTimeoutMs) return token;
     }
   }
 
@@ -119,7 +121,7 @@ class ScheduleRun {
     await retryWhileBusy(async () => this.#claims.get(index)?.release());
     // A claim cannot be reused, so the next step creates a new one with the same options.
     this.#claims.delete(index);
-    this.#reference.released(index);
+    this.#reference.recordRelease(index);
   }
 
   async #downgrade(index: number): Promise<void> {
@@ -128,14 +130,14 @@ class ScheduleRun {
     if (downgrade === undefined || limit !== 1 || !this.#reference.holds(index)) return;
     const downgraded = await retryWhileBusy(async () => this.#claims.get(index)?.downgrade?.());
     assert.equal(downgraded, true, `the downgrade of claim ${index}`);
-    this.#reference.downgraded(index);
+    this.#reference.recordDowngrade(index);
   }
 
   #claim(index: number): Claim {
-    const known = this.#claims.get(index);
-    if (known !== undefined) return known;
-    const { peer, ...terms } = this.#schedule.claims[index] as Schedule["claims"][number];
-    const request = { key: this.#key, id: crypto.randomUUID(), owner: `claim ${index}`, ttl: 60_000, ...terms };
+    const existing = this.#claims.get(index);
+    if (existing !== undefined) return existing;
+    const { peer, ...options } = this.#schedule.claims[index] as Schedule["claims"][number];
+    const request = { key: this.#key, id: crypto.randomUUID(), owner: `claim ${index}`, ttl: 60_000, ...options };
     const claim = (this.#providers[peer] as LockProvider).claim(request);
     this.#claims.set(index, claim);
     return claim;
@@ -143,12 +145,12 @@ class ScheduleRun {
 }
 
 /** Retries a request that timed out on a busy machine. This is safe because a claim's requests are idempotent. */
-async function retryWhileBusy<Value>(ask: () => Promise<Value>): Promise<Value> {
+async function retryWhileBusy<Value>(request: () => Promise<Value>): Promise<Value> {
   for (const since = performance.now(); ;) {
     try {
-      return await ask();
+      return await request();
     } catch (error) {
-      if (!isRetryable(error) || performance.now() > since + busyTimeout) throw error;
+      if (!isRetryable(error) || performance.now() > since + retryTimeoutMs) throw error;
     }
   }
 }

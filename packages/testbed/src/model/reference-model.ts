@@ -1,21 +1,21 @@
 import type { LockMode } from "@dlock/core";
 
 /** The options of a claim that affect other claims. */
-export interface ClaimTerms {
+export interface ClaimOptions {
   readonly mode: LockMode;
   readonly limit: number;
 }
 
-type ExpectedAnswer = "granted" | "refused" | "either";
+type ExpectedResult = "granted" | "refused" | "either";
 
 /** Specifies how the shared, exclusive and semaphore claims on one key interact. It has no notion of time. */
 export class ReferenceModel {
-  readonly #fifo: boolean;
-  readonly #holds = new Map<number, ClaimTerms>();
-  readonly #waiting = new Map<number, ClaimTerms>();
+  readonly #isFifo: boolean;
+  readonly #holds = new Map<number, ClaimOptions>();
+  readonly #waiting = new Map<number, ClaimOptions>();
 
-  constructor(fifo: boolean) {
-    this.#fifo = fifo;
+  constructor(isFifo: boolean) {
+    this.#isFifo = isFifo;
   }
 
   holds(claim: number): boolean {
@@ -26,43 +26,43 @@ export class ReferenceModel {
    * Returns the result that the claim's next attempt must have. A backend without FIFO order may let the claim overtake
    * waiters, so the result can be `either`.
    */
-  expect(claim: number, terms: ClaimTerms): ExpectedAnswer {
+  expect(claim: number, options: ClaimOptions): ExpectedResult {
     if (this.#holds.has(claim)) return "granted";
     const holders = [...this.#holds.values()];
-    const before = this.#before(claim);
-    if (!fits(terms, holders)) return "refused";
-    if (fits(terms, [...holders, ...before])) return "granted";
-    return this.#fifo ? "refused" : "either";
+    const ahead = this.#waitersAhead(claim);
+    if (!isCompatible(options, holders)) return "refused";
+    if (isCompatible(options, [...holders, ...ahead])) return "granted";
+    return this.#isFifo ? "refused" : "either";
   }
 
-  answered(claim: number, terms: ClaimTerms, granted: boolean, join: boolean): void {
-    if (granted) {
+  recordAttempt(claim: number, options: ClaimOptions, isGranted: boolean, join: boolean): void {
+    if (isGranted) {
       this.#waiting.delete(claim);
-      if (!this.#holds.has(claim)) this.#holds.set(claim, terms);
+      if (!this.#holds.has(claim)) this.#holds.set(claim, options);
     } else if (join && !this.#waiting.has(claim)) {
-      this.#waiting.set(claim, terms);
+      this.#waiting.set(claim, options);
     }
   }
 
-  released(claim: number): void {
+  recordRelease(claim: number): void {
     this.#holds.delete(claim);
     this.#waiting.delete(claim);
   }
 
-  downgraded(claim: number): void {
+  recordDowngrade(claim: number): void {
     this.#holds.set(claim, { mode: "shared", limit: 1 });
   }
 
-  #before(claim: number): ClaimTerms[] {
-    const before: ClaimTerms[] = [];
-    for (const [other, terms] of this.#waiting) {
+  #waitersAhead(claim: number): ClaimOptions[] {
+    const ahead: ClaimOptions[] = [];
+    for (const [other, options] of this.#waiting) {
       if (other === claim) break;
-      before.push(terms);
+      ahead.push(options);
     }
-    return before;
+    return ahead;
   }
 }
 
-function fits({ mode, limit }: ClaimTerms, others: readonly ClaimTerms[]): boolean {
+function isCompatible({ mode, limit }: ClaimOptions, others: readonly ClaimOptions[]): boolean {
   return mode === "shared" ? others.every((other) => other.mode === "shared") : others.length < limit;
 }

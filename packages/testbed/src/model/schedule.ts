@@ -1,36 +1,36 @@
 import fc from "fast-check";
-import type { ClaimTerms } from "./reference-model.js";
+import type { ClaimOptions } from "./reference-model.js";
 
 interface ScheduleStep {
-  readonly does: "acquire" | "release" | "downgrade";
+  readonly action: "acquire" | "release" | "downgrade";
   readonly claim: number;
 }
 
 /** A sequence of steps that a few claims perform on one key. */
 export interface Schedule {
-  readonly claims: readonly (ClaimTerms & { readonly join: boolean; readonly peer: number })[];
+  readonly claims: readonly (ClaimOptions & { readonly join: boolean; readonly peer: number })[];
   readonly steps: readonly ScheduleStep[];
 }
 
 const claims = 6;
 
 const readersAndWriters = fc.array(
-  fc.constantFrom<ClaimTerms>({ mode: "shared", limit: 1 }, { mode: "exclusive", limit: 1 }),
+  fc.constantFrom<ClaimOptions>({ mode: "shared", limit: 1 }, { mode: "exclusive", limit: 1 }),
   { minLength: claims, maxLength: claims },
 );
 const usersOfSemaphore = fc
   .integer({ min: 1, max: 4 })
-  .map((limit) => Array<ClaimTerms>(claims).fill({ mode: "exclusive", limit }));
+  .map((limit) => Array<ClaimOptions>(claims).fill({ mode: "exclusive", limit }));
 
 const step: fc.Arbitrary<ScheduleStep> = fc.record({
   // Repeated values act as weights: acquire attempts are the most common step in practice.
-  does: fc.constantFrom("acquire", "acquire", "acquire", "release", "release", "downgrade"),
+  action: fc.constantFrom("acquire", "acquire", "acquire", "release", "release", "downgrade"),
   claim: fc.nat(claims - 1),
 });
 
 /** Generates schedules from a seed. They mix readers and writers, and include semaphores if the backend has them. */
-export function schedules(count: number, seed: number, semaphores: boolean): readonly Schedule[] {
-  const terms = semaphores ? fc.oneof(readersAndWriters, usersOfSemaphore) : readersAndWriters;
+export function schedules(count: number, seed: number, hasSemaphores: boolean): readonly Schedule[] {
+  const terms = hasSemaphores ? fc.oneof(readersAndWriters, usersOfSemaphore) : readersAndWriters;
   const waits = fc.array(fc.record({ join: fc.boolean(), peer: fc.nat(1) }), { minLength: claims, maxLength: claims });
   const schedule = fc.record({ terms, waits, steps: fc.array(step, { minLength: 10, maxLength: 30 }) });
   return fc.sample(schedule, { numRuns: count, seed }).map((sample) => ({

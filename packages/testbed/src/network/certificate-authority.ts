@@ -27,7 +27,7 @@ export interface CertificateOptions {
 }
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
-const hour = 3_600_000;
+const hourMs = 3_600_000;
 
 /** Imports the library lazily, because it is more than half of all the code that the testbed loads. */
 async function x509() {
@@ -60,7 +60,7 @@ export class CertificateAuthority {
       name,
       keys,
       extensions,
-      ...validity(hour),
+      ...validity(hourMs),
       ...randomSerialNumber(),
     });
     return new CertificateAuthority(ca.toString("pem"), name, keys);
@@ -70,7 +70,7 @@ export class CertificateAuthority {
   async issue({
     name = "localhost",
     hosts = ["localhost", "127.0.0.1", "::1"],
-    validFor = hour,
+    validFor = hourMs,
     purpose,
   }: CertificateOptions = {}): Promise<Certificate> {
     const {
@@ -112,7 +112,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
 /** Backdates the certificate by a day, because tests move server clocks back. */
 function validity(validFor: number) {
   const now = Date.now();
-  return { notBefore: new Date(now - 24 * hour), notAfter: new Date(now + validFor), signingAlgorithm: algorithm };
+  return { notBefore: new Date(now - 24 * hourMs), notAfter: new Date(now + validFor), signingAlgorithm: algorithm };
 }
 
 function randomSerialNumber() {

@@ -4,15 +4,15 @@ import { createServer, type Server } from "node:net";
 export const loopback = "127.0.0.1";
 
 /** The number of ports in each process's range. */
-const share = 500;
-const ranges = Array.from({ length: 20 }, (_, index) => 10_000 + index * share);
+const rangeSize = 500;
+const ranges = Array.from({ length: 20 }, (_, index) => 10_000 + index * rangeSize);
 
 /** The first port of this process's range. */
-let range: Promise<number> | undefined;
+let rangeStart: Promise<number> | undefined;
 /**
  * Ports are handed out round-robin, because a port appears free until its server listens and again during a restart.
  */
-let turn = Math.floor(Math.random() * share);
+let nextOffset = Math.floor(Math.random() * rangeSize);
 
 /**
  * Finds a free port in this process's part of 10,000 to 19,999. The port 10,000 higher is free too, because Redis
@@ -22,14 +22,14 @@ let turn = Math.floor(Math.random() * share);
  * connected to itself.
  */
 export async function freePort(): Promise<number> {
-  range ??= claimRange();
-  const first = await range;
-  for (let attempt = 0; attempt < share; attempt++) {
-    const port = first + (turn % share);
-    turn += 1;
+  rangeStart ??= claimRange();
+  const first = await rangeStart;
+  for (let attempt = 0; attempt < rangeSize; attempt++) {
+    const port = first + (nextOffset % rangeSize);
+    nextOffset += 1;
     if ((await isFree(port)) && (await isFree(port + 10_000))) return port;
   }
-  throw new Error(`no free port between ${first} and ${first + share - 1}`);
+  throw new Error(`no free port between ${first} and ${first + rangeSize - 1}`);
 }
 
 /**
@@ -39,7 +39,7 @@ export async function freePort(): Promise<number> {
  */
 async function claimRange(): Promise<number> {
   for (const first of ranges) if (await listen(first)) return first;
-  return 10_000 + (process.pid % ranges.length) * share;
+  return 10_000 + (process.pid % ranges.length) * rangeSize;
 }
 
 async function isFree(port: number): Promise<boolean> {

@@ -33,5 +33,5 @@ export interface ReadingLink extends Link {
    * Forwards the next request that matches `request`, breaks the connection before the reply arrives, and then
    * resolves.
    */
-  cutAnswer(to: RegExp): Promise<void>;
+  cutAnswer(request: RegExp): Promise<void>;
 }

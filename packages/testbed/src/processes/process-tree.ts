@@ -4,10 +4,10 @@ import { until } from "./until.js";
 
 /** Sends SIGKILL to a process and its descendants, and resolves once they have exited. */
 export async function killTree(root: number): Promise<void> {
-  const family = signalTree(root, "SIGSTOP");
-  for (const pid of family) signal(pid, "SIGKILL");
+  const pids = signalTree(root, "SIGSTOP");
+  for (const pid of pids) signal(pid, "SIGKILL");
   await until(
-    () => family.every(hasEnded),
+    () => pids.every(hasExited),
     10_000,
     () => `process ${root} and its children did not exit`,
   );
@@ -18,9 +18,9 @@ export async function killTree(root: number): Promise<void> {
  * thread could still reply to a client.
  */
 export async function pauseTree(root: number): Promise<void> {
-  const family = signalTree(root, "SIGSTOP");
+  const pids = signalTree(root, "SIGSTOP");
   await until(
-    () => family.every(standsStill),
+    () => pids.every(isStopped),
     10_000,
     () => `process ${root} and its children did not stop`,
   );
@@ -32,12 +32,12 @@ export function resumeTree(root: number): void {
 }
 
 /** A zombie counts as exited. */
-function hasEnded(pid: number): boolean {
+function hasExited(pid: number): boolean {
   return statesOf(pid).every((state) => /^[ZX]/.test(state));
 }
 
 /** A process that has exited counts as stopped. */
-function standsStill(pid: number): boolean {
+function isStopped(pid: number): boolean {
   return statesOf(pid).every((state) => /^[TtZX]/.test(state));
 }
 
@@ -45,7 +45,9 @@ function standsStill(pid: number): boolean {
 function statesOf(pid: number): readonly string[] {
   if (process.platform !== "linux") return fromPs().flatMap(([id, state]) => (id === String(pid) ? [state ?? ""] : []));
   try {
-    return readdirSync(`/proc/${pid}/task`).flatMap((thread) => stateIn(`/proc/${pid}/task/${thread}/stat`)?.[0] ?? []);
+    return readdirSync(`/proc/${pid}/task`).flatMap(
+      (thread) => readStat(`/proc/${pid}/task/${thread}/stat`)?.[0] ?? [],
+    );
   } catch {
     return [];
   }
@@ -53,13 +55,13 @@ function statesOf(pid: number): readonly string[] {
 
 /** Signals each parent before its children, so that a stopped parent cannot spawn children that the scan misses. */
 function signalTree(root: number, name: NodeJS.Signals): readonly number[] {
-  const family = [root];
+  const pids = [root];
   signal(root, name);
   for (;;) {
-    const more = processes().filter(({ pid, parent }) => family.includes(parent) && !family.includes(pid));
-    if (more.length === 0) return family;
-    for (const { pid } of more) signal(pid, name);
-    family.push(...more.map(({ pid }) => pid));
+    const children = listProcesses().filter(({ pid, parent }) => pids.includes(parent) && !pids.includes(pid));
+    if (children.length === 0) return pids;
+    for (const { pid } of children) signal(pid, name);
+    pids.push(...children.map(({ pid }) => pid));
   }
 }
 
@@ -77,7 +79,7 @@ interface Process {
 }
 
 /** Lists the processes of this machine, without zombies. */
-function processes(): readonly Process[] {
+function listProcesses(): readonly Process[] {
   // Minimal Linux systems have no `ps`.
   const rows = process.platform === "linux" ? fromProc() : fromPs();
   return rows
@@ -89,13 +91,13 @@ function fromProc(): readonly (readonly string[])[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
-      const state = stateIn(`/proc/${pid}/stat`);
+      const state = readStat(`/proc/${pid}/stat`);
       return state ? [[pid, ...state]] : [];
     });
 }
 
 /** Reads the state and the parent's pid from a `stat` file. */
-function stateIn(file: string): readonly string[] | undefined {
+function readStat(file: string): readonly string[] | undefined {
   try {
     const stat = readFileSync(file, "utf8");
     // These fields follow the program name, which is in parentheses and may itself contain parentheses and spaces.

@@ -17,8 +17,8 @@ export class UncaughtErrors {
   }
 
   /** Starts collecting reports in a new folder inside `parentFolder`. */
-  static watch(place: string = tmpdir()): UncaughtErrors {
-    const folder = mkdtempSync(join(place, "dlock-uncaught-"));
+  static watch(parentFolder: string = tmpdir()): UncaughtErrors {
+    const folder = mkdtempSync(join(parentFolder, "dlock-uncaught-"));
     // A child may run as another user.
     chmodSync(folder, 0o1777);
     return new UncaughtErrors(folder);
@@ -28,8 +28,8 @@ export class UncaughtErrors {
   get env(): { readonly NODE_OPTIONS: string; readonly DLOCK_UNCAUGHT: string } {
     // Strict mode raises a rejection as an uncaught error before the child's own handler can swallow it.
     const options = ["--unhandled-rejections=strict", "--report-on-fatalerror", `"--report-directory=${this.folder}"`];
-    const all = [process.env["NODE_OPTIONS"] ?? "", `--import=${program}`, ...options];
-    return { NODE_OPTIONS: all.join(" ").trim(), DLOCK_UNCAUGHT: this.folder };
+    const nodeOptions = [process.env["NODE_OPTIONS"] ?? "", `--import=${program}`, ...options];
+    return { NODE_OPTIONS: nodeOptions.join(" ").trim(), DLOCK_UNCAUGHT: this.folder };
   }
 
   /** Returns the errors that were reported since the last call, each with its stack. */

@@ -1,24 +1,28 @@
 /** Polls `probe` until it returns true. After `timeoutMs`, rejects with the message that `describe` returns. */
 export async function until(
   probe: () => boolean | Promise<boolean>,
-  timeout: number,
+  timeoutMs: number,
   describe: () => string,
 ): Promise<void> {
-  const end = performance.now() + timeout;
+  const deadline = performance.now() + timeoutMs;
   while (!(await probe())) {
-    if (performance.now() > end) throw new Error(`${describe()} (waited ${timeout} ms)`);
+    if (performance.now() > deadline) throw new Error(`${describe()} (waited ${timeoutMs} ms)`);
     await new Promise((resolve) => setTimeout(resolve, 15));
   }
 }
 
 /** Settles like `promise`, or rejects after `timeoutMs` with an error that names the `operation`. */
-export async function settledWithin<Value>(timeout: number, promise: Promise<Value>, what: string): Promise<Value> {
+export async function settledWithin<Value>(
+  timeoutMs: number,
+  promise: Promise<Value>,
+  operation: string,
+): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what} took longer than ${timeout} ms`)), timeout);
+  const timedOut = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`${operation} took longer than ${timeoutMs} ms`)), timeoutMs);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timedOut]);
   } finally {
     clearTimeout(timer);
   }

@@ -35,9 +35,10 @@ async function remove(leftover: Leftover): Promise<void> {
     case "container": {
       const { getContainerRuntimeClient } = await import("testcontainers");
       const { dockerode } = (await getContainerRuntimeClient()).container;
-      const away = (): Promise<void> => dockerode.getContainer(leftover.name).remove({ force: true, v: true });
+      const removeContainer = (): Promise<void> =>
+        dockerode.getContainer(leftover.name).remove({ force: true, v: true });
       // If the parent died while starting the container, Docker may still be creating it, so retry once.
-      await away().catch(() => setTimeout(2_000).then(away));
+      await removeContainer().catch(() => setTimeout(2_000).then(removeContainer));
       break;
     }
   }

@@ -9,12 +9,12 @@ export type Leftover =
   | { readonly kind: "container"; readonly name: string };
 
 let watchdog: ChildProcess | undefined;
-let requests = 0;
+let lastRequestId = 0;
 
 /** Removes `leftover` when this process exits, even by SIGKILL. Returns a function that cancels the removal. */
 export function removeOnExit(leftover: Leftover): () => void {
-  requests += 1;
-  const id = requests;
+  lastRequestId += 1;
+  const id = lastRequestId;
   send({ id, leftover });
   return () => send({ id });
 }

@@ -19,13 +19,13 @@ type Reported = TestModule | TestSuite | TestCase;
 /** Returns the failures in a test file. */
 export function failuresOf(module: TestModule): readonly Failure[] {
   const file = relative(module.project.config.root, module.moduleId);
-  return partsOf(module).flatMap((one) => {
-    const errors = one.type === "test" ? one.result().errors : one.errors();
+  return partsOf(module).flatMap((part) => {
+    const errors = part.type === "test" ? part.result().errors : part.errors();
     if (!errors?.length) return [];
-    const title = one.type === "module" ? file : `${file} > ${one.fullName}`;
-    const tests = one.type === "test" ? [one.id] : [...one.children.allTests()].map(({ id }) => id);
-    const isFinal = (one.type === "test" && one.options.retry === 0) || showDefect(errors);
-    return [{ id: one.id, title, module, errors, tests, isFinal }];
+    const title = part.type === "module" ? file : `${file} > ${part.fullName}`;
+    const tests = part.type === "test" ? [part.id] : [...part.children.allTests()].map(({ id }) => id);
+    const isFinal = (part.type === "test" && part.options.retry === 0) || provesDefect(errors);
+    return [{ id: part.id, title, module, errors, tests, isFinal }];
   });
 }
 
@@ -35,7 +35,7 @@ export function failuresOf(module: TestModule): readonly Failure[] {
  * So is an uncaught error in a child process when the test otherwise passes: the error may come from another test, so a
  * rerun would prove nothing. If the test itself failed too, machine load may have caused both errors.
  */
-function showDefect(errors: readonly SerializedError[]): boolean {
+function provesDefect(errors: readonly SerializedError[]): boolean {
   return errors.some(({ name }) => name === "Overlap") || errors[0]?.name === "Uncaught";
 }
 
@@ -50,6 +50,6 @@ export function hasPassed(part: Reported): boolean {
 }
 
 /** Compares by id, because ids are stable across runs. */
-export function has(list: readonly (Failure | Reported)[], { id }: Failure | Reported): boolean {
-  return list.some((one) => one.id === id);
+export function includesId(list: readonly (Failure | Reported)[], { id }: Failure | Reported): boolean {
+  return list.some((part) => part.id === id);
 }

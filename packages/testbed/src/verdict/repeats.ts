@@ -2,12 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { StallMonitor } from "@dlock/conformance";
 import type { SerializedError } from "vitest";
 import { createVitest, type Vitest } from "vitest/node";
-import { type Failure, failuresOf, has, hasPassed, partsOf } from "./failures.js";
+import { type Failure, failuresOf, includesId, hasPassed, partsOf } from "./failures.js";
 
 /** How many times a failed test must pass in isolation. */
 export const repeats = 5;
 /** The largest factor by which a rerun's timings are stretched. `judge` may go higher on a very slow machine. */
-const slowestPace = 3;
+const maxPace = 3;
 
 /** The failures and unhandled errors of a run. */
 interface Outcome {
@@ -18,13 +18,13 @@ interface Outcome {
 /**
  * Reruns failed tests in isolation until each fails again or has passed `repeats` times. Resolves with the failures.
  */
-export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
-  console.log(`dlock: ${accidents.length} failed beside others; each runs again alone, ${repeats} times …`);
+export async function repeatAlone(vitest: Vitest, suspects: readonly Failure[]): Promise<Outcome> {
+  console.log(`dlock: ${suspects.length} failed beside others; each runs again alone, ${repeats} times …`);
   const rounds: Outcome[] = [];
-  for (let left = accidents; left.length > 0 && rounds.length < repeats;) {
-    const round = await runOnce(vitest, left);
+  for (let remaining = suspects; remaining.length > 0 && rounds.length < repeats;) {
+    const round = await runOnce(vitest, remaining);
     rounds.push(round);
-    left = left.filter((accident) => !has(round.failures, accident));
+    remaining = remaining.filter((suspect) => !includesId(round.failures, suspect));
   }
   return {
     failures: rounds.flatMap(({ failures }) => failures),
@@ -33,11 +33,11 @@ export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[])
 }
 
 /** Reruns the tests once, sequentially. A skipped test has not passed, so it counts as failing again. */
-async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
+async function runOnce(vitest: Vitest, suspects: readonly Failure[]): Promise<Outcome> {
   const { config, vite } = vitest;
-  const pace = Math.max(Number(accidents[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
+  const pace = Math.max(Number(suspects[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await measurePace());
   if (pace > 1) console.log(`dlock: this repeat gets ${pace} times the time`);
-  const alone = await createVitest("test", {
+  const isolatedRun = await createVitest("test", {
     root: config.root,
     config: vite.config.configFile ?? false,
     watch: false,
@@ -48,21 +48,21 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
     maxWorkers: 1,
   });
   // Vitest does not pass these two options on to projects.
-  for (const project of alone.projects) {
+  for (const project of isolatedRun.projects) {
     project.config.maxConcurrency = 1;
     project.config.env = { ...project.config.env, DLOCK_PACE: String(pace) };
   }
-  const specifications = [...new Set(accidents.map(({ module }) => module))].map((module) => {
-    const here = accidents.filter((accident) => accident.module === module);
+  const specifications = [...new Set(suspects.map(({ module }) => module))].map((module) => {
+    const moduleFailures = suspects.filter((suspect) => suspect.module === module);
     // A file that failed to load has no test ids, so it is rerun in full.
-    const tests = has(here, module) ? {} : { testIds: here.flatMap(({ tests }) => tests) };
-    return alone.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
+    const tests = includesId(moduleFailures, module) ? {} : { testIds: moduleFailures.flatMap(({ tests }) => tests) };
+    return isolatedRun.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
   });
-  const { testModules, unhandledErrors } = await alone.runTestSpecifications(specifications);
-  await alone.close();
+  const { testModules, unhandledErrors } = await isolatedRun.runTestSpecifications(specifications);
+  await isolatedRun.close();
   const passed = testModules.flatMap(partsOf).filter(hasPassed);
   return {
-    failures: [...testModules.flatMap(failuresOf), ...accidents.filter((accident) => !has(passed, accident))],
+    failures: [...testModules.flatMap(failuresOf), ...suspects.filter((suspect) => !includesId(passed, suspect))],
     unhandled: unhandledErrors as SerializedError[],
   };
 }
@@ -71,8 +71,8 @@ async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<O
  * Measures how much other programs slow the machine down. Call it while no test is running. Only outside load may
  * stretch a rerun's timings, or code that is always too slow would pass on an idle machine.
  */
-async function paceOfMachine(): Promise<number> {
+async function measurePace(): Promise<number> {
   // The monitor reports on the last second, which must not include the tests' own load.
   await sleep(1_000);
-  return Math.min(slowestPace, Math.round(StallMonitor.get().slowness()));
+  return Math.min(maxPace, Math.round(StallMonitor.get().slowness()));
 }

@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from "node:util";
 import type { SerializedError } from "vitest";
 import type { Reporter, TestModule, TestRunEndReason, Vitest } from "vitest/node";
-import { failuresOf, has } from "./failures.js";
+import { failuresOf, includesId } from "./failures.js";
 import { repeatAlone, repeats } from "./repeats.js";
 
 /** With more failures than this, machine load is an unlikely cause and the tests are not rerun. */
-const mostAccidents = 20;
+const maxRerunFailures = 20;
 /** The number of lines that the summary prints for each failure. */
-const lines = 12;
+const excerptLines = 12;
 
 /**
  * A Vitest reporter that decides whether the run passed. It reruns each failed test in isolation at the end: a test
@@ -35,21 +35,21 @@ export class Verdict implements Reporter {
     const passed = modules.flatMap(({ children }) => [...children.allTests("passed")]).length;
     const failures = modules.flatMap(failuresOf);
     // An interrupted run skipped tests, so successful reruns must not turn it green.
-    const mayRepeat = reason !== "interrupted" && failures.length <= mostAccidents;
-    const accidents = mayRepeat ? failures.filter(({ isFinal }) => !isFinal) : [];
-    const again = accidents.length > 0 ? await repeatAlone(this.#vitest, accidents) : { failures: [], unhandled: [] };
-    const harmless = accidents.filter((accident) => !has(again.failures, accident));
+    const mayRepeat = reason !== "interrupted" && failures.length <= maxRerunFailures;
+    const suspects = mayRepeat ? failures.filter(({ isFinal }) => !isFinal) : [];
+    const rerun = suspects.length > 0 ? await repeatAlone(this.#vitest, suspects) : { failures: [], unhandled: [] };
+    const flaky = suspects.filter((suspect) => !includesId(rerun.failures, suspect));
     const defects = [
-      ...failures.filter((failure) => !harmless.includes(failure)),
+      ...failures.filter((failure) => !flaky.includes(failure)),
       // If a file's or suite's setup failed, the rerun was the first run of its tests and may reveal new failures.
-      ...again.failures.filter((failure) => !has(failures, failure)),
-      ...[...unhandled, ...again.unhandled].map((error) => ({
+      ...rerun.failures.filter((failure) => !includesId(failures, failure)),
+      ...[...unhandled, ...rerun.unhandled].map((error) => ({
         title: "an error that nobody handled",
         errors: [error],
       })),
     ];
     // Vitest has already set a failing exit code because of tests that have now passed.
-    if (harmless.length > 0 && defects.length === 0) process.exitCode = 0;
+    if (flaky.length > 0 && defects.length === 0) process.exitCode = 0;
     // A mistyped path, or files whose tests all need a missing server, must not look like success. With
     // DLOCK_TEST_BACKENDS the user has left those tests out on purpose.
     if (passed + failures.length === 0 && !process.env["DLOCK_TEST_BACKENDS"]) {
@@ -59,11 +59,11 @@ export class Verdict implements Reporter {
     // Print on exit, after the teardown has stopped the servers and reported uncaught errors of child processes.
     process.once("exit", (status) => {
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);
-      for (const { title, errors } of harmless) {
+      for (const { title, errors } of flaky) {
         console.log(`dlock: failed once, and passed ${repeats} times alone: ${title} (${firstLine(errors)})`);
       }
       const failed = Math.max(defects.length, status === 0 ? 0 : 1);
-      console.log(`${passed + harmless.length} passed, ${failed} failed${this.#leftOut ? `; ${this.#leftOut}` : ""}`);
+      console.log(`${passed + flaky.length} passed, ${failed} failed${this.#leftOut ? `; ${this.#leftOut}` : ""}`);
     });
   }
 }
@@ -75,11 +75,11 @@ function firstLine([error]: readonly SerializedError[]): string {
 }
 
 function excerpt(errors: readonly SerializedError[]): string {
-  const said = stripVTControlCharacters(errors.map(({ message, stack }) => stack ?? message).join("\n"));
-  return said
+  const output = stripVTControlCharacters(errors.map(({ message, stack }) => stack ?? message).join("\n"));
+  return output
     .split("\n")
     .filter((line) => !/^ +at .*node_modules/.test(line))
-    .slice(0, lines)
+    .slice(0, excerptLines)
     .map((line) => `  ${line.slice(0, 300)}`)
     .join("\n");
 }

@@ -2,7 +2,7 @@ import { Redis as Client } from "ioredis";
 import { loopback } from "../../network/free-port.js";
 
 /** Resolves with true if the server at `port` replies to a PING. */
-export async function answersRedis(port: number): Promise<boolean> {
+export async function isRedisReady(port: number): Promise<boolean> {
   const client = new Client({
     port,
     host: loopback,

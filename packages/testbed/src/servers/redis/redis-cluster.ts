@@ -6,7 +6,7 @@ import type { RedisConfig } from "./redis-server.js";
 import type { StartedRedis } from "./redis.js";
 
 const slots = 16_384;
-const timeout = 90_000;
+const timeoutMs = 90_000;
 
 /**
  * Starts `size` masters that split the slots evenly, each with a replica if `replicated` is set. Resolves once the
@@ -73,21 +73,21 @@ export class RedisCluster extends RedisGroup {
    */
   async settle(): Promise<void> {
     const all = [...this.nodes, ...this.#replicas];
-    const signs = ["cluster_state:ok", `cluster_slots_ok:${slots}`, `cluster_known_nodes:${all.length}`];
+    const expectedLines = ["cluster_state:ok", `cluster_slots_ok:${slots}`, `cluster_known_nodes:${all.length}`];
     for (const node of all) {
-      const serves = async (): Promise<boolean> => {
+      const isReady = async (): Promise<boolean> => {
         const info = String(await node.client.cluster("INFO").catch(() => ""));
-        const { role, master_link_status: link } = await node.info("replication").catch(() => ({}) as Answer);
-        return signs.every((sign) => info.includes(`${sign}\r\n`)) && (role === "master" || link === "up");
+        const { role, master_link_status: link } = await node.info("replication").catch(() => ({}) as InfoFields);
+        return expectedLines.every((line) => info.includes(`${line}\r\n`)) && (role === "master" || link === "up");
       };
-      await until(serves, timeout, () => `${node.url} did not join the cluster`);
+      await until(isReady, timeoutMs, () => `${node.url} did not join the cluster`);
     }
   }
 
   /** Resolves with the current masters. */
   async masters(): Promise<readonly StartedRedis[]> {
     const all = [...this.nodes, ...this.#replicas];
-    const roles = await Promise.all(all.map((node) => node.info("replication").catch(() => ({}) as Answer)));
+    const roles = await Promise.all(all.map((node) => node.info("replication").catch(() => ({}) as InfoFields)));
     return all.filter((_, n) => roles[n]?.["role"] === "master");
   }
 
@@ -96,8 +96,8 @@ export class RedisCluster extends RedisGroup {
     const replica = await this.#replicaOf(master);
     await replica.client.config("SET", "cluster-replica-no-failover", "no");
     await master.server.kill();
-    const promoted = async (): Promise<boolean> => (await replica.info("replication"))["role"] === "master";
-    await until(promoted, timeout, () => `the cluster did not promote ${replica.url}`);
+    const isPromoted = async (): Promise<boolean> => (await replica.info("replication"))["role"] === "master";
+    await until(isPromoted, timeoutMs, () => `the cluster did not promote ${replica.url}`);
     await replica.client.config("SET", "cluster-replica-no-failover", "yes");
   }
 
@@ -113,4 +113,4 @@ export class RedisCluster extends RedisGroup {
   }
 }
 
-type Answer = Readonly<Record<string, string>>;
+type InfoFields = Readonly<Record<string, string>>;

@@ -8,7 +8,7 @@ import { startRedisAs, startRedis } from "./redis.js";
 import type { RedisLink, StartedRedis } from "./redis.js";
 
 const name = "dlock";
-const timeout = 90_000;
+const timeoutMs = 90_000;
 
 /** Starts a primary, a replica that replicates through a link, and a single sentinel that monitors them. */
 export async function startRedisSentinel(
@@ -22,9 +22,9 @@ export async function startRedisSentinel(
   };
   try {
     const [primary, replica] = [await start(startRedis(config, options)), await start(startRedis(config, options))];
-    const all = new RedisSentinel(primary, replica, await start(startSentinel(config, options)));
-    await all.watch();
-    return all;
+    const deployment = new RedisSentinel(primary, replica, await start(startSentinel(config, options)));
+    await deployment.watch();
+    return deployment;
   } catch (error) {
     await stopAll(started);
     throw error;
@@ -32,8 +32,8 @@ export async function startRedisSentinel(
 }
 
 function startSentinel(config: RedisConfig, options: ServerOptions): Promise<StartedRedis> {
-  const ofTls = Object.entries(config).filter(([directive]) => directive.startsWith("tls-"));
-  return startRedisAs("sentinel", Object.fromEntries(ofTls), options);
+  const tlsDirectives = Object.entries(config).filter(([directive]) => directive.startsWith("tls-"));
+  return startRedisAs("sentinel", Object.fromEntries(tlsDirectives), options);
 }
 
 /** A primary and a replica, monitored by a sentinel. */
@@ -72,14 +72,14 @@ export class RedisSentinel {
 
   /** Starts replication and monitoring, and resolves once the sentinel has discovered both servers. */
   async watch(): Promise<void> {
-    await this.#follow();
+    await this.#startReplication();
     const { client } = this.sentinel;
     await client.call("SENTINEL", "MONITOR", name, this.#primary.host, this.#primary.peerPort, 1);
     await client.call("SENTINEL", "SET", name, "down-after-milliseconds", 1_000);
     // The replica connects to the link's address, which the sentinel does not recognize as the primary. The sentinel
     // tolerates that only until this timeout expires.
     await client.call("SENTINEL", "SET", name, "failover-timeout", 600_000);
-    await this.#untilKnown();
+    await this.#untilDiscovered();
   }
 
   /**
@@ -89,11 +89,11 @@ export class RedisSentinel {
   async promote(how: "kill" | "pause" = "kill"): Promise<void> {
     await this.#primary.server[how]();
     const { peerPort: port } = this.#replica;
-    const announced = async (): Promise<boolean> => {
+    const isAnnounced = async (): Promise<boolean> => {
       const address = (await this.sentinel.client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)) as string[] | null;
       return Number(address?.[1]) === port && (await this.#replica.info("replication"))["role"] === "master";
     };
-    await until(announced, timeout, () => `the sentinel did not promote ${this.#replica.url}`);
+    await until(isAnnounced, timeoutMs, () => `the sentinel did not promote ${this.#replica.url}`);
     [this.#primary, this.#replica] = [this.#replica, this.#primary];
   }
 
@@ -115,20 +115,24 @@ export class RedisSentinel {
     await stopAll([this.sentinel, this.#replica, this.#primary]);
   }
 
-  async #follow(): Promise<void> {
+  async #startReplication(): Promise<void> {
     this.#replication = await this.#primary.link();
     await this.#replica.client.replicaof(loopback, this.#replication.port);
-    const follows = async (): Promise<boolean> =>
+    const isReplicating = async (): Promise<boolean> =>
       (await this.#replica.info("replication"))["master_link_status"] === "up";
-    await until(follows, timeout, () => `${this.#replica.url} did not start replicating from ${this.#primary.url}`);
+    await until(
+      isReplicating,
+      timeoutMs,
+      () => `${this.#replica.url} did not start replicating from ${this.#primary.url}`,
+    );
   }
 
-  async #untilKnown(): Promise<void> {
-    const known = async (): Promise<boolean> => {
+  async #untilDiscovered(): Promise<void> {
+    const isDiscovered = async (): Promise<boolean> => {
       const replicas = (await this.sentinel.client.call("SENTINEL", "REPLICAS", name)) as readonly unknown[];
-      const said = JSON.stringify(replicas);
-      return replicas.length === 1 && said.includes('"master-link-status","ok"') && said.includes('"flags","slave"');
+      const reply = JSON.stringify(replicas);
+      return replicas.length === 1 && reply.includes('"master-link-status","ok"') && reply.includes('"flags","slave"');
     };
-    await until(known, timeout, () => `the sentinel did not discover ${this.#replica.url}`);
+    await until(isDiscovered, timeoutMs, () => `the sentinel did not discover ${this.#replica.url}`);
   }
 }

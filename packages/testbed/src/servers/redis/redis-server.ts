@@ -27,7 +27,7 @@ export async function startRedisServer(
   role: "data" | "sentinel" = "data",
   { clock, files }: ServerOptions = {},
 ): Promise<Server> {
-  const { answersRedis } = await loadAdmin();
+  const { isRedisReady } = await loadAdmin();
   const redis = software("redis");
   const directives = { ...(role === "data" ? defaults : { bind: loopback }), ...config, port: String(port) };
   const args = Object.entries(directives).flatMap(([name, value]) => [`--${name}`, ...[value].flat()]);
@@ -36,5 +36,5 @@ export async function startRedisServer(
       ? { software: redis, args, clock, files }
       : // A sentinel needs a configuration file in which to store its state.
         { software: redis, args: ["sentinel.conf", "--sentinel", ...args], files: { ...files, "sentinel.conf": "" } };
-  return Server.start(await engineFor(redis), program, () => answersRedis(port));
+  return Server.start(await engineFor(redis), program, () => isRedisReady(port));
 }

@@ -2,7 +2,7 @@ import { createConnection, createPool } from "mysql2/promise";
 import type { Pool } from "mysql2/promise";
 import type { Row, Session, AdminConnection } from "./database.js";
 
-const timeout = 15_000;
+const timeoutMs = 15_000;
 
 /** The testbed's own connection to a MySQL or MariaDB server. */
 export class MysqlAdmin implements AdminConnection {
@@ -12,23 +12,23 @@ export class MysqlAdmin implements AdminConnection {
     this.#pool = createPool({
       uri: mysqlUrl(url),
       connectionLimit: 1,
-      connectTimeout: timeout,
+      connectTimeout: timeoutMs,
       supportBigNumbers: true,
       allowPublicKeyRetrieval: true,
     });
   }
 
   async query(sql: string, params: readonly unknown[] = []): Promise<readonly Row[]> {
-    const [rows] = await this.#pool.query({ sql, values: [...params], timeout });
+    const [rows] = await this.#pool.query({ sql, values: [...params], timeout: timeoutMs });
     return Array.isArray(rows) ? (rows as readonly Row[]) : [];
   }
 
   async sessions(): Promise<readonly Session[]> {
     const [self] = await this.query("select connection_id() as id");
-    const behind = await this.query(
+    const blocked = await this.query(
       "select trx_mysql_thread_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'",
     );
-    const waiting = new Set(behind.map(({ id }) => Number(id)));
+    const waiting = new Set(blocked.map(({ id }) => Number(id)));
     return (await this.query("show full processlist"))
       .filter((row) => row["Id"] !== self?.["id"] && !/^(system user|event_scheduler)$/.test(String(row["User"])))
       .map((row) => ({
@@ -51,7 +51,7 @@ export class MysqlAdmin implements AdminConnection {
 }
 
 /** Resolves with true if the server at `url` can run a query. */
-export async function answersMysql(url: string): Promise<boolean> {
+export async function isMysqlReady(url: string): Promise<boolean> {
   try {
     const connection = await createConnection({
       uri: mysqlUrl(url),

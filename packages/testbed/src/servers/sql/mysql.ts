@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { engineFor } from "../../engine/choose-engine.js";
-import { reuseOrMakeData } from "../../engine/data-templates.js";
+import { copyOrInitializeData } from "../../engine/data-templates.js";
 import type { ServerOptions } from "../../engine/engine.js";
 import { recordServer } from "../../engine/run-record.js";
 import { externalUrl } from "../../engine/selected-backends.js";
@@ -44,7 +44,7 @@ const flavours = {
 // in its tmpdir, which would crash other servers that shared the folder, so each server gets its own.
 const setup = (flavour: Flavour): string => `
 mkdir tmp
-${reuseOrMakeData(flavour, `mkdir db\n${flavours[flavour].initialize}`)}
+${copyOrInitializeData(flavour, `mkdir db\n${flavours[flavour].initialize}`)}
 cat > init.sql <<END
 CREATE DATABASE IF NOT EXISTS dlock;
 ALTER USER root@localhost IDENTIFIED BY '$PASSWORD';
@@ -83,7 +83,7 @@ async function start(
   config: MysqlConfig,
   { clock, files, zone }: ServerOptions = {},
 ): Promise<StartedDatabase> {
-  const { answersMysql, MysqlAdmin } = await loadAdmin();
+  const { isMysqlReady, MysqlAdmin } = await loadAdmin();
   const [port, password] = [await freePort(), randomUUID()];
   const url = `${flavour}://dlock:${password}@${loopback}:${port}/dlock`;
   // Given no certificate, MariaDB 11.4 and later generate one on every start, which takes seconds.
@@ -97,6 +97,6 @@ async function start(
     clock,
     files,
   };
-  const server = await Server.start(await engineFor(program.software), program, () => answersMysql(url));
+  const server = await Server.start(await engineFor(program.software), program, () => isMysqlReady(url));
   return new Database(url, new MysqlAdmin(url), server) as StartedDatabase;
 }

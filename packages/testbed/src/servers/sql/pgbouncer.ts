@@ -34,14 +34,14 @@ export async function startPgbouncer(
   config: PgbouncerConfig = {},
   { files }: Pick<ServerOptions, "files"> = {},
 ): Promise<Pgbouncer> {
-  const { answersPostgres, PostgresAdmin } = await import("./postgres-admin.js");
+  const { isPostgresReady, PostgresAdmin } = await import("./postgres-admin.js");
   const [port, secret] = [await freePort(), randomUUID()];
-  const { hostname, port: behind, username, password } = new URL(postgres.url);
+  const { hostname, port: postgresPort, username, password } = new URL(postgres.url);
   const directives = Object.entries({ ...defaults, ...config, listen_port: String(port) });
   const env = {
     INI: [
       "[databases]",
-      `* = host=${hostname} port=${behind || 5432}`,
+      `* = host=${hostname} port=${postgresPort || 5432}`,
       "[pgbouncer]",
       ...directives.map(([name, value]) => `${name} = ${value}`),
       "",
@@ -52,7 +52,7 @@ export async function startPgbouncer(
   // The readiness check uses the admin console, because querying a database would leave a connection in the pool.
   const console = `postgres://console:${secret}@${loopback}:${port}/pgbouncer`;
   const server = await Server.start(await engineFor(program.software), program, () =>
-    answersPostgres(console, "show version"),
+    isPostgresReady(console, "show version"),
   );
   return new Pgbouncer(viaPort(postgres.url, port), port, new PostgresAdmin(console), server);
 }

@@ -24,7 +24,7 @@ export async function startPgpool(
   config: Readonly<Record<string, string>> = {},
 ): Promise<Pgpool> {
   await ensureInstalled({ name: "Pgpool-II", files: [command], apt: ["pgpool2"] });
-  const { answersPostgres } = await import("./postgres-admin.js");
+  const { isPostgresReady } = await import("./postgres-admin.js");
   const { hostname, port: backendPort, username, password } = new URL(postgres.url);
   const port = await freePort();
   const folder = await mkdtemp(join(tmpdir(), "dlock-pgpool-"));
@@ -62,12 +62,12 @@ export async function startPgpool(
   const engine = findLocalEngine(program.software);
   if (engine === undefined) throw new Error(`${command} is not executable.`);
   const url = viaPort(postgres.url, port);
-  const server = await Server.start(engine, program, () => answersPostgres(url));
+  const server = await Server.start(engine, program, () => isPostgresReady(url));
   const stop = async (): Promise<void> => {
     // SIGKILL would leave its shared memory and its semaphores behind.
     process.kill(Number.parseInt(await readFile(pidFile, "utf8"), 10), "SIGINT");
-    const hasEnded = async (): Promise<boolean> => !(await server.isRunning());
-    await until(hasEnded, 30_000, () => "Pgpool-II did not exit");
+    const hasExited = async (): Promise<boolean> => !(await server.isRunning());
+    await until(hasExited, 30_000, () => "Pgpool-II did not exit");
     await server.stop();
     await removeFolder(folder);
   };

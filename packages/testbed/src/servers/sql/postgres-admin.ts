@@ -2,7 +2,7 @@ import { Client, Pool } from "pg";
 import type { Row, Session, AdminConnection } from "./database.js";
 
 const application = "dlock-testbed";
-const timeout = 15_000;
+const timeoutMs = 15_000;
 
 /** The testbed's own connection to a Postgres server. */
 export class PostgresAdmin implements AdminConnection {
@@ -14,8 +14,8 @@ export class PostgresAdmin implements AdminConnection {
       application_name: application,
       max: 1,
       allowExitOnIdle: true,
-      connectionTimeoutMillis: timeout,
-      query_timeout: timeout,
+      connectionTimeoutMillis: timeoutMs,
+      query_timeout: timeoutMs,
     });
     this.#pool.on("error", () => {});
   }
@@ -45,7 +45,7 @@ export class PostgresAdmin implements AdminConnection {
 }
 
 /** Resolves with true if the server at `url` can run the statement. */
-export async function answersPostgres(url: string, statement = "select 1"): Promise<boolean> {
+export async function isPostgresReady(url: string, statement = "select 1"): Promise<boolean> {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000, query_timeout: 10_000 });
   client.on("error", () => {});
   try {

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { engineFor } from "../../engine/choose-engine.js";
-import { reuseOrMakeData } from "../../engine/data-templates.js";
+import { copyOrInitializeData } from "../../engine/data-templates.js";
 import type { ServerOptions } from "../../engine/engine.js";
 import { recordServer } from "../../engine/run-record.js";
 import { externalUrl } from "../../engine/selected-backends.js";
@@ -27,7 +27,7 @@ const defaults: PostgresConfig = {
 const initdb = `"$(dirname "$(readlink -f "$SERVER")")/initdb" -D db -U postgres -A password --pwfile=password -E UTF8 --locale=C -N`;
 const setup = `
 printf %s "$PASSWORD" > password
-${reuseOrMakeData("postgres", initdb)}
+${copyOrInitializeData("postgres", initdb)}
 printf "alter user postgres password '%s'" "$HASH" | "$SERVER" --single -D db postgres > /dev/null
 `;
 
@@ -54,7 +54,7 @@ export async function startPostgres(
   config: PostgresConfig = {},
   { clock, files }: ServerOptions = {},
 ): Promise<StartedDatabase> {
-  const { answersPostgres, PostgresAdmin } = await loadAdmin();
+  const { isPostgresReady, PostgresAdmin } = await loadAdmin();
   const [port, password] = [await freePort(), randomUUID()];
   const url = `postgres://postgres:${password}@${loopback}:${port}/postgres`;
   const directives = Object.entries({ ...defaults, ...config, port: String(port) });
@@ -62,6 +62,6 @@ export async function startPostgres(
   // Use MD5, because SCRAM costs the server 4,096 hash rounds per login and the tests log in thousands of times.
   const env = { PASSWORD: password, HASH: `md5${createHash("md5").update(`${password}postgres`).digest("hex")}` };
   const program = { software: software("postgres"), args, setup, undo, env, clock, files };
-  const server = await Server.start(await engineFor(program.software), program, () => answersPostgres(url));
+  const server = await Server.start(await engineFor(program.software), program, () => isPostgresReady(url));
   return new Database(url, new PostgresAdmin(url), server) as StartedDatabase;
 }

@@ -6,23 +6,23 @@ import { settledWithin } from "../../processes/until.js";
 export type FourLetterCommand = "ruok" | "srvr" | "mntr" | "wchs" | "wchc" | "wchp" | "dump" | "cons" | "conf";
 
 /** Sends a command and resolves with the response. Rejects after 5 seconds. */
-export async function say(command: FourLetterCommand, port: number, host: string = loopback): Promise<string> {
+export async function sendCommand(command: FourLetterCommand, port: number, host: string = loopback): Promise<string> {
   const socket = connect({ port, host });
-  const answer = new Promise<string>((resolve, reject) => {
-    let said = "";
+  const response = new Promise<string>((resolve, reject) => {
+    let received = "";
     socket
       .setEncoding("utf8")
       .on("data", (data) => {
-        said += data;
+        received += data;
         // A server that is still starting may leave the connection open after this response.
-        if (said.endsWith("is not currently serving requests\n")) resolve(said);
+        if (received.endsWith("is not currently serving requests\n")) resolve(received);
       })
       .once("error", reject)
-      .once("close", () => resolve(said));
+      .once("close", () => resolve(received));
   });
   socket.write(command);
   try {
-    return await settledWithin(5_000, answer, `${command} to ${host}:${port}`);
+    return await settledWithin(5_000, response, `${command} to ${host}:${port}`);
   } finally {
     socket.destroy();
   }

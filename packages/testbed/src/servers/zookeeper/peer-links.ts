@@ -43,9 +43,9 @@ export class PeerLinks {
   /**
    * Returns the `server.N` lines of zoo.cfg for the server at `ownIndex`, which route its peer traffic through links.
    */
-  config(own: number): ZooKeeperConfig {
+  config(ownIndex: number): ZooKeeperConfig {
     const lines = this.#members.map((member, n) => {
-      const link = this.#link(own, n);
+      const link = this.#link(ownIndex, n);
       const [quorum, election] = link ? [link.quorum.port, link.election.port] : [member.quorum, member.election];
       return [`server.${n + 1}`, `${loopback}:${quorum}:${election}`];
     });
@@ -53,10 +53,10 @@ export class PeerLinks {
   }
 
   /** Returns all links to and from the server at `index`, or only those that it shares with `peerIndex`. */
-  at(one: number, other?: number): LinkGroup {
+  at(index: number, peerIndex?: number): LinkGroup {
     const ends = (link: PeerLink): readonly number[] => [link.from, link.to];
     const links = this.#links.filter(
-      (link) => ends(link).includes(one) && (other === undefined || ends(link).includes(other)),
+      (link) => ends(link).includes(index) && (peerIndex === undefined || ends(link).includes(peerIndex)),
     );
     return new LinkGroup(links.flatMap(({ quorum, election }) => [quorum, election]));
   }
@@ -64,11 +64,11 @@ export class PeerLinks {
   /**
    * Isolates a server so that its peers notice immediately but the server does not. Undo it with `at(index).heal()`.
    */
-  deceive(one: number): void {
+  isolateSilently(index: number): void {
     for (const { from, to, quorum, election } of this.#links) {
-      if (from !== one && to !== one) continue;
+      if (from !== index && to !== index) continue;
       election.freeze();
-      if (to === one) quorum.deceiveServer();
+      if (to === index) quorum.deceiveServer();
       else quorum.freeze();
     }
   }
@@ -78,20 +78,23 @@ export class PeerLinks {
   }
 
   async #connect(from: number, to: number): Promise<void> {
-    const [caller, called] = [this.#members[from], this.#members[to]];
-    if (!caller || !called) return;
+    const [caller, callee] = [this.#members[from], this.#members[to]];
+    if (!caller || !callee) return;
     // In each pair, the server with the higher id owns the election connection. It closes a connection from its peer
     // and dials the address in the peer's greeting, so that address must point to a link too. All ports have five
     // digits, so the rewrite does not change the message length.
     const rewriteGreeting = (first: Uint8Array): Buffer => {
-      const back = this.#link(to, from)?.election.port;
-      return Buffer.from(Buffer.from(first).toString("latin1").replace(`:${caller.election}`, `:${back}`), "latin1");
+      const returnPort = this.#link(to, from)?.election.port;
+      return Buffer.from(
+        Buffer.from(first).toString("latin1").replace(`:${caller.election}`, `:${returnPort}`),
+        "latin1",
+      );
     };
     this.#links.push({
       from,
       to,
-      quorum: await Proxy.start(called.quorum, loopback, { connectTimeout }),
-      election: await Proxy.start(called.election, loopback, { connectTimeout, rewriteGreeting }),
+      quorum: await Proxy.start(callee.quorum, loopback, { connectTimeout }),
+      election: await Proxy.start(callee.election, loopback, { connectTimeout, rewriteGreeting }),
     });
   }
 

@@ -3,7 +3,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Server } from "../../engine/server.js";
-import { say } from "./four-letter-commands.js";
+import { sendCommand } from "./four-letter-commands.js";
 
 interface Node {
   readonly port: number;
@@ -40,7 +40,7 @@ async function copy(from: string, to: string): Promise<void> {
 
 /** Returns the server's working directory, where the testbed keeps its data. */
 async function dataFolder({ port }: Node): Promise<string> {
-  const [, folder] = /^dataDir=(\S+?)\/\.\//m.exec(await say("conf", port)) ?? [];
+  const [, folder] = /^dataDir=(\S+?)\/\.\//m.exec(await sendCommand("conf", port)) ?? [];
   if (folder === undefined) throw new Error(`The server on port ${port} did not report its data directory.`);
   return folder;
 }

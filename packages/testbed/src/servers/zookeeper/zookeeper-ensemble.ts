@@ -11,7 +11,7 @@ import type { ZooKeeperConfig } from "./zookeeper-server.js";
 import { ZooKeeper } from "./zookeeper.js";
 import type { StartedZooKeeper } from "./zookeeper.js";
 
-const timeout = 90_000;
+const timeoutMs = 90_000;
 
 /** Starts an ensemble whose servers reach each other only through links. Resolves once all of them serve clients. */
 export async function startZooKeeperEnsemble(
@@ -53,8 +53,8 @@ export class ZooKeeperEnsemble {
   }
 
   /** Returns the links between two nodes. */
-  between(one: StartedZooKeeper, other: StartedZooKeeper): LinkGroup {
-    return this.#peerLinks.at(this.nodes.indexOf(one), this.nodes.indexOf(other));
+  between(node: StartedZooKeeper, peer: StartedZooKeeper): LinkGroup {
+    return this.#peerLinks.at(this.nodes.indexOf(node), this.nodes.indexOf(peer));
   }
 
   /** Returns the links between a node and all its peers. Faults on them do not affect the node's clients. */
@@ -67,7 +67,7 @@ export class ZooKeeperEnsemble {
    * leader for `syncLimit` ticks. Undo it with `around(leader).heal()`.
    */
   depose(leader: StartedZooKeeper): void {
-    this.#peerLinks.deceive(this.nodes.indexOf(leader));
+    this.#peerLinks.isolateSilently(this.nodes.indexOf(leader));
   }
 
   /** Backs up the data of all nodes. Resolves with a function that restarts them from the backup. */
@@ -83,15 +83,15 @@ export class ZooKeeperEnsemble {
   /** Resolves with the leader once one is elected. If several nodes claim to lead, the newest epoch wins. */
   async leader(): Promise<StartedZooKeeper> {
     let leader: StartedZooKeeper | undefined;
-    const elected = async (): Promise<boolean> => {
+    const isElected = async (): Promise<boolean> => {
       const epochs = await Promise.all(
         this.nodes.map(async (node) => ({ node, epoch: (await node.role()) === "leader" ? await epochOf(node) : 0n })),
       );
-      const [last] = epochs.toSorted((one, other) => Number(other.epoch - one.epoch));
-      leader = last && last.epoch > 0n ? last.node : undefined;
+      const [newest] = epochs.toSorted((a, b) => Number(b.epoch - a.epoch));
+      leader = newest && newest.epoch > 0n ? newest.node : undefined;
       return leader !== undefined;
     };
-    await until(elected, timeout, () => `${this.url} did not elect a leader`);
+    await until(isElected, timeoutMs, () => `${this.url} did not elect a leader`);
     return leader as unknown as StartedZooKeeper;
   }
 
@@ -103,13 +103,13 @@ export class ZooKeeperEnsemble {
 
   /** Resolves once one of `nodes` is the leader and all the others are synced followers. */
   async settle(nodes: readonly StartedZooKeeper[] = this.nodes): Promise<void> {
-    const settled = async (): Promise<boolean> => {
+    const isSettled = async (): Promise<boolean> => {
       const roles = await Promise.all(nodes.map((node) => node.role()));
       const leader = nodes.find((_, n) => roles[n] === "leader");
       if (!leader || roles.filter((role) => role === "follower").length !== nodes.length - 1) return false;
       return (await leader.counters())["synced_followers"] === nodes.length - 1;
     };
-    await until(settled, timeout, () => `${this.url} did not reach one leader with synced followers`);
+    await until(isSettled, timeoutMs, () => `${this.url} did not reach one leader with synced followers`);
   }
 
   async stop(): Promise<void> {
@@ -120,6 +120,6 @@ export class ZooKeeperEnsemble {
 
 /** Returns a leader's epoch, which is the upper 32 bits of its zxid. */
 async function epochOf(node: StartedZooKeeper): Promise<bigint> {
-  const answer = await node.say("srvr").catch(() => "");
-  return BigInt(/^Zxid: (0x[\da-f]+)$/m.exec(answer)?.[1] ?? 0) >> 32n;
+  const response = await node.say("srvr").catch(() => "");
+  return BigInt(/^Zxid: (0x[\da-f]+)$/m.exec(response)?.[1] ?? 0) >> 32n;
 }

@@ -1,6 +1,6 @@
 import type { Client, Exception } from "node-zookeeper-client";
 import { settledWithin } from "../../processes/until.js";
-import { say } from "./four-letter-commands.js";
+import { sendCommand } from "./four-letter-commands.js";
 
 /** Imports the driver lazily, because tests of other backends do not need it. */
 const driver = async () => (await import("node-zookeeper-client")).default;
@@ -59,15 +59,17 @@ export class ZooKeeperInspector {
   /** Removes a node and everything below it. */
   remove(path: string): Promise<void> {
     return this.#session(async (client) => {
-      for (const each of (await walk(client, path)).toReversed()) await call((done) => client.remove(each, done));
+      for (const descendant of (await walk(client, path)).toReversed()) {
+        await call((done) => client.remove(descendant, done));
+      }
       await call((done) => client.remove(path, done));
     });
   }
 
   async #session<Value>(work: (client: Client) => Promise<Value>): Promise<Value> {
-    const answer = await say("srvr", this.#port, this.#host);
+    const response = await sendCommand("srvr", this.#port, this.#host);
     // Check the server first, because this client retries forever and cannot be closed until it has a session.
-    if (!answer.includes("Mode: ")) throw new Error(`${this.#host}:${this.#port} is not serving: ${answer.trim()}`);
+    if (!response.includes("Mode: ")) throw new Error(`${this.#host}:${this.#port} is not serving: ${response.trim()}`);
     const { createClient } = await driver();
     const client = createClient(`${this.#host}:${this.#port}`, { sessionTimeout: 10_000, retries: 0 });
     client.addAuthInfo("digest", Buffer.from("super:dlock"));
@@ -84,8 +86,8 @@ export class ZooKeeperInspector {
 async function walk(client: Client, path: string): Promise<readonly string[]> {
   const names = await call<readonly string[]>((done) => client.getChildren(path, done));
   const children = names.map((name) => (path === "/" ? `/${name}` : `${path}/${name}`));
-  const own = children.filter((child) => child !== "/zookeeper");
-  return (await Promise.all(own.map((child) => subtree(client, child)))).flat();
+  const userNodes = children.filter((child) => child !== "/zookeeper");
+  return (await Promise.all(userNodes.map((child) => subtree(client, child)))).flat();
 }
 
 /** Lists a node and its descendants. Returns an empty array if the node has been deleted in the meantime. */

@@ -5,7 +5,7 @@ import type { ServerOptions } from "../../engine/engine.js";
 import { Server } from "../../engine/server.js";
 import { software } from "../../engine/software.js";
 import { loopback } from "../../network/free-port.js";
-import { say } from "./four-letter-commands.js";
+import { sendCommand } from "./four-letter-commands.js";
 
 /** Settings as in zoo.cfg. A name that starts with `-D` sets a JVM system property, which some settings require. */
 export type ZooKeeperConfig = Readonly<Record<string, string>>;
@@ -70,11 +70,11 @@ export async function startZooKeeperServer(
 ): Promise<Server> {
   const zookeeper = software("zookeeper");
   // `./.` is the working directory. The server does not accept a single dot.
-  const given = Object.entries({ ...defaults, ...config, dataDir: "./.", clientPort: String(port) });
+  const settings = Object.entries({ ...defaults, ...config, dataDir: "./.", clientPort: String(port) });
   const isProperty = ([name]: readonly [string, string]): boolean => name.startsWith("-D");
   const line = ([name, value]: readonly [string, string]): string => `${name}=${value}`;
-  const cfg = given.filter((entry) => !isProperty(entry)).map(line);
-  const flags = [...jvm, classes, ...given.filter(isProperty).map(line)];
+  const cfg = settings.filter((entry) => !isProperty(entry)).map(line);
+  const flags = [...jvm, classes, ...settings.filter(isProperty).map(line)];
   const program = {
     software: zookeeper,
     args: ["start-foreground", "./zoo.cfg"],
@@ -91,12 +91,12 @@ export async function startZooKeeperServer(
   };
   // The server opens its TLS port after the plain one.
   const secure = config["secureClientPort"];
-  const ready = async (): Promise<boolean> =>
-    (await answers(port, id === undefined)) && (secure === undefined || (await listens(Number(secure))));
-  return Server.start(await engineFor(zookeeper), program, ready);
+  const isReady = async (): Promise<boolean> =>
+    (await responds(port, id === undefined)) && (secure === undefined || (await isListening(Number(secure))));
+  return Server.start(await engineFor(zookeeper), program, isReady);
 }
 
-async function listens(port: number): Promise<boolean> {
+async function isListening(port: number): Promise<boolean> {
   const socket = connect({ port, host: loopback });
   try {
     await once(socket, "connect");
@@ -108,9 +108,11 @@ async function listens(port: number): Promise<boolean> {
   }
 }
 
-async function answers(port: number, alone: boolean): Promise<boolean> {
+async function responds(port: number, isStandalone: boolean): Promise<boolean> {
   try {
-    return alone ? (await say("srvr", port)).includes("Mode: standalone") : (await say("ruok", port)) === "imok";
+    return isStandalone
+      ? (await sendCommand("srvr", port)).includes("Mode: standalone")
+      : (await sendCommand("ruok", port)) === "imok";
   } catch {
     // The server is not listening yet.
     return false;

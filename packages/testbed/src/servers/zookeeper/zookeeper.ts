@@ -5,7 +5,7 @@ import type { Server } from "../../engine/server.js";
 import { freePort, loopback } from "../../network/free-port.js";
 import type { ReadingLink } from "../../network/link.js";
 import { Proxy } from "../../network/proxy.js";
-import { say } from "./four-letter-commands.js";
+import { sendCommand } from "./four-letter-commands.js";
 import type { FourLetterCommand } from "./four-letter-commands.js";
 import { backUp } from "./zookeeper-backup.js";
 import { ZooKeeperInspector } from "./zookeeper-inspector.js";
@@ -70,13 +70,13 @@ export class ZooKeeper {
 
   /** Sends a four-letter command and resolves with the response. */
   say(command: FourLetterCommand): Promise<string> {
-    return say(command, this.port, this.host);
+    return sendCommand(command, this.port, this.host);
   }
 
   /** Resolves with the server's role, or with `none` if it is down or not serving clients. */
   async role(): Promise<Role> {
-    const answer = await this.say("srvr").catch(() => "");
-    return (/^Mode: (\w+)$/m.exec(answer)?.[1] ?? "none") as Role;
+    const response = await this.say("srvr").catch(() => "");
+    return (/^Mode: (\w+)$/m.exec(response)?.[1] ?? "none") as Role;
   }
 
   /** Resolves with the counters that `mntr` reports, without their `zk_` prefix. */
@@ -99,7 +99,7 @@ export class ZooKeeper {
     const after = await this.counters();
     const differences = Object.entries(after).map(([name, value]) => [name, value - (before[name] ?? 0)] as const);
     return Object.fromEntries(
-      differences.filter(([name, by]) => by !== 0 && !/^(avg|min|max|p\d+)_/.test(name) && name !== "uptime"),
+      differences.filter(([name, delta]) => delta !== 0 && !/^(avg|min|max|p\d+)_/.test(name) && name !== "uptime"),
     );
   }
 
@@ -120,8 +120,8 @@ export class ZooKeeper {
 
   /** Resolves with the ephemeral nodes of each session. In an ensemble only the leader knows all of them. */
   async ephemerals(): Promise<ReadonlyMap<string, readonly string[]>> {
-    const answer = await this.say("dump");
-    const dumped = answer.slice(answer.indexOf("Sessions with Ephemerals"));
+    const response = await this.say("dump");
+    const dumped = response.slice(response.indexOf("Sessions with Ephemerals"));
     const sessions = [...dumped.matchAll(/^(0x[\da-f]+):\n((?:\t\/.*\n?)*)/gm)];
     return new Map(sessions.map(([, id = "", paths = ""]) => [id, paths.trim().split(/\n\t?/)]));
   }

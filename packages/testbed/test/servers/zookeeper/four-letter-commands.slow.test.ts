@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { say } from "../../../src/servers/zookeeper/four-letter-commands.js";
+import { sendCommand } from "../../../src/servers/zookeeper/four-letter-commands.js";
 
 test("the answer of a server that is starting counts, although it leaves the connection open", async () => {
   const answer = "This ZooKeeper instance is not currently serving requests\n";
@@ -14,5 +14,5 @@ test("the answer of a server that is starting counts, although it leaves the con
   );
   onTestFinished(() => void server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
-  expect(await say("srvr", (server.address() as AddressInfo).port)).toBe(answer);
+  expect(await sendCommand("srvr", (server.address() as AddressInfo).port)).toBe(answer);
 });
