@@ -8,7 +8,7 @@ const inOneProcess = new Set(laws(memoryHarness()).flatMap(({ id, skip }) => (sk
 
 describe("in one process", () => virtualConformance(memoryHarness, (id) => inOneProcess.has(id)));
 
-// The memory provider works in one process only. Served over a socket, it shows that processes obey the laws.
+// The memory provider works in one process only, so it is served over a socket for the multi-process tests.
 describe("over a socket", () => {
   const { provider, ...harness } = memoryHarness();
   let server: SocketServer | undefined;
@@ -22,7 +22,7 @@ describe("over a socket", () => {
     test.concurrent,
     {
       ...harness,
-      // In real time, and beside other laws in one process, a hold of 300 ms is lost now and then.
+      // In real time, and alongside other tests in one process, a 300 ms hold is occasionally lost.
       timing: { ...harness.timing, ttl: 600 },
       spawn: () => spawnHolder(new URL("./processes/socket-peer.mjs", import.meta.url), server?.path ?? ""),
     },

@@ -20,7 +20,7 @@ export interface Faults {
   claim?: (request: ClaimRequest, inner: () => Claim) => Claim;
 }
 
-/** Locks over a provider that obeys every law until a test says otherwise. */
+/** Locks over a provider that behaves correctly until a test overrides it. */
 export function faulty(
   faults: Faults,
   inner: LockProvider = memoryProvider(),

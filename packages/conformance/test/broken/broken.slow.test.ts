@@ -5,7 +5,7 @@ import { throwsIntoTheProcess } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
 import { soundProviders } from "./sound-providers.js";
-import { brokenLaws, undecidedLaws } from "./defect.js";
+import { failingTests, undecidedTests } from "./defect.js";
 import { nameDefects } from "./input/name-defects.js";
 import { textDefects } from "./input/text-defects.js";
 import { modeDefects } from "./modes/mode-defects.js";
@@ -33,7 +33,7 @@ const defects = Object.entries({
   ...quorumDefects,
   ...ticketDefects,
 });
-/** This law looks at everything that is thrown into the process. */
+/** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";
 
 describe("a provider", () => {
@@ -41,7 +41,7 @@ describe("a provider", () => {
 
   for (const [index, [name, defect]] of defects.entries()) {
     test(`that ${name} breaks the law meant for it, and obeys the others`, async () => {
-      const [expected, undecided] = [brokenLaws(defect), undecidedLaws(defect)];
+      const [expected, undecided] = [failingTests(defect), undecidedTests(defect)];
       const isOne = portion(index, 12);
       const isChosen = (id: string) => expected.includes(id) || (isOne(id) && !undecided.includes(id));
       expect(await findSurprises(defect.harness(), expected, isChosen)).toEqual([]);
@@ -69,7 +69,7 @@ describe("a provider", () => {
 });
 
 describe("the broken providers together", () => {
-  /** Core keeps these laws whatever a provider does, or a provider that breaks them also breaks most others. */
+  /** Either core passes these tests with any provider, or a provider that fails them also fails most others. */
   const aboutCore = [
     "cleanup/grace",
     "faults/prompt-result",
@@ -84,7 +84,7 @@ describe("the broken providers together", () => {
   ];
 
   test("break every other law of one process", () => {
-    const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => brokenLaws(defect))]);
+    const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => failingTests(defect))]);
     const unbroken = laws(modelHarness()).filter(({ id }) => !broken.has(id) && !id.startsWith("processes/"));
     expect(unbroken.map(({ id }) => id).toSorted()).toEqual(aboutCore);
   });

@@ -6,7 +6,7 @@ import { family } from "../model/model-provider.js";
 import { HeartbeatClaim } from "../model/session-claim.js";
 import { LetsNewcomersIn } from "./server/broken-queues.js";
 
-/** Providers without a defect that have the guarantees of the broken ones. They obey every law. */
+/** Correct providers with the same guarantees as the broken ones. They pass every conformance test. */
 export const soundProviders: Readonly<Record<string, () => Harness>> = {
   "lives by leases": () => modelHarness({ guarantees: family }),
   "has one holder at a time": () => modelHarness(),

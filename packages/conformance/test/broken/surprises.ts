@@ -1,11 +1,11 @@
 import { judge, laws, type Harness, type LawTest } from "@dlock/conformance";
 
-/** Number of attempts. Laws that depend on the moment at which something happens are not broken each time. */
+/** A timing-dependent test does not detect a defect on every attempt. */
 const tries = 5;
 
 /**
- * Runs the chosen laws, one after the other, on a provider that should break just the `expected` ones. Resolves with a line for each law with
- * another result.
+ * Runs the chosen conformance tests sequentially on a provider that should fail exactly the `expected` ones. Resolves
+ * with one line for each unexpected result.
  */
 export async function findSurprises(
   harness: Harness,
@@ -13,24 +13,24 @@ export async function findSurprises(
   isChosen: (id: string) => boolean,
 ): Promise<readonly string[]> {
   const surprises: string[] = [];
-  for (const law of laws(harness)) {
-    if (law.skip !== undefined || !isChosen(law.id)) continue;
-    if (!expected.includes(law.id)) {
-      await law.run().catch((error: unknown) => surprises.push(`${law.id}: ${String(error)}`));
-    } else if (!(await isBroken(harness, law))) surprises.push(`${law.id}: obeyed`);
+  for (const test of laws(harness)) {
+    if (test.skip !== undefined || !isChosen(test.id)) continue;
+    if (!expected.includes(test.id)) {
+      await test.run().catch((error: unknown) => surprises.push(`${test.id}: ${String(error)}`));
+    } else if (!(await isBroken(harness, test))) surprises.push(`${test.id}: passed unexpectedly`);
   }
   return surprises;
 }
 
-/** A machine that stood still can hide a defect, so this too is judged again after a stall. */
+/** A machine stall can hide a defect, so an unexpected pass is also retried after a stall. */
 function isBroken({ timing }: Harness, { title, attempt }: LawTest): Promise<boolean> {
   const { ttl = 400, slack = 300 } = timing ?? {};
   return judge(Math.min(ttl / 3, slack), `not broken: ${title}`, async () => {
     for (let round = 0; round < tries; round++) {
-      // Always with the normal times: a defect has fixed times, and with longer ones the law would be obeyed.
+      // Never stretch the timings: a defect has fixed delays, so the test would pass with longer timeouts.
       const error: unknown = await attempt().catch((reason: unknown) => reason);
       if (error !== undefined) return true;
     }
-    throw new Error("obeyed");
+    throw new Error("passed unexpectedly");
   }).catch(() => false);
 }

@@ -76,7 +76,7 @@ export function withSessions(provider: LockProvider): LockProvider {
 
 /**
  * Returns the same provider with claims that tell their clock, so that a quorum proposes tokens. A store gives just that token if it is its
- * first one in that millisecond, and another one otherwise: the laws meet both.
+ * first one in that millisecond, and another one otherwise: the conformance tests cover both cases.
  */
 export function withTokenClock(provider: LockProvider): LockProvider {
   const tokenClock = { get: () => Date.now() * 1_000 };

@@ -10,7 +10,7 @@ import {
   withTokenClock,
 } from "./memory-members.js";
 
-/** Every kind of quorum meets the laws that are about quorums. */
+/** Every kind of quorum runs the quorum-specific conformance tests. */
 const half = (index: number) => (id: string) => id.startsWith("quorum/") || portion(index, 2)(id);
 
 describe("quorum, of leases", () =>

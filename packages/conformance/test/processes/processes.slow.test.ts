@@ -27,8 +27,8 @@ class EndsHoldsWithTheirConnection extends ModelProvider {
 const peer = new URL("./socket-peer.mjs", import.meta.url);
 
 /**
- * Runs the laws about processes while holders in other processes use the provider that `server` makes for each of them. Resolves with the
- * unexpected results.
+ * Runs the multi-process conformance tests, in which each child process uses a provider that `server` creates for it.
+ * Resolves with the unexpected results.
  */
 async function surprises(
   expected: readonly string[],
@@ -113,8 +113,8 @@ describe("an error that nobody catches in a holder's process", () => {
       const store = new ModelStore();
       const { path, close } = await serve(() => new ModelProvider(store));
       const harness = { ...modelHarness({ store }), spawn: () => spawnHolder(failing, path, how) };
-      const lawTest = laws(harness).find(({ id }) => id === "processes/exclusion");
-      await expect(lawTest?.attempt()).rejects.toThrow(/did not catch an error: Error: oh\n[^]*culprit/);
+      const exclusionTest = laws(harness).find(({ id }) => id === "processes/exclusion");
+      await expect(exclusionTest?.attempt()).rejects.toThrow(/did not catch an error: Error: oh\n[^]*culprit/);
       await close();
     });
   }

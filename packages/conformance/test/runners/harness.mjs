@@ -13,5 +13,5 @@ export const harness = {
   open: async () => ({ provider: memoryProvider({ store }), close: async () => {} }),
 };
 
-/** What is tried here is how a runner shows results: some laws are enough, among them one that is skipped. */
+/** Only the runner's reporting is under test, so a few conformance tests suffice, including a skipped one. */
 export const isWanted = (id) => /^(?:guarantees|exclusion|waiting|processes)\//.test(id);

@@ -2,4 +2,4 @@ import { describe, test } from "node:test";
 import { conformance } from "@dlock/conformance";
 import { harness, isWanted } from "./harness.mjs";
 
-void describe("the laws", { concurrency: 8 }, () => conformance(test, harness, isWanted));
+void describe("conformance", { concurrency: 8 }, () => conformance(test, harness, isWanted));

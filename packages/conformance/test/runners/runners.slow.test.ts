@@ -32,7 +32,7 @@ const mochaFile = fileURLToPath(new URL("./mocha.mjs", import.meta.url));
 const mocha = createRequire(import.meta.url).resolve("mocha/bin/mocha.js");
 const untrue = { UNTRUE: "1" };
 
-// In vitest the laws run in memory.test.ts.
+// memory.test.ts covers running the suite under Vitest.
 describe("the laws run under", () => {
   test.concurrent("node:test, which reports skips with their reasons", async () => {
     const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest]);

@@ -79,7 +79,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     harness: over(broken.AddsToTheTimeLeft),
     breaks: "leader/vanished",
     also: { "also when it is left to time": ["expire/ends", "once/next-tick"] },
-    sometimes: { "half a ttl is about what the law allows": ["leases/renewed"] },
+    sometimes: { "half a ttl is about what the test allows": ["leases/renewed"] },
   },
   "shows the label of the first owner of a key": {
     harness: over(broken.ShowsTheFirstLabel),
