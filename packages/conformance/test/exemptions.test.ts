@@ -14,7 +14,7 @@ const weaker: readonly Partial<Guarantees>[] = [
   { modes: ["exclusive"] },
 ];
 
-test.for(weaker)("%o excuses from no law of exclusion, leases, ownership, tokens, loss and renewal", (other) => {
+test.for(weaker)("%o exempts from no test of exclusion, leases, ownership, tokens, loss or renewal", (other) => {
   const harness: Harness = {
     name: "bare",
     guarantees: { ...guarantees, ...other },

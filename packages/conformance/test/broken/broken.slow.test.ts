@@ -40,7 +40,7 @@ describe("a provider", () => {
   useVirtualTime();
 
   for (const [index, [name, defect]] of defects.entries()) {
-    test(`that ${name} breaks the law meant for it, and obeys the others`, async () => {
+    test(`that ${name} fails the test for that defect and passes the others`, async () => {
       const [expected, undecided] = [failingTests(defect), undecidedTests(defect)];
       const isOne = portion(index, 12);
       const isChosen = (id: string) => expected.includes(id) || (isOne(id) && !undecided.includes(id));
@@ -49,12 +49,12 @@ describe("a provider", () => {
   }
 
   for (const [name, harness] of Object.entries(soundProviders)) {
-    test(`that is whole and ${name} obeys the laws`, async () => {
+    test(`that is correct and ${name} passes the suite`, async () => {
       expect(await findSurprises(harness(), [], () => true)).toEqual([]);
     });
   }
 
-  test("that throws into the process breaks the law about errors that nobody handles", async () => {
+  test("that throws an uncaught error fails the test for unhandled errors", async () => {
     const listeners = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", () => {});
@@ -83,7 +83,7 @@ describe("the broken providers together", () => {
     "waiting/free-again",
   ];
 
-  test("break every other law of one process", () => {
+  test("fail every other single-process test", () => {
     const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => failingTests(defect))]);
     const unbroken = laws(modelHarness()).filter(({ id }) => !broken.has(id) && !id.startsWith("processes/"));
     expect(unbroken.map(({ id }) => id).toSorted()).toEqual(aboutCore);

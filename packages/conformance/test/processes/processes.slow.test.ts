@@ -48,11 +48,11 @@ async function surprises(
 }
 
 describe("across processes, a provider", () => {
-  test("that is whole obeys every law", async () => {
+  test("that is correct passes every test", async () => {
     expect(await surprises([], new ModelStore())).toEqual([]);
   });
 
-  test("that keeps a store for each process breaks the law of exclusion", async () => {
+  test("that keeps a store for each process fails the exclusion test", async () => {
     // And nobody sees others hold or wait.
     const broken = [
       "processes/exclusion",
@@ -65,7 +65,7 @@ describe("across processes, a provider", () => {
     expect(await surprises(broken, new ModelStore(), () => new ModelStore())).toEqual([]);
   });
 
-  test("that never ends a hold breaks the laws of killed and stopped holders", async () => {
+  test("that never expires a hold fails the tests of killed and paused holders", async () => {
     const broken = [
       "processes/killed-holder",
       "processes/once-exit",
@@ -76,40 +76,40 @@ describe("across processes, a provider", () => {
     expect(await surprises(broken, new NeverEndsAHold())).toEqual([]);
   });
 
-  test("that never skips a dead head of the queue breaks the law of killed waiters", async () => {
+  test("that never skips a dead head of the queue fails the test of killed waiters", async () => {
     expect(await surprises(["processes/killed-waiter"], new WaitsForTheDead())).toEqual([]);
   });
 
-  test("that leaves its socket open breaks the law of exit", async () => {
+  test("that leaves its socket open fails the exit test", async () => {
     const store = new ModelStore();
     const broken = ["processes/exit", "processes/once-exit"];
     expect(await surprises(broken, store, () => store, "leaves open")).toEqual([]);
   });
 
-  test("that never shortens a lease breaks the laws about those who ran once", async () => {
+  test("that never shortens a lease fails the tests of once", async () => {
     const broken = ["processes/once-exit", "processes/once-killed"];
     expect(await surprises(broken, new NeverShortensALease())).toEqual([]);
   });
 
-  test("that ends holds with their connection breaks the laws about those who ran once, also of one killed in its task", async () => {
+  test("that ends holds with their connection fails the tests of once, including a holder killed mid-task", async () => {
     const store = new ModelStore();
     const broken = ["processes/once-exit", "processes/once-in-task", "processes/once-killed"];
     expect(await surprises(broken, store, () => new EndsHoldsWithTheirConnection(store))).toEqual([]);
   });
 
-  test("that releases without looking at the owner breaks the law of stopped holders", async () => {
+  test("that releases without checking the owner fails the test of paused holders", async () => {
     expect(await surprises(["processes/stopped-holder"], new ReleasesForAnybody())).toEqual([]);
   });
 });
 
-describe("an error that nobody catches in a holder's process", () => {
+describe("an uncaught error in a holder's process", () => {
   const failing = new URL("./failing-peer.mjs", import.meta.url);
   // Uncaught errors are expected here, and only the parent process should notice them.
   beforeEach(() => void vi.stubEnv("NODE_OPTIONS", ""));
   afterEach(() => void vi.unstubAllEnvs());
 
   for (const how of ["throws", "rejects", "throws and swallows", "rejects and swallows"]) {
-    test(`breaks the law that started it: one that ${how}`, async () => {
+    test(`fails the test that started it: an error that ${how}`, async () => {
       const store = new ModelStore();
       const { path, close } = await serve(() => new ModelProvider(store));
       const harness = { ...modelHarness({ store }), spawn: () => spawnHolder(failing, path, how) };
@@ -119,7 +119,7 @@ describe("an error that nobody catches in a holder's process", () => {
     });
   }
 
-  test("is told with its stack when it keeps the process from starting", async () => {
+  test("is reported with its stack when it prevents the process from starting", async () => {
     await expect(spawnHolder(failing, "", "does not open")).rejects.toThrow(
       /did not catch an error: Error: oh\n[^]*open/,
     );

@@ -33,7 +33,7 @@ const mocha = createRequire(import.meta.url).resolve("mocha/bin/mocha.js");
 const untrue = { UNTRUE: "1" };
 
 // memory.test.ts covers running the suite under Vitest.
-describe("the laws run under", () => {
+describe("the conformance tests run under", () => {
   test.concurrent("node:test, which reports skips with their reasons", async () => {
     const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest]);
     expect(output).toContain(`# pass ${all.length - skipped.length}`);
@@ -48,7 +48,7 @@ describe("the laws run under", () => {
     expect(status).toBe(0);
   });
 
-  test.concurrent("node:test, which fails when a law is broken", async () => {
+  test.concurrent("node:test, which fails when a conformance test fails", async () => {
     const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest], untrue);
     expect(output).toContain("# fail 1");
     expect(status).toBe(1);
@@ -62,7 +62,7 @@ describe("the laws run under", () => {
     expect(status).toBe(0);
   });
 
-  test.concurrent("mocha, which fails when a law is broken", async () => {
+  test.concurrent("mocha, which fails when a conformance test fails", async () => {
     const { status, output } = await node([mocha, mochaFile], untrue);
     expect(output).toContain("1 failing");
     expect(status).toBe(1);

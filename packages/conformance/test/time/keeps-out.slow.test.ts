@@ -3,7 +3,7 @@ import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { assertKeepsOut } from "../../src/context/observations.js";
 
-test("a hold that ran out while the machine stood still is a loss, although another client has got the lock", async () => {
+test("a hold that expired during a machine stall counts as lost, even if another client has the lock", async () => {
   const store = memoryStore();
   await using holder = await createLocks(memoryProvider({ store }));
   await using others = await createLocks(memoryProvider({ store }));
@@ -13,7 +13,7 @@ test("a hold that ran out while the machine stood still is a loss, although anot
   expect((await others.inspect("key")).holders).toHaveLength(1);
 });
 
-test("another client that gets the lock beside a holder who is certain of it is named as such", async () => {
+test("a client that gets the lock while another provably holds it is reported", async () => {
   await using holder = await createLocks(memoryProvider({ store: memoryStore() }));
   await using others = await createLocks(memoryProvider({ store: memoryStore() }));
   const lock = await holder.acquire("key");

@@ -35,7 +35,7 @@ function longest(stalls: readonly { readonly from: number; readonly to: number }
 }
 
 describe("a stall monitor", () => {
-  test("notes when the machine stood still, and for how long", async () => {
+  test("records when the machine stalled, and for how long", async () => {
     const from = performance.now();
     await monitor.stalls(from, performance.now());
     await standStill(400);
@@ -63,7 +63,7 @@ describe("a stall monitor", () => {
 });
 
 describe("a stopwatch", () => {
-  test("stands still while the machine does", async () => {
+  test("stops during a machine stall", async () => {
     const since = performance.now();
     const watch = new Stopwatch();
     await standStill(400);
@@ -72,7 +72,7 @@ describe("a stopwatch", () => {
     expect(await watch.passed(10_000)).toBe(false);
   });
 
-  test("goes on while its own process computes, or waits for something", async () => {
+  test("keeps running while its own process computes or waits", async () => {
     const busy = process.cpuUsage();
     const watch = new Stopwatch();
     blockEventLoop(300);
@@ -82,24 +82,24 @@ describe("a stopwatch", () => {
   });
 });
 
-describe("a bound", () => {
-  test("is met by what comes late because the machine stood still", async () => {
+describe("a time limit", () => {
+  test("is met by a result that a machine stall delayed", async () => {
     const late = standStill(600).then(() => "came");
     expect(await settledWithin(300, late, "it")).toBe("came");
   });
 
-  test("is not met by what comes late", async () => {
+  test("is exceeded by a late result", async () => {
     const never = new Promise(() => {});
     await expect(settledWithin(100, never, "what never comes")).rejects.toThrow("what never comes: not within 100 ms");
     await expect(until(() => false, 100, "what never is")).rejects.toThrow("what never is: not within 100 ms");
   });
 });
 
-describe("a judgement", () => {
+describe("judge", () => {
   beforeEach(() => void vi.stubEnv("DLOCK_PACE", undefined));
   afterEach(() => void vi.unstubAllEnvs());
 
-  test("is made again when the machine stood still for more than the bound, and noted", async () => {
+  test("retries and logs a test when the machine stalled for longer than the bound", async () => {
     let runs = 0;
     const verdict = judge(250, "one that was disturbed", async (pace) => {
       runs += 1;
@@ -112,7 +112,7 @@ describe("a judgement", () => {
     expect(monitor.noted()).toContain("one that was disturbed (Error: disturbed)");
   });
 
-  test("stands when the machine did not stand still for that long", async () => {
+  test("keeps the failure when the stall was shorter", async () => {
     let runs = 0;
     const verdict = judge(60_000, "one that is sound", async () => {
       runs += 1;
@@ -123,7 +123,7 @@ describe("a judgement", () => {
     expect(runs).toBe(1);
   });
 
-  test("is not made again for a test runner that does so itself, and that says how much time there is", async () => {
+  test("does not retry when the test runner retries and sets the pace itself", async () => {
     vi.stubEnv("DLOCK_PACE", "3");
     const paces: number[] = [];
     const verdict = judge(100, "one that is disturbed", async (pace) => {
@@ -136,7 +136,7 @@ describe("a judgement", () => {
     expect(paces[0]).toBeGreaterThanOrEqual(3);
   });
 
-  test("is not made again without end", async () => {
+  test("does not retry forever", async () => {
     let runs = 0;
     const verdict = judge(100, "one that is always disturbed", async (pace) => {
       runs += 1;

@@ -22,7 +22,7 @@ const names: LockEventName[] = [
   "warning",
 ];
 
-test("every step of a lock's life is an event with what it took", async () => {
+test("every step of a lock's lifecycle emits an event with its duration", async () => {
   const locks = await createLocks("memory:", { owner: "me" });
   const seen: [string, object][] = [];
   for (const name of names) locks.on(name, (event) => seen.push([name, event]));
@@ -45,7 +45,7 @@ test("every step of a lock's life is an event with what it took", async () => {
   });
 });
 
-test("the end of a hold says how long it was held, and how long its release took", async () => {
+test("the end of a hold reports how long it was held and how long the release took", async () => {
   const on = { released: vi.fn(), lost: vi.fn() };
   const locks = await createLocks(faulty({ release: (inner) => sleep(30).then(inner) }), { on });
   await sleep(1_000);
@@ -84,7 +84,7 @@ function inJson(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value));
 }
 
-test("a call that does not wait and gets no lock is contended, and abandoned where that is an error", async () => {
+test("a non-waiting call that gets no lock emits contended, and abandoned if it rejects", async () => {
   const seen: string[] = [];
   const locks = await createLocks("memory:", {
     on: { contended: () => seen.push("contended"), abandoned: () => seen.push("abandoned") },
@@ -96,7 +96,7 @@ test("a call that does not wait and gets no lock is contended, and abandoned whe
   expect(seen).toEqual(["contended", "contended", "abandoned"]);
 });
 
-test("an event that does not exist cannot be listened to", async () => {
+test("subscribing to an unknown event is rejected", async () => {
   const locks = await createLocks("memory:");
   expect(() => locks.on("acquird" as LockEventName, () => {})).toThrow(/expected "contended" or/);
   await expect(createLocks("memory:", { on: { lost: "yes" } as object })).rejects.toMatchObject({
@@ -115,7 +115,7 @@ test("the unsubscribe ends exactly its own subscription", async () => {
   expect(heard).toBe(1);
 });
 
-test("a listener that subscribes anew hears each event once", async () => {
+test("a listener that resubscribes receives each event once", async () => {
   const locks = await createLocks("memory:");
   let heard = 0;
   const hear = () => {
@@ -152,7 +152,7 @@ test("a listener that throws or rejects is a process warning, and the section go
   ]);
 });
 
-test("a grave warning that nobody listens to is one of the process, once for each kind of key, and shows no secret", async () => {
+test("a critical warning without a listener becomes a process warning, once per key pattern and without secrets", async () => {
   const heard: string[] = [];
   const details: unknown[] = [];
   const hear = (warning: Error & { readonly code?: string; readonly detail?: string }) => {
@@ -198,7 +198,7 @@ test("a grave warning that nobody listens to is one of the process, once for eac
   expect(details).toEqual([`${page}#self_deadlock`, "https://example.com", `${page}#eviction`]);
 });
 
-test("the end of a wait says how long it took", async () => {
+test("the end of a wait reports its duration", async () => {
   const on = { acquired: vi.fn(), abandoned: vi.fn() };
   const locks = await createLocks("memory:", { on });
   await sleep(1_000);

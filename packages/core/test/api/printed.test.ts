@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { createLocks } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
 
-test("a lock and locks are shown by what they are, also by a test that fails, which calls no method of theirs", async () => {
+test("a lock and locks print readably, even in a failed assertion, which calls none of their methods", async () => {
   const locks = await createLocks("memory:");
   onTestFinished(() => locks.close());
   const lock = await locks.acquire("stock");

@@ -7,7 +7,7 @@ test.each([
   ["zookeeper://h?order=none&tickTime=100", { order: "fifo", tickTime: 100 }],
   ["postgres://h/d?strategy=version", { strategy: "advisory" }],
 ])(
-  "of an option in the URL %s and beside it, the one beside it counts, and a warning names it",
+  "an option that is set both in the URL %s and in the entry has the value of the entry, and warns",
   async (url, beside) => {
     const heard: string[] = [];
     const on = { warning: ({ code, message }: { code: string; message: string }) => void heard.push(code, message) };

@@ -2,7 +2,7 @@ import { recommend, type Requirements } from "@dlock/core";
 import { describe, expect, test } from "vitest";
 
 describe("recommend", () => {
-  test("splits all that is known, the fastest first, and says where the others fall short", async () => {
+  test("partitions all known backends, fastest first, and explains what the others lack", async () => {
     const { fitting, others } = await recommend({ exclusion: ["server", "consensus"], order: "fifo" });
     expect(fitting[0]?.name).toBe("redis");
     expect(others.find(({ name }) => name === "memory")?.shortfalls).toEqual([
@@ -10,21 +10,21 @@ describe("recommend", () => {
     ]);
   });
 
-  test("splits what is configured, and reaches nobody", async () => {
+  test("partitions the configured backends without connecting", async () => {
     const backends = { fast: "redis://nobody.invalid", file: "sqlite:./nowhere/locks.db", own: "memory:" };
     const { fitting, others } = await recommend({ alive: "lease", order: "fifo" }, { backends, default: "own" });
     expect(fitting.map(({ name }) => name)).toEqual(["own", "fast"]);
     expect(others.map(({ name }) => name)).toEqual(["file"]);
   });
 
-  test("splits also what falls short of its own requirements, as a backend without a route may", async () => {
+  test("also partitions backends that miss their own requirements, as an unrouted backend may", async () => {
     const spare = { url: "memory:spare", require: { exclusion: "server" } } as const;
     const backends = { main: "memory:", spare, both: { migrate: { from: "main", to: spare } } };
     const { fitting, others } = await recommend({ exclusion: "server" }, { backends, default: "main" });
     expect([fitting, others.map(({ name }) => name).toSorted()]).toEqual([[], ["both", "main", "spare"]]);
   });
 
-  test("takes what has an order for the least that will do, and what has none as it is", async () => {
+  test("treats an ordered guarantee as a minimum, and any other as an exact match", async () => {
     const names = async (requirements: Requirements) =>
       (await recommend(requirements)).fitting.map(({ name }) => name.split(" ")[0]);
     const server = await names({ exclusion: "server" });

@@ -51,7 +51,7 @@ const endings = [
   "~",
 ];
 
-test.each(urls)("%s is silent, and warns or is refused with stray text behind it", async (url) => {
+test.each(urls)("%s causes no warning, but warns or is rejected with stray text after it", async (url) => {
   expect(await warningsOf(url)).toEqual([]);
   for (const ending of endings) {
     const outcome = await warningsOf(url + ending).catch((error: unknown) => error);
@@ -66,7 +66,7 @@ test.each([
   "redis://[::1]",
   "redis://user:pass;word!@localhost",
   `sqlite:${folder}/my locks.db`,
-])("%s is meant as it is written", async (url) => {
+])("%s is taken literally", async (url) => {
   expect(await warningsOf(url)).toEqual([]);
 });
 

@@ -13,7 +13,7 @@ function slowAnswer() {
   return { take: () => answer, give };
 }
 
-test("an attempt without an answer rejects at its deadline, and its late hold is undone before the next step", async () => {
+test("an unanswered attempt rejects at its deadline, and its late grant is undone before the next step", async () => {
   const steps = new ClaimSteps("the store");
   const { take, give } = slowAnswer();
   const done: string[] = [];
@@ -25,7 +25,7 @@ test("an attempt without an answer rejects at its deadline, and its late hold is
   expect(done).toEqual(["undo 7", "next"]);
 });
 
-test("a late answer leaves the hold alone that the claim had before", async () => {
+test("a late reply does not affect the claim's existing hold", async () => {
   const steps = new ClaimSteps("the store");
   const undo = vi.fn<() => Promise<void>>(async () => {});
   expect(await steps.tryAcquire(later(), async () => 7n, undo)).toBe(7n);
@@ -36,7 +36,7 @@ test("a late answer leaves the hold alone that the claim had before", async () =
   expect(undo).not.toHaveBeenCalled();
 });
 
-test("a release waits for the attempt that is under way, which gets no token, and no attempt begins after it", async () => {
+test("a release waits for the in-flight attempt, which gets no token, and no attempt starts after it", async () => {
   const steps = new ClaimSteps("the store");
   const { take, give } = slowAnswer();
   const taking = vi.fn<typeof take>(take);
@@ -54,7 +54,7 @@ test("a release waits for the attempt that is under way, which gets no token, an
   expect(taking).toHaveBeenCalledOnce();
 });
 
-test("pipelined, a release goes at once, and again after every attempt that it may have overtaken", async () => {
+test("a pipelined release is sent immediately, and again after every attempt that it may have overtaken", async () => {
   const steps = new ClaimSteps("the store", { pipelined: true });
   const [first, second] = [slowAnswer(), slowAnswer()];
   const free = vi.fn<() => Promise<void>>(async () => {});
@@ -71,7 +71,7 @@ test("pipelined, a release goes at once, and again after every attempt that it m
   expect(free).toHaveBeenCalledTimes(3);
 });
 
-test("an attempt that is late or fails is withdrawn before the next one begins, and no other is", async () => {
+test("only a late or failed attempt is withdrawn before the next one starts", async () => {
   const done: string[] = [];
   const steps = new ClaimSteps(() => new Error("late"), { withdraw: async () => void done.push("withdraw") });
   const { take, give } = slowAnswer();

@@ -27,7 +27,7 @@ describe("a hold that is kept alive", () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test("without renewal the hold ends at its ttl, before anybody else gets the lock, and extend moves that end", async () => {
+  test("without renewal the hold expires at its ttl, before another client gets the lock, and extend postpones that", async () => {
     const locks = await createLocks("memory:");
     const lock = await locks.acquire("k", { ttl: 1_000, autoRenew: false });
     const waiter = locks.acquire("k");
@@ -60,7 +60,7 @@ describe("a hold that is kept alive", () => {
     expect(await locks.tryAcquire("k")).toBeDefined();
   });
 
-  test("a margin is asked for at this instant, and its lack is no loss", async () => {
+  test("a margin is checked against the current time, and missing it is not a loss", async () => {
     const locks = await createLocks("memory:");
     const lock = await locks.acquire("k", { ttl: 1_000, autoRenew: false });
     await vi.advanceTimersByTimeAsync(800);
@@ -84,7 +84,7 @@ describe("a hold that is kept alive", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("failed renewals are retried until the local deadline, which then is the loss, whatever the backend says", async () => {
+  test("failed renewals are retried until the local deadline, when the hold is lost regardless of the backend", async () => {
     const events: string[] = [];
     const provider = faulty({ renew: () => Promise.reject(new Error("cut")) });
     const locks = await createLocks(provider, {
@@ -120,7 +120,7 @@ describe("a hold that is kept alive", () => {
     }
   });
 
-  test("one failed renewal in two costs nothing", async () => {
+  test("the hold survives when every other renewal fails", async () => {
     let calls = 0;
     const provider = faulty({ renew: (inner) => (calls++ % 2 === 0 ? Promise.reject(new Error("cut")) : inner()) });
     const locks = await createLocks(provider);
@@ -130,7 +130,7 @@ describe("a hold that is kept alive", () => {
     expect(await lock.release()).toBe(true);
   });
 
-  test("a silent backend is no reason to believe: the hold is lost at its deadline", async () => {
+  test("with an unresponsive backend, the hold is lost at its deadline", async () => {
     const locks = await createLocks(faulty({ renew: () => never(), release: () => never() }));
     const lock = await locks.acquire("k", { ttl: 3_000 });
     await vi.advanceTimersByTimeAsync(2_970);
@@ -138,7 +138,7 @@ describe("a hold that is kept alive", () => {
     expect(await lock.release()).toBe(false);
   });
 
-  test("a renewal that finds the hold gone is a loss at once", async () => {
+  test("a renewal that finds the hold gone loses it immediately", async () => {
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
     const lock = await locks.acquire("k", { ttl: 3_000 });
@@ -166,7 +166,7 @@ describe("a hold that is kept alive", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("a shorter lease is trusted no longer than it may be in force, also when its answer is lost", async () => {
+  test("a shorter lease is trusted no longer than it may be in force, even when its reply is lost", async () => {
     const provider = faulty({
       renew: async (inner) => {
         await inner();
@@ -180,7 +180,7 @@ describe("a hold that is kept alive", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("an idle waiter needs no timer and no poll, except for the holder's lease and for ever rarer looks at the holder", async () => {
+  test("an idle waiter needs no timer or poll, except for the holder's lease and increasingly rare checks of the holder", async () => {
     const locks = await createLocks("memory:");
     const holder = await locks.acquire("k", { ttl: 60_000, autoRenew: false });
     const waiter = locks.acquire("k", { ttl: 60_000 });
@@ -199,7 +199,7 @@ describe("a hold that is kept alive", () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test("extend rejects with an error of dlock when nobody knows", async () => {
+  test("extend rejects with a dlock error when the outcome is unknown", async () => {
     const locks = await createLocks(faulty({ renew: () => Promise.reject(new Error("cut")) }));
     const lock = await locks.acquire("k");
     await expect(lock.extend()).rejects.toBeInstanceOf(LockBackendError);
@@ -246,7 +246,7 @@ describe("a hold that is kept alive", () => {
     expect(most).toBe(1);
   });
 
-  test("a shorter lease whose answer is lost is renewed by its own measure", async () => {
+  test("a shorter lease whose reply is lost is renewed on the shorter schedule", async () => {
     let failures = 1;
     const provider = faulty({ renew: (inner) => (failures-- > 0 ? Promise.reject(new Error("cut")) : inner()) });
     const locks = await createLocks(provider);
@@ -256,7 +256,7 @@ describe("a hold that is kept alive", () => {
     lock.throwIfLost();
   });
 
-  test("a ttl that the backend raised is the one that counts, but core still ends the hold at the one asked for", async () => {
+  test("a ttl that the backend raised applies, but core still expires the hold at the requested ttl", async () => {
     const gone = new AbortController().signal;
     const lease = faulty({ claim: (_, make) => Object.assign(make(), { ttl: 4_000 }) });
     const lock = await (await createLocks(lease)).acquire("k", { ttl: 100 });
@@ -307,7 +307,7 @@ describe("a hold that is kept alive", () => {
     expect(getEventListeners(session.lost, "abort")).toHaveLength(0);
   });
 
-  test("a session is trusted to the time of its last heartbeat, and its own word that it is gone is a loss at once", async () => {
+  test("a session is trusted as of its last heartbeat, and the hold is lost immediately when the session ends", async () => {
     let certain = monotonicNow() + 1_000;
     const gone = new AbortController();
     const provider = faulty({
@@ -407,7 +407,7 @@ test("a KeepAlive needs no listener", async () => {
   expect(keepAlive.signal.aborted).toBe(true);
 });
 
-test("a KeepAlive remembers a renewal until its answer comes, and no longer", async () => {
+test("a KeepAlive remembers a renewal until its reply comes, and no longer", async () => {
   const answers = [deferred<boolean>(), deferred<boolean>(), deferred<boolean>()];
   let sent = 0;
   const keepAlive = keptAlive(() => answers[sent++]?.promise ?? never());
@@ -421,7 +421,7 @@ test("a KeepAlive remembers a renewal until its answer comes, and no longer", as
   keepAlive.giveUp();
 });
 
-test("the events of renewals say how long one took, and how long the hold lasts after one that failed", async () => {
+test("the events of renewals report how long one took, and how long the hold lasts after one that failed", async () => {
   let failures = 1;
   const renew = async () => failures-- <= 0 || Promise.reject(new Error("cut"));
   const on = { renewed: vi.fn(), renewFailed: vi.fn() };
@@ -477,7 +477,7 @@ describe("a session", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("that was revoked says so as soon as it is not certain, before its signal aborts", async () => {
+  test("that was revoked reports that as soon as it is uncertain, before its signal aborts", async () => {
     let certain = Number.POSITIVE_INFINITY;
     await using locks = await sessions({ revoked: true, certainUntil: () => certain });
     const lock = await locks.acquire("k");

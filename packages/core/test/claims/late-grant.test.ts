@@ -7,7 +7,7 @@ useOwnTime();
 // These tests move the time themselves.
 beforeEach(() => void vi.setTimerTickMode("manual"));
 
-describe("a grant that is half over when its answer comes", () => {
+describe("a grant that is half over when its reply comes", () => {
   /** Answers, each after so many ms: `yes` with what the server says when it was asked. */
   function slow(...answers: readonly (readonly [ms: number, what: "yes" | "no" | "error" | "never"])[]) {
     const asked: number[] = [];
@@ -49,7 +49,7 @@ describe("a grant that is half over when its answer comes", () => {
       expect(asked.length).toBe(1);
     });
 
-    test(`is handed over with what is left when asking again fails: ${call}`, async () => {
+    test(`is returned with its remaining time when the retry fails: ${call}`, async () => {
       const { asked, provider } = slow([600, "yes"], [100, "error"]);
       const acquiring = (await createLocks(provider))[call]("k", { ttl: 1_000 });
       await vi.advanceTimersByTimeAsync(700);
@@ -63,7 +63,7 @@ describe("a grant that is half over when its answer comes", () => {
     });
   }
 
-  test("is no grant when it is over before asking again fails, and that failure is the one reported", async () => {
+  test("is discarded if it expires before the retry fails, and that failure is reported", async () => {
     const { provider } = slow([600, "yes"], [500, "error"]);
     const backendFailed = vi.fn();
     const acquiring = (await createLocks(provider, { on: { backendFailed } })).acquire("k", { ttl: 1_000 });
@@ -72,7 +72,7 @@ describe("a grant that is half over when its answer comes", () => {
     expect(backendFailed.mock.calls).toMatchObject([[{ error: { message: "cut" } }]]);
   });
 
-  test("does not end a wait when the second answer is too late as well", async () => {
+  test("does not end a wait when the second reply is too late as well", async () => {
     const { asked, provider } = slow([1_100, "yes"], [1_100, "yes"]);
     const acquiring = (await createLocks(provider)).acquire("k", { ttl: 1_000 });
     await vi.advanceTimersByTimeAsync(2_300);
@@ -80,7 +80,7 @@ describe("a grant that is half over when its answer comes", () => {
     expect(asked).toHaveLength(3);
   });
 
-  test("is no grant when the server says then that it is not held any more", async () => {
+  test("is discarded when the server then reports that it is no longer held", async () => {
     const { asked, inner, provider } = slow([600, "yes"], [0, "no"]);
     const trying = (await createLocks(provider)).tryAcquire("k", { ttl: 1_000 });
     await vi.advanceTimersByTimeAsync(610);
@@ -90,7 +90,7 @@ describe("a grant that is half over when its answer comes", () => {
     expect((await inner.inspect!("k")).holders).toEqual([]);
   });
 
-  test("is handed over before the waiter's deadline, while it is certain, when the second answer does not come", async () => {
+  test("is returned before the waiter's deadline, while still valid, when the second reply never arrives", async () => {
     const { provider } = slow([600, "yes"], [0, "never"]);
     const acquiring = (await createLocks(provider)).acquire("k", { ttl: 1_000, waitTimeout: 800 });
     await vi.advanceTimersByTimeAsync(790);
@@ -101,7 +101,7 @@ describe("a grant that is half over when its answer comes", () => {
     await lock.release();
   });
 
-  test("goes to no waiter whose deadline has passed, and is given up", async () => {
+  test("goes to no waiter whose deadline has passed, and is released", async () => {
     const { asked, inner, provider, released } = slow([600, "yes"], [500, "yes"]);
     const acquiring = (await createLocks(provider)).acquire("k", { ttl: 2_000, waitTimeout: 550 });
     const failure = acquiring.catch((error: unknown) => error);
@@ -112,7 +112,7 @@ describe("a grant that is half over when its answer comes", () => {
     expect((await inner.inspect!("k")).holders).toEqual([]);
   });
 
-  test("leaves nothing behind when the wait is cancelled while it is asked for again", async () => {
+  test("leaves nothing behind when the wait is cancelled during the retry", async () => {
     for (const call of ["acquire", "tryAcquire"] as const) {
       const { asked, inner, provider } = slow([600, "yes"], [600, "yes"]);
       const { abort, signal } = withAbort();
@@ -129,7 +129,7 @@ describe("a grant that is half over when its answer comes", () => {
     }
   });
 
-  test("is asked for no more when the wait was cancelled before", async () => {
+  test("is not requested again when the wait was already cancelled", async () => {
     const { asked, inner, provider } = slow([600, "yes"], [0, "yes"]);
     const { abort, signal } = withAbort();
     const failure = (await createLocks(provider))

@@ -46,8 +46,8 @@ useOwnTime();
 // These tests move the time themselves.
 beforeEach(() => void vi.setTimerTickMode("manual"));
 
-describe("an answer to a renewal", () => {
-  test("that takes longer than a third of the ttl keeps the hold, for as long as answers come", async () => {
+describe("a reply to a renewal", () => {
+  test("that takes longer than a third of the ttl keeps the hold, for as long as replies arrive", async () => {
     for (const share of [0.36, 0.5, 0.6]) {
       const sent: number[] = [];
       const told = { renewed: 0, renewFailed: 0, lost: 0 };
@@ -105,7 +105,7 @@ describe("an answer to a renewal", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("only ever adds to what is certain, in whatever order the answers come", async () => {
+  test("only ever extends the proven validity, in whatever order the replies arrive", async () => {
     const { certain, reach, sent } = await held({ ttl: 3_000 });
     await reach(2_100);
     await sent[1]!.answer(true);
@@ -118,7 +118,7 @@ describe("an answer to a renewal", () => {
     expect(Math.abs(certain() - end(3_000, 3_000))).toBeLessThan(3);
   });
 
-  test("that the hold is gone ends it, also when it comes late, and whatever was acknowledged meanwhile", async () => {
+  test("that the hold is gone ends it, even when it comes late, and whatever was acknowledged meanwhile", async () => {
     const { lock, reach, sent, told } = await held({ ttl: 3_000 });
     await reach(2_100);
     await sent[1]!.answer(true);
@@ -147,7 +147,7 @@ describe("an answer to a renewal", () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test("revives no hold that was given up, and starts no timer", async () => {
+  test("revives no hold that was released, and starts no timer", async () => {
     const { lock, reach, sent, told } = await held({ ttl: 3_000 });
     await reach(2_100);
     expect(await lock.release()).toBe(true);
@@ -196,7 +196,7 @@ describe("an answer to a renewal", () => {
     expect(Math.abs(certain() - end(2_500, 3_000))).toBeLessThan(3);
   });
 
-  test("that is an error is not reported for a hold that was given up", async () => {
+  test("that is an error is not reported for a hold that was released", async () => {
     const { lock, reach, sent, told } = await held({ ttl: 3_000 });
     await reach(1_100);
     await lock.release();
@@ -204,7 +204,7 @@ describe("an answer to a renewal", () => {
     expect(told).toEqual([]);
   });
 
-  test("is not waited for while others are to be sent, of which there are few, however silent the backend", async () => {
+  test("does not block further renewals, whose number stays small even if the backend is unresponsive", async () => {
     for (const ttl of [20, 300, 3_000, 60_000]) {
       const { lock, reach, sent } = await held({ ttl });
       await reach(2 * ttl);
@@ -214,7 +214,7 @@ describe("an answer to a renewal", () => {
     }
   });
 
-  test("that is an error leaves what others prove", async () => {
+  test("that is an error does not undo what other renewals prove", async () => {
     const { certain, reach, sent } = await held({ ttl: 3_000 });
     await reach(2_100);
     await sent[0]!.fail(new Error("cut"));
@@ -243,7 +243,7 @@ describe("the next renewal", () => {
 });
 
 describe("when a shorter ttl was asked for", () => {
-  test("the late answer to a renewal sent before proves no more than that leaves", async () => {
+  test("a late reply to an earlier renewal proves no more than the shorter ttl allows", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 6_000 });
     await reach(4_100);
     const extending = lock.extend(600).catch((error: unknown) => error);
@@ -262,7 +262,7 @@ describe("when a shorter ttl was asked for", () => {
     expect(await extending).toMatchObject({ code: expect.stringMatching(/LOCK_BACKEND|LOCK_LOST/) });
   });
 
-  test("and is not answered, renewals go on by its measure, and a longer one counts in full when it can be in force no more", async () => {
+  test("and gets no reply, renewals follow it, and a longer ttl counts in full only once it cannot be in force", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 6_000 });
     const shorter = lock.extend(600).catch((error: unknown) => error);
     await reach(250);
@@ -307,7 +307,7 @@ describe("when a shorter ttl was asked for", () => {
     expect(await provenAt(2_100, true)).toBe(end(0, 60_000));
   });
 
-  test("and acknowledged, the late answer to an earlier and longer extend brings neither its end nor its ttl back", async () => {
+  test("and acknowledged, the late reply to an earlier and longer extend brings neither its end nor its ttl back", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 3_000, autoRenew: false });
     const longer = lock.extend(9_000).catch((error: unknown) => error);
     await reach(1_500);
@@ -333,7 +333,7 @@ describe("extend", () => {
     expect(failed).toHaveBeenCalledWith(expect.any(LockBackendError));
   });
 
-  test("is followed by no renewal that became due meanwhile, when the hold was given up", async () => {
+  test("is followed by no renewal that became due meanwhile, when the hold was released", async () => {
     const { lock, reach, sent } = await held({ ttl: 3_000 });
     await reach(900);
     const extending = lock.extend().catch(() => {});
@@ -344,7 +344,7 @@ describe("extend", () => {
     expect(sent).toHaveLength(1);
   });
 
-  test("rejects within its limit, and its late answer counts all the same", async () => {
+  test("rejects within its timeout, and its late reply still counts", async () => {
     for (const autoRenew of [true, false]) {
       const { certain, lock, reach, sent } = await held({ ttl: 3_000, autoRenew });
       await reach(500);
@@ -390,7 +390,7 @@ describe("a downgrade", () => {
     return { answers, lock, locks, outcome };
   }
 
-  test("that is answered late costs no hold, which counts as shared from when it was asked for", async () => {
+  test("whose reply is late keeps the hold, which counts as shared from the time of the request", async () => {
     const { answers, lock, locks, outcome } = await downgrading(3_000);
     expect(await outcome).toBeInstanceOf(LockBackendError);
     expect(lock.mode).toBe("shared");
@@ -406,7 +406,7 @@ describe("a downgrade", () => {
     expect(await lock.release()).toBe(true);
   });
 
-  test("proves nothing for the time to come, and its late word that the hold is gone ends it", async () => {
+  test("does not extend the hold, and a late reply that the hold is gone ends it", async () => {
     const { answers, lock, outcome } = await downgrading(3_000);
     await outcome;
     const before = left(lock);

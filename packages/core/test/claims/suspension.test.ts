@@ -4,7 +4,7 @@ import { deferred, faulty, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("a stall that outlasts the lease is a loss, whatever a renewal or a release that spans it is told", async () => {
+test("a stall that outlasts the lease is a loss, whatever the reply to a renewal or release that spans it", async () => {
   const provider = faulty({ renew: async (inner) => (stall(60), inner(10_000)) });
   const locks = await createLocks(provider);
   const renewed = await locks.acquire("k", { ttl: 50, autoRenew: false });
@@ -14,7 +14,7 @@ test("a stall that outlasts the lease is a loss, whatever a renewal or a release
   expect(await released.release()).toBe(false);
 });
 
-describe("the machine's sleep", () => {
+describe("a system suspend", () => {
   let slept: number;
   let stepped: number;
   const now = Date.now;
@@ -35,7 +35,7 @@ describe("the machine's sleep", () => {
     vi.doUnmock("node:os");
   });
 
-  test("is a loss, although the monotonic clock did not notice; a stepped wall clock is none", async () => {
+  test("is a loss even if the monotonic clock missed it, but a wall clock step is not", async () => {
     const { createLocks: create } = await import("../../src/client/create-locks.js");
     const locks = await create("memory:");
     const lock = await locks.acquire("k");
@@ -46,7 +46,7 @@ describe("the machine's sleep", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("makes the answer to a renewal worthless that was sent before it, also when that comes late", async () => {
+  test("invalidates the reply to a renewal sent before it, even a late one", async () => {
     const { createLocks: create } = await import("../../src/client/create-locks.js");
     const gate = deferred<boolean>();
     const locks = await create(faulty({ renew: () => gate.promise }));
@@ -60,7 +60,7 @@ describe("the machine's sleep", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("while the request was under way makes its answer worthless", async () => {
+  test("during a request invalidates its reply", async () => {
     const { createLocks: create } = await import("../../src/client/create-locks.js");
     let naps = 1;
     const provider = faulty({

@@ -5,7 +5,7 @@ import { deferred, faulty, never, sleep, until, useOwnTime } from "../support.js
 
 useOwnTime();
 
-test("a call given up in flight is undone, also when its success is late", async () => {
+test("a call abandoned in flight is undone, even when it succeeds late", async () => {
   const gate = deferred();
   const store = memoryStore();
   const provider = faulty(
@@ -31,7 +31,7 @@ test("a call given up in flight is undone, also when its success is late", async
   await until(() => store.size === 0);
 });
 
-test("an attempt is asked for no longer than anybody would want it", async () => {
+test("an attempt's deadline is no later than any waiter needs", async () => {
   const deadlines: number[] = [];
   const provider = faulty({
     tryAcquire: (_, deadline) => {
@@ -49,7 +49,7 @@ test("an attempt is asked for no longer than anybody would want it", async () =>
   expect(deadlines[1]).toBeGreaterThan(1_900);
 });
 
-test("a release that failed is tried again, first for its caller, then in the background", async () => {
+test("a release that failed is retried, first for its caller, then in the background", async () => {
   const store = memoryStore();
   let failures = 2;
   const cut = Object.assign(new Error("cut"), { retryable: true });
@@ -66,7 +66,7 @@ test("a release that failed is tried again, first for its caller, then in the ba
   await until(() => store.size === 0);
 });
 
-test("a release that failed with a driver's own error, which says nothing of trying again, is tried again", async () => {
+test("a release that failed with a raw driver error, which has no retryable flag, is retried", async () => {
   const store = memoryStore();
   let failures = 3;
   const provider = faulty(
@@ -78,7 +78,7 @@ test("a release that failed with a driver's own error, which says nothing of try
   expect(store.size).toBe(0);
 });
 
-test("an attempt that was never answered is undone again after its deadline, for it may come that late", async () => {
+test("an unanswered attempt is undone again after its deadline, because it may arrive that late", async () => {
   const store = memoryStore();
   const inner = memoryProvider({ store });
   const late: Promise<unknown>[] = [];
@@ -117,7 +117,7 @@ test("an attempt that certainly did nothing leaves nothing to wait for", async (
   expect(performance.now() - since).toBeLessThan(50);
 });
 
-test("a release without an answer resolves with false when the lease is over, if that is before backendTimeout", async () => {
+test("a release without a reply resolves with false when the lease is over, if that is before backendTimeout", async () => {
   const locks = await createLocks(faulty({ release: never }));
   const since = performance.now();
   expect(await (await locks.acquire("k", { ttl: 1_000 })).release()).toBe(false);
@@ -135,7 +135,7 @@ test.each([
   expect(release).toHaveBeenCalledTimes(times);
 });
 
-test("an attempt that is answered after the release needs no second release", async () => {
+test("an attempt that gets a reply after the release needs no second release", async () => {
   const release = vi.fn(async () => {});
   const locks = await createLocks(faulty({ tryAcquire: () => sleep(100).then(() => undefined), release }));
   const controller = new AbortController();

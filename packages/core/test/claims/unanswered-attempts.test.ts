@@ -5,7 +5,7 @@ import { useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("once the attempt with the latest deadline was answered, nobody waits for that deadline", async () => {
+test("once the attempt with the latest deadline gets a reply, nothing waits for that deadline", async () => {
   const attempts = new UnansweredAttempts();
   const now = monotonicNow();
   attempts.begin(now, now + 1);
@@ -16,7 +16,7 @@ test("once the attempt with the latest deadline was answered, nobody waits for t
   expect(await over).toBe(false);
 });
 
-test("attempts that can take effect no more are forgotten, however long a backend fails", () => {
+test("attempts that can no longer take effect are forgotten, however long a backend fails", () => {
   const attempts = new UnansweredAttempts();
   for (let now = 1_000; now < 100_000; now += 1_000) attempts.begin(now, now + 900);
   // The last but one still counts, because the server's clock may be behind.

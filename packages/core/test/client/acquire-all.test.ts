@@ -6,7 +6,7 @@ import { faulty, sleep, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("takes all keys in one order for everybody, without duplicates, and gives all of them up", async () => {
+test("acquires keys in a consistent order, without duplicates, and releases all of them", async () => {
   const locks = await createLocks("memory:");
   const set = await locks.acquireAll(["b", "a", "c", "a"]);
   expect(set.locks.map(({ key }) => key)).toEqual(["a", "b", "c"]);
@@ -16,7 +16,7 @@ test("takes all keys in one order for everybody, without duplicates, and gives a
   for (const key of ["a", "b", "c"]) expect((await locks.inspect(key)).holders).toEqual([]);
 });
 
-test("options that are none are refused as those of acquire are, whatever they are", async () => {
+test("invalid options are rejected as in acquire", async () => {
   const locks = await createLocks("memory:");
   for (const bad of [null, 7, "ttl", true, () => {}, Symbol("x")]) {
     const options = bad as unknown as AcquireOptions;
@@ -31,7 +31,7 @@ test("options that are none are refused as those of acquire are, whatever they a
   expect((await locks.inspect("a")).holders).toEqual([]);
 });
 
-test("two that want the same keys in opposite orders never wait for each other", async () => {
+test("two callers that list the same keys in opposite orders never deadlock", async () => {
   const store = memoryStore();
   const peers = await Promise.all([1, 2].map(() => createLocks(memoryProvider({ store }))));
   let inside = 0;
@@ -76,7 +76,7 @@ test("one deadline for all: the second key has the time that the first one left"
   await b.release();
 });
 
-test("without a deadline of its own, it has the default of the locks", async () => {
+test("without its own deadline, it uses the default of the locks", async () => {
   const locks = await createLocks("memory:", { waitTimeout: 30 });
   const busy = await locks.acquire("b");
   for (const options of [undefined, {}, { waitTimeout: undefined }]) {
@@ -114,7 +114,7 @@ test("a lock that is lost while it waits is taken again", async () => {
   await set.release();
 });
 
-test("the first loss is the loss of the set; a released set is not told of any", async () => {
+test("the first lost lock loses the set, and a released set is not notified of losses", async () => {
   const provider = faulty({ renew: () => Promise.resolve(false) });
   const locks = await createLocks(provider);
   const set = await locks.acquireAll(["a", "b"], { ttl: 60 });
@@ -140,7 +140,7 @@ test("no keys give an empty set, and the call checks its options, its signal and
   await expect(locks.acquireAll([])).rejects.toMatchObject({ code: "LOCK_CLOSED" });
 });
 
-test.each([["a"], [[1]], [undefined]] as const)("%j is no array of keys", async (keys) => {
+test.each([["a"], [[1]], [undefined]] as const)("%j is rejected as an array of keys", async (keys) => {
   const locks = await createLocks("memory:");
   await expect(locks.acquireAll(keys as never)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
   await expect(locks.acquireAll(["a", ""])).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });
@@ -174,7 +174,7 @@ const slow = (ms: number) =>
     },
   });
 
-test("locks that are not renewed last until the last one is there, however many there are", async () => {
+test("locks that are not renewed last until the last one is acquired, however many there are", async () => {
   const locks = await createLocks(slow(10));
   const keys = Array.from({ length: 50 }, (_, n) => `k${n}`);
   const set = await locks.acquireAll(keys, { ttl: 100, autoRenew: false });
@@ -182,7 +182,7 @@ test("locks that are not renewed last until the last one is there, however many 
   set.throwIfLost(40);
 });
 
-test("a maxHold that is over before the last lock is there ends the call", async () => {
+test("a maxHold that expires before the last lock is acquired fails the call", async () => {
   const locks = await createLocks(slow(10));
   const keys = Array.from({ length: 50 }, (_, n) => `k${n}`);
   await expect(locks.acquireAll(keys, { ttl: 100, maxHold: 200 })).rejects.toBeInstanceOf(LockLostError);

@@ -71,7 +71,7 @@ test("close returns as soon as the last section is over", async () => {
   await section;
 });
 
-test("only what we opened is closed, and everything of ours is released by then", async () => {
+test("close releases all locks, and closes only what dlock opened", async () => {
   let closed = 0;
   const store = memoryStore();
   const provider = Object.assign(memoryProvider({ store }), { close: async () => void closed++ });
@@ -94,7 +94,7 @@ test("releases that are under way have arrived by the time close returns", async
   expect(await released).toBe(true);
 });
 
-test("a result waits a second for the release at most, and close until it has arrived", async () => {
+test("a result waits at most a second for the release, and close waits until it completes", async () => {
   const store = memoryStore();
   const slow = faulty({ release: (inner) => sleep(3_000).then(inner) }, memoryProvider({ store }));
   await using locks = await createLocks(slow);
@@ -117,7 +117,7 @@ test("a result waits a second for the release at most, and close until it has ar
   expect(store.size).toBe(0);
 });
 
-test("a place in the queue is given up by the time close returns", async () => {
+test("a queue entry is removed by the time close returns", async () => {
   const store = memoryStore();
   const [locks, elsewhere] = await Promise.all([
     createLocks(memoryProvider({ store })),
@@ -132,7 +132,7 @@ test("a place in the queue is given up by the time close returns", async () => {
   await holder.release();
 });
 
-test("a release that can never succeed does not hold up close", async () => {
+test("a release that can never succeed does not block close", async () => {
   const refuse = () => Promise.reject(new LockConfigError("url", "sqlite:/nowhere", "a folder that exists"));
   await using locks = await createLocks(faulty({ tryAcquire: refuse, release: refuse }));
   await expect(locks.acquire("k")).rejects.toBeInstanceOf(LockConfigError);
@@ -141,12 +141,12 @@ test("a release that can never succeed does not hold up close", async () => {
   expect(performance.now() - since).toBeLessThan(50);
 });
 
-test("a backend that is silent does not hold up close for ever", async () => {
+test("an unresponsive backend does not block close forever", async () => {
   await using locks = await createLocks(faulty({ release: () => never() }), { backendTimeout: 50 });
   await locks.acquire("k");
 });
 
-test("close ends the hold of a reader, also after another reader of the key has left", async () => {
+test("close ends the hold of a reader, even after another reader of the key has left", async () => {
   const locks = await createLocks("memory:");
   const [first, second] = await Promise.all([1, 2].map(() => locks.acquire("k", { mode: "shared" })));
   await first!.release();
@@ -154,7 +154,7 @@ test("close ends the hold of a reader, also after another reader of the key has 
   expect(second!.signal.aborted).toBe(true);
 });
 
-test("with a grace, a waiter is refused at once, and a single try has that long for its answer", async () => {
+test("with a grace period, a waiter is rejected immediately, and a single attempt has that long for its reply", async () => {
   const provider = faulty({ tryAcquire: (inner, _, { key }) => (key === "quick" ? sleep(50).then(inner) : never()) });
   const locks = await createLocks(provider, { backendTimeout: 1_000 });
   const since = performance.now();

@@ -31,7 +31,7 @@ test("a holder that hangs keeps others out for half of its ttl after it was told
   expect(await forced).toMatchObject({ ended: [{ owner: "web:1", fencingToken }], certain: true });
 });
 
-test("a holder that releases when it is told leaves at once, but only after it has signed the receipt", async () => {
+test("a holder that releases on notification leaves immediately after signing the receipt", async () => {
   const { provider, operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
   const forced = operator.forceRelease("k", { fencingToken });
   await vi.advanceTimersByTimeAsync(1);
@@ -47,7 +47,7 @@ test("a holder that releases when it is told leaves at once, but only after it h
   expect(await forced).toMatchObject({ certain: true });
 });
 
-test("a holder looks for no receipt when its hold is lost for another reason", async () => {
+test("a holder does not check for a receipt when its hold is lost for another reason", async () => {
   const { provider, holder } = await held();
   const inspect = vi.fn();
   Object.assign(provider, { inspect });
@@ -66,7 +66,7 @@ test("a hold that something else ends during the wait is over, but the result is
   for await (const status of provider.list!("*")) expect.unreachable(`${status.key} is left behind`);
 });
 
-test("list leaves receipts out, so whoever ends all locks does not sign one in the place of its holder", async () => {
+test("list omits receipts, so releasing all locks does not sign one on its holder's behalf", async () => {
   const { provider, holder, operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
   await holder.acquire("mine#forced:1");
   const forced = operator.forceRelease("k", { fencingToken });
@@ -82,7 +82,7 @@ test("list leaves receipts out, so whoever ends all locks does not sign one in t
   expect(keys.toSorted()).toEqual(["k", "mine#forced:1"]);
 });
 
-test("the lease of a holder that does not answer runs out, and that is certain", async () => {
+test("an unresponsive holder's lease expires, and the result is certain", async () => {
   const { holder, operator } = await held("inspect", "revoke", "evict");
   await holder.acquire("silent", { ttl: 5_000, autoRenew: false });
   const forced = operator.forceRelease("silent", { any: true });
@@ -90,7 +90,7 @@ test("the lease of a holder that does not answer runs out, and that is certain",
   expect(await forced).toMatchObject({ ended: [{ owner: "web:1" }], certain: true });
 });
 
-test("a holder of the same locks is told at once, and close does not leave its hold behind", async () => {
+test("a holder of the same locks is notified immediately, and close does not leave its hold behind", async () => {
   const { holder, operator, lock } = await held("inspect");
   const forced = holder.forceRelease("k", { any: true }).catch((error: unknown) => error);
   await vi.advanceTimersByTimeAsync(1);
@@ -100,21 +100,21 @@ test("a holder of the same locks is told at once, and close does not leave its h
   expect(await forced).toMatchObject({ code: "LOCK_CLOSED" });
 });
 
-test("of two readers of the same locks, only the one with the token is told", async () => {
+test("of two readers of the same locks, only the one with the token is notified", async () => {
   const { holder } = await held();
   const readers = [await holder.acquire("r", { mode: "shared" }), await holder.acquire("r", { mode: "shared" })];
   await holder.forceRelease("r", { fencingToken: readers[1]!.fencingToken, grace: 0 });
   expect(readers.map(({ signal }) => signal.aborted)).toEqual([false, true]);
 });
 
-test("where nothing can take a lock away, the call rejects after the grace, and the holder stays asked", async () => {
+test("if the backend cannot evict, the call rejects after the grace period and the revocation stands", async () => {
   const { operator, lock, fencingToken } = await held("inspect", "revoke");
   await expect(operator.forceRelease("k", { fencingToken, grace: 0 })).rejects.toThrow(/"web:1" did not release "k"/);
   await vi.advanceTimersByTimeAsync(10_001);
   expect(lock.signal.aborted).toBe(true);
 });
 
-test("an adapter that can only end all holds does that for any, and is refused a token", async () => {
+test("an adapter that can only end all holds does so, and rejects a token", async () => {
   const { operator, fencingToken } = await held("inspect", "forceRelease");
   await expect(operator.forceRelease("k", { fencingToken })).rejects.toMatchObject({ code: "LOCK_CONFIG" });
   expect(await operator.forceRelease("k", { any: true })).toMatchObject({ ended: [{ fencingToken }], certain: false });

@@ -24,7 +24,7 @@ test("acquireAll looks ten times as often at the locks of ten times as many keys
   expect(await looksFor(500)).toBeLessThanOrEqual(12 * (await looksFor(50)));
 });
 
-test("acquireAll begins again when it has lost a lock while the later ones took no time", async () => {
+test("acquireAll restarts when it has lost a lock, even if the later ones took no time", async () => {
   const inner = memoryProvider();
   const lost = new AbortController();
   const provider = faulty(
@@ -42,7 +42,7 @@ test("acquireAll begins again when it has lost a lock while the later ones took 
   expect(provider.claims.map(({ key }) => key).join("")).toBe("abcabc");
 });
 
-test("of many callers with an owner each, a hundred wait at the backend, and all get the lock in their order", async () => {
+test("of many callers with distinct owners, a hundred wait at the backend, and all get the lock in order", async () => {
   const provider = memoryProvider();
   await using locks = await createLocks(provider);
   const first = await locks.acquire("k");
@@ -58,7 +58,7 @@ test("of many callers with an owner each, a hundred wait at the backend, and all
   expect(served).toEqual(owners);
 });
 
-test("callers with an owner each who wait in vain leave their places to those behind them", async () => {
+test("callers with distinct owners that time out pass their queue slots to later callers", async () => {
   await using locks = await createLocks(memoryProvider());
   const first = await locks.acquire("k");
   const impatient = times(150, (place) =>
@@ -114,7 +114,7 @@ test("of all routes that fit a key, the most specific one decides, whatever thei
   }
 });
 
-test("the hundred are owners: each has places for all its readers, and one that leaves makes room for one other", async () => {
+test("the limit of a hundred counts owners: each has slots for all its readers, and one that leaves admits one more", async () => {
   await using locks = await createLocks("memory:");
   await locks.acquire("k");
   const owners = Array.from({ length: 110 }, (_, owner) => owner).toSpliced(100, 0, 0);

@@ -52,7 +52,7 @@ describe("a bad key", () => {
     expect(await refusal(() => locks.prefixed("p:").acquire(""))).toMatchObject({ field: "key", value: "" });
   });
 
-  test("is not one of any script, with quotes, braces, slashes and spaces", async () => {
+  test("does not include keys in any script, or with quotes, braces, slashes and spaces", async () => {
     for (const key of ["x".repeat(1_024), "{a}}{", "a/b/../c", "'\"`;--", "ключ 鍵 🔑", " "]) {
       expect(await (await locks.acquire(key)).release()).toBe(true);
     }
@@ -102,7 +102,7 @@ test("options whose class has getters are refused: where they are copied, the ge
   expect((await locks.acquire("own getter", own)).ttl).toBe(50);
 });
 
-test("an object that is only a part of a signal is none", async () => {
+test("a partial AbortSignal is rejected", async () => {
   const listens = { addEventListener() {} };
   for (const signal of [listens, { ...listens, aborted: false }, { ...listens, removeEventListener() {} }]) {
     for (const call of [locks.acquire.bind(locks), locks.tryAcquire.bind(locks)]) {
@@ -111,7 +111,7 @@ test("an object that is only a part of a signal is none", async () => {
   }
 });
 
-test("a value without fields is not taken for options", async () => {
+test("a value without fields is not mistaken for options", async () => {
   const late = Promise.resolve({ waitTimeout: 5 });
   for (const [odd, accepted] of [
     [late, "await"],
@@ -125,7 +125,7 @@ test("a value without fields is not taken for options", async () => {
   await refusal(() => createLocks("memory:", { on: late as object }));
 });
 
-test("the error about an option of a backend names its place", async () => {
+test("the error for a backend option names its location", async () => {
   const { accepted } = await refusal(() => createLocks("redis://h", { password: "x" } as object));
   expect(accepted).toContain("createLocks({ url, password })");
   await refusal(() => createLocks("memory:", { require: { exclusion: [] } }));
@@ -161,7 +161,7 @@ test.each([
   expect((await locks.inspect("k")).holders).toEqual([]);
 });
 
-test("waitTimeout is accepted up to for ever, whole or not", async () => {
+test("waitTimeout accepts fractions and Infinity", async () => {
   for (const waitTimeout of [0, 1_000.25, 2 ** 31 - 1, Number.POSITIVE_INFINITY, undefined]) {
     expect(await (await locks.acquire("k", { waitTimeout })).release()).toBe(true);
   }
@@ -189,12 +189,12 @@ test("a section without a task, an empty prefix and a negative margin are refuse
   await lock.release();
 });
 
-test("readers have no limit", async () => {
+test("a limit is rejected for readers", async () => {
   const error = await refusal(() => locks.acquire("k", { mode: "shared", limit: 2 }));
   expect(error).toMatchObject({ field: "limit", value: 2, key: "k" });
 });
 
-test("an error of another copy of the package is one of dlock all the same", async () => {
+test("an error from another instance of the package is still recognized", async () => {
   class Foreign extends Error {
     readonly code = "LOCK_CONFIG";
   }
@@ -247,7 +247,7 @@ describe("a bad backend", () => {
     }
   });
 
-  test("is told what to write instead", async () => {
+  test("gets an error that shows what to write instead", async () => {
     const locks = await createLocks("memory:");
     const several = await refusal(() => locks.acquire(["a", "b"] as unknown as string));
     expect(several.message).toContain("acquireAll");
@@ -255,7 +255,7 @@ describe("a bad backend", () => {
     expect(turned.message).toContain("after the key");
   });
 
-  test("is one that does not give what is required: both sides are named", async () => {
+  test("includes a backend that misses a requirement, and the error names both values", async () => {
     const error = await refusal(() => createLocks("memory:", { require: { exclusion: ["quorum", "consensus"] } }));
     expect(error.message).toBe("requires exclusion quorum; this backend guarantees process");
     await refusal(() => createLocks(exclusiveOnly, { require: { modes: ["exclusive", "shared"] } }));
@@ -265,12 +265,12 @@ describe("a bad backend", () => {
   });
 });
 
-test("a scheme is one in any case, and a refused backend that we opened is closed", async () => {
+test("schemes are case-insensitive, and a rejected backend that dlock opened is closed", async () => {
   const locks = await createLocks("MEMORY:");
   expect(await (await locks.acquire("k")).release()).toBe(true);
 });
 
-test("inspect asks a backend that may be silent or fail, with errors of dlock", async () => {
+test("inspect rejects with dlock errors when the backend is unresponsive or fails", async () => {
   const inner = memoryProvider();
   const make = (inspect: (() => Promise<never>) | undefined) =>
     createLocks(
@@ -301,7 +301,7 @@ test("connect reaches the backend before createLocks returns", async () => {
   });
 });
 
-test("DLOCK_URL is the backend where none is named, and memory:name is shared in the process", async () => {
+test("DLOCK_URL is the default backend, and memory:name is shared within the process", async () => {
   process.env["DLOCK_URL"] = "memory:shared-by-name";
   try {
     const [one, other] = await Promise.all([createLocks(), createLocks(new URL("memory:shared-by-name"))]);

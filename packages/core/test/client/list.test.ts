@@ -36,7 +36,7 @@ describe("list", () => {
     }
   });
 
-  test("refuses what is no pattern, a backend that cannot tell, and a call after close", async () => {
+  test("rejects an invalid pattern, a backend that cannot list, and a call after close", async () => {
     await using locks = await createLocks(member("a"));
     await expect(keysIn(locks)).rejects.toThrow(/list/);
     const closed = await createLocks("memory:");

@@ -62,7 +62,7 @@ describe("route", () => {
     });
   });
 
-  test("refuses a key without a route, and what is no pattern", () => {
+  test("rejects a key without a route, and an invalid pattern", () => {
     const provider = route({ routes: { "a:*": memoryProvider() } });
     expect(() => claimOf(provider, { key: "b" })).toThrow(/key: "b" is not accepted; expected .* routes a:\*/);
     expect(() => route({ routes: { "": memoryProvider() } })).toThrow(/routes/);

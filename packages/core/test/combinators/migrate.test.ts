@@ -30,7 +30,7 @@ describe("migrate", () => {
     }
   });
 
-  test("lets those who go and those who come back take turns", async () => {
+  test("serializes clients that migrate in opposite directions", async () => {
     const { there, back } = moving();
     const fleets = await Promise.all([there(), back(), there(), back()].map((provider) => createLocks(provider)));
     let inside = 0;
@@ -46,7 +46,7 @@ describe("migrate", () => {
     await Promise.all(work);
   });
 
-  test("excludes those who use one side only", async () => {
+  test("excludes clients that use only one side", async () => {
     const { a, b, there } = moving();
     const holder = claimOf(there());
     await holder.tryAcquire(soon());
@@ -77,7 +77,7 @@ describe("migrate", () => {
     expect(await holdersOf(b.inner)).toEqual([]);
   });
 
-  test("gives up its place on the second side when it lost the first, and begins anew", async () => {
+  test("leaves the second side's queue and restarts when it loses the first side", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { ttl: 60_000, owner: "other" });
     await other.tryAcquire(soon());
@@ -99,7 +99,7 @@ describe("migrate", () => {
     expect(await lock.release()).toBe(true);
   });
 
-  test("raises the other side before anybody sees the token", async () => {
+  test("raises the other side before returning the token", async () => {
     // The clock of b, and so its tokens, are far behind.
     const { a, b, log, there } = moving({ b: () => 5 });
     const old = claimOf(a.inner);
@@ -120,7 +120,7 @@ describe("migrate", () => {
     for (const [place, token] of tokens.entries()) if (place > 0) expect(token! > tokens[place - 1]!).toBe(true);
   });
 
-  test("hands no token out while the raise is not confirmed", async () => {
+  test("returns no token until the raise is confirmed", async () => {
     const { a, b, there } = moving({ b: () => 5 });
     b.raise = a.raise = "failing";
     const claim = claimOf(there(), { ttl: 300 });
@@ -134,7 +134,7 @@ describe("migrate", () => {
     await claim.release();
   });
 
-  test("says that its tokens are a best effort where a side cannot raise them", () => {
+  test("reports that its tokens are best-effort where a side cannot raise them", () => {
     const { a, b, there } = moving();
     expect(there().guarantees.fencing).toBe("unless-data-and-clock-lost");
     b.raise = "left out";
@@ -163,7 +163,7 @@ describe("migrate", () => {
     await once.release();
   });
 
-  test("gives up the second side when the first is out of reach and may be lost", async () => {
+  test("releases the second side when the first is unreachable and may be lost", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { ttl: 60_000, owner: "other" });
     await other.tryAcquire(soon());
@@ -177,7 +177,7 @@ describe("migrate", () => {
     expect(await (await waiting).release()).toBe(true);
   });
 
-  test("keeps nobody out of the first side while the second is out of reach", async () => {
+  test("does not block the first side while the second is unreachable", async () => {
     const { a, b, there } = moving();
     const moved = await createLocks(there());
     const stayed = await createLocks(a.inner);
@@ -198,7 +198,7 @@ describe("migrate", () => {
     expect(await moved.withLock("k", () => "served")).toBe("served");
   });
 
-  test("keeps nobody out of the first side for call after call, once the second was out of reach", async () => {
+  test("does not block the first side on later calls once the second was unreachable", async () => {
     const { a, b, there } = moving();
     const moved = await createLocks(there());
     const stayed = await createLocks(a.inner);
@@ -221,7 +221,7 @@ describe("migrate", () => {
     expect(await moved.withLock("k", () => "served")).toBe("served");
   });
 
-  test("keeps nobody out of the first side when the second goes away after it had granted the lock", async () => {
+  test("does not block the first side when the second goes down after granting the lock", async () => {
     // The second has the smaller tokens, as ZooKeeper has beside Redis: it is asked to raise them.
     const { a, b, there } = moving({ b: () => Date.now() - 60_000 });
     const moved = await createLocks(there());
@@ -240,7 +240,7 @@ describe("migrate", () => {
     await Promise.all(calls);
   });
 
-  test("takes nothing for a waiter who left while it looked for the second side", async () => {
+  test("acquires nothing for a waiter that left while the second side was being checked", async () => {
     const { a, b, there } = moving();
     const moved = await createLocks(there());
     b.state = "down";
@@ -256,7 +256,7 @@ describe("migrate", () => {
     expect(await (await createLocks(a.inner)).tryAcquire("k")).toBeDefined();
   });
 
-  test("tells the holder when either side is lost", async () => {
+  test("notifies the holder when either side is lost", async () => {
     for (const side of ["a", "b"] as const) {
       const { there, ...sides } = moving();
       const lock = await (await createLocks(there())).acquire("k", { ttl: 200 });
@@ -267,7 +267,7 @@ describe("migrate", () => {
     }
   });
 
-  test("gives up both sides, also when one of them does not answer", async () => {
+  test("releases both sides, even when one of them does not reply", async () => {
     const { a, b, there } = moving();
     const claim = claimOf(there(), { ttl: 60_000 });
     await claim.tryAcquire(soon());
@@ -314,7 +314,7 @@ describe("migrate", () => {
     await claim.release();
   });
 
-  test("leaves a whole hold to its holder's renewals, also when it was proved on one side only", async () => {
+  test("leaves a whole hold to its holder's renewals, even when it was proved on one side only", async () => {
     const { a, b, log, there } = moving();
     const claim = claimOf(there(), { ttl: 120 });
     await claim.tryAcquire(soon());
@@ -339,7 +339,7 @@ describe("migrate", () => {
     expect([await holdersOf(a.inner), await holdersOf(b.inner)]).toEqual([[], []]);
   });
 
-  test("shows several holds of one owner, and who has one side only after the holder of both", async () => {
+  test("shows several holds of one owner, and lists one-sided holders after the holder of both sides", async () => {
     const { a, b, there } = moving();
     const permits = [1, 2].map(() => claimOf(there(), { owner: "me", mode: "shared" }));
     for (const permit of permits) await permit.tryAcquire(soon());
@@ -353,7 +353,7 @@ describe("migrate", () => {
     await Promise.all([moved.release(), waiting.release()]);
   });
 
-  test("refuses sides that it cannot put into an order", () => {
+  test("rejects sides that it cannot order", () => {
     const [a, b] = [member("a"), member("b")];
     const refused = (migration: object, message: RegExp) =>
       expect(() => migrate(migration as { from: Member; to: Member; names: typeof names })).toThrow(message);

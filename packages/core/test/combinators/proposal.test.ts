@@ -67,7 +67,7 @@ describe("a quorum whose members take a proposed token", () => {
     expect(members.map(({ log }) => log)).toEqual(names.map((name) => [`${name}.tryAcquire`, `${name}.release`]));
   });
 
-  test("takes and releases it without any wait for two members that are silent", async () => {
+  test("takes and releases it without any wait for two members that are unresponsive", async () => {
     const members = five();
     members[0].state = members[3].state = "silent";
     const claim = claimOf(quorum(members), long);
@@ -78,7 +78,7 @@ describe("a quorum whose members take a proposed token", () => {
     expect(await heldBy(members)).toBe("-----");
   });
 
-  test("keeps a member that answers within the same time again and 5 ms, and undoes a later grant at once", async () => {
+  test("keeps a member that replies within twice the time plus 5 ms, and immediately undoes a later grant", async () => {
     const members = five();
     for (const [place, lag] of [10, 10, 10, 24, 500].entries()) members[place]!.lag = lag;
     const claim = claimOf(quorum(members), long) as LeaseClaim;
@@ -103,7 +103,7 @@ describe("a quorum whose members take a proposed token", () => {
     expect(await claim.renew(60_000)).toBe(true);
   });
 
-  test("does not count a member whose grant it has undone, and which somebody else has now", async () => {
+  test("does not count a member whose grant was undone and that another client now holds", async () => {
     const members = five();
     members[3].lag = members[4].lag = 200;
     const claim = claimOf(quorum(members), long) as LeaseClaim;
@@ -154,7 +154,7 @@ describe("a quorum whose members take a proposed token", () => {
     await expect(claim.release()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
 
-  test("rejects in time when no majority answers, and undoes the others", async () => {
+  test("rejects in time when no majority replies, and undoes the others", async () => {
     const members = five();
     for (const one of members.slice(2)) one.state = "deaf";
     const since = performance.now();

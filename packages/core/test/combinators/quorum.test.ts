@@ -23,7 +23,7 @@ const failure = (promise: Promise<unknown>): Promise<LockBackendError> =>
 describe("quorum", () => {
   useOwnTime();
 
-  test("holds while a majority holds, and names those who are silent when there is none", async () => {
+  test("holds while a majority holds, and names the unresponsive members when there is no majority", async () => {
     const members = five();
     members[1]!.state = "down";
     members[3]!.state = "silent";
@@ -50,7 +50,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("of four, two that refuse at once are a refusal, however late the others answer", async () => {
+  test("with four members, two immediate refusals decide, however late the others reply", async () => {
     const members = five().slice(0, 4);
     const others = members.map(({ inner }) => claimOf(inner, { ttl: 60_000 }));
     await Promise.all(others.map((other) => other.tryAcquire(soon())));
@@ -63,7 +63,7 @@ describe("quorum", () => {
     await (await next).release();
   });
 
-  test("makes no pile of claims to a member that is down, however long somebody waits", async () => {
+  test("does not pile up claims on a member that is down, however long the wait", async () => {
     const members = five().slice(0, 3);
     const others = members.map(({ inner }) => claimOf(inner, { ttl: 600_000 }));
     await Promise.all(others.map((other) => other.tryAcquire(soon())));
@@ -78,7 +78,7 @@ describe("quorum", () => {
     await (await next).release();
   });
 
-  test("makes new claims in every round, none of which takes a place in a queue", async () => {
+  test("creates new claims in every round, none of which joins a queue", async () => {
     const members = five();
     const others = members.slice(0, 3).map(({ inner }) => claimOf(inner));
     await Promise.all(others.map((other) => other.tryAcquire(soon())));
@@ -110,7 +110,7 @@ describe("quorum", () => {
     await other.release();
   });
 
-  test("does not take a refusal by what it left behind for an answer", async () => {
+  test("does not count a refusal that its own leftover hold caused", async () => {
     const members = five();
     for (const one of members) [one.state, one.stuck] = ["deaf", true];
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 60_000 });
@@ -126,7 +126,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("counts a hold that would end soon as refused, and gives it up everywhere", async () => {
+  test("counts a hold that would end soon as refused, and releases it everywhere", async () => {
     const members = five();
     for (const one of members) one.delay = 190;
     const claim = claimOf(quorum(members, { memberTimeout: 1_000 }), { ttl: 200 });
@@ -159,7 +159,7 @@ describe("quorum", () => {
     expect((await waiting).key).toBe("k");
   });
 
-  test("is renewed by a majority, gone when that says so, and unknown else", async () => {
+  test("is renewed by a majority, lost when a majority reports that, and otherwise unknown", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { names, memberTimeout: 100 }), { ttl: 60_000 });
     await claim.tryAcquire(soon());
@@ -176,7 +176,7 @@ describe("quorum", () => {
     expect(await claim.renew?.(60_000)).toBe(false);
   });
 
-  test("counts the answers to a renewal however long they take, while the lease can last that they prove", async () => {
+  test("counts slow renewal replies for as long as the lease that they prove can last", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 1_000 });
     await claim.tryAcquire(soon());
@@ -186,7 +186,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("does not count the late answer of a member that has said meanwhile that its hold is gone", async () => {
+  test("does not count the late reply of a member that has said meanwhile that its hold is gone", async () => {
     const members = ["a", "b", "c"].map((name) => member(name));
     const gate = deferred();
     let [isLate, late] = [true, gate.promise];
@@ -217,7 +217,7 @@ describe("quorum", () => {
     await claim.release().catch(() => {});
   });
 
-  test("asks a member again that lost its hold, when a majority has renewed", async () => {
+  test("retries a member that lost its hold once a majority has renewed", async () => {
     const members = five();
     members[4]!.state = "down";
     const claim = claimOf(quorum(members), { ttl: 60_000 });
@@ -234,7 +234,7 @@ describe("quorum", () => {
     expect(await heldBy(members)).toBe("-----");
   });
 
-  test("does not count a member that grants anew, because somebody else may have held it", async () => {
+  test("does not count a member that grants again, because another client may have held it", async () => {
     const members = five();
     const claim = claimOf(quorum(members), { ttl: 60_000 });
     const token = await claim.tryAcquire(soon());
@@ -266,7 +266,7 @@ describe("quorum", () => {
     }
   });
 
-  test("hands no token out before a majority was raised to it", async () => {
+  test("returns no token before a majority was raised to it", async () => {
     const members = apart();
     for (const one of members.slice(1)) one.raise = "failing";
     const claim = claimOf(quorum(members), { ttl: 60_000 });
@@ -277,7 +277,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("says that its tokens are a best effort where a member cannot raise them", async () => {
+  test("reports that its tokens are best-effort where a member cannot raise them", async () => {
     const members = five();
     members[3]!.raise = "left out";
     const provider = quorum(members);
@@ -286,7 +286,7 @@ describe("quorum", () => {
     expect(await claimOf(provider).tryAcquire(soon())).toBeDefined();
   });
 
-  test("is given up when a majority is free, and undone at the others in the background", async () => {
+  test("is released when a majority is free, and undone at the others in the background", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 200 }), { ttl: 60_000 });
     await claim.tryAcquire(soon());
@@ -381,7 +381,7 @@ describe("quorum", () => {
     expect(provider.close).toBeUndefined();
   });
 
-  test("forces a release at every member that answers in time before it says so: the next holder keeps all of them", async () => {
+  test("forces a release on every responsive member before returning, so the next holder keeps all of them", async () => {
     const members = five();
     const provider = quorum(members, { memberTimeout: 500 });
     const claim = claimOf(provider, { ttl: 60_000 });
@@ -433,7 +433,7 @@ describe("quorum", () => {
   });
 });
 
-test("a quorum keeps no process alive for a member that does not answer a renewal", async () => {
+test("a quorum keeps no process alive for a member that does not reply to a renewal", async () => {
   const output = await runProgram(`
     import { createLocks } from "@dlock/core";
     import { quorum } from "@dlock/core/combinators";

@@ -38,7 +38,7 @@ test("routes inside other combinators warn too, unless both spellings reach the 
   expect(await warningsOf(routed(one), `x:${decomposed}`)).toEqual([]);
 });
 
-test("routes that no locks listen to warn the process", async () => {
+test("routes that no Locks instance listens to emit a process warning", async () => {
   const output = await runProgram(`
     import { route } from "@dlock/core/combinators";
     import { memoryProvider } from "@dlock/core/memory";

@@ -60,7 +60,7 @@ describe("a configuration is found", () => {
     expect(locks.guarantees.exclusion).toBe("process");
   });
 
-  test("by DLOCK_CONFIG, or by its path in place of a URL", async () => {
+  test("by DLOCK_CONFIG, or by a path instead of a URL", async () => {
     const file = await write("locks.json", two);
     await (await createLocks(file)).close();
     await (await createLocks("locks.json")).close();
@@ -68,7 +68,7 @@ describe("a configuration is found", () => {
     await (await createLocks()).close();
   });
 
-  test("after DLOCK_URL, and not at all when the program says what it wants", async () => {
+  test("after DLOCK_URL, and not at all when the program passes a backend", async () => {
     await write("dlock.config.json", "not even JSON");
     vi.stubEnv("DLOCK_URL", "memory:");
     await (await createLocks()).close();
@@ -77,7 +77,7 @@ describe("a configuration is found", () => {
     expect(await refusal(createLocks())).toMatchObject({ value: "dlock.config.json" });
   });
 
-  test("of which one backend may be all", async () => {
+  test("that consists of a single backend", async () => {
     await write("dlock.config.json", { url: "memory:" });
     await (await createLocks()).close();
     await write("dlock.config.json", { $schema: "./config.schema.json", url: "memory:" });
@@ -86,7 +86,7 @@ describe("a configuration is found", () => {
     await (await createLocks()).close();
   });
 
-  test("as TypeScript where the runtime imports it, and else there is a sentence about that", async () => {
+  test("as TypeScript if the runtime can import it, and otherwise the error explains why not", async () => {
     const file = await write(
       "dlock.config.ts",
       `const backends: object = { a: "memory:" };\nexport default { backends };`,
@@ -104,7 +104,7 @@ describe("a configuration is found", () => {
 });
 
 describe("variables of the environment", () => {
-  test("stand in strings, with defaults, and $${ is a plain ${", async () => {
+  test("are substituted in strings, with defaults, and $${ is a plain ${", async () => {
     vi.stubEnv("LOCKS", "memory");
     vi.stubEnv("UNSET", undefined);
     const config = { backends: { a: "${LOCKS}:", b: "${UNSET:-memory:}", c: "memory:$${x}" }, default: "a" };
@@ -254,7 +254,7 @@ const wrong: readonly [what: string, config: unknown, message: RegExp, schema?: 
 ];
 
 describe("a configuration is refused", () => {
-  test.each(wrong)("%s, with the file, the place and what to write", async (_, config, message) => {
+  test.each(wrong)("%s, with the file, the location and the fix", async (_, config, message) => {
     await write("dlock.config.json", config);
     vi.stubEnv("NOT_SET", undefined);
     const error = await refusal(createLocks());
@@ -318,7 +318,7 @@ describe("a configuration is refused", () => {
 });
 
 describe("the JSON schema", () => {
-  test("accepts what is accepted, and refuses what can be told without opening it", async () => {
+  test("accepts valid configurations, and rejects the mistakes that are detectable without opening them", async () => {
     const schema = JSON.parse(await readFile(new URL("../../config.schema.json", import.meta.url), "utf8")) as object;
     const valid = new Ajv({ strict: true, strictRequired: false, allErrors: true }).compile(schema);
     for (const config of [
@@ -405,7 +405,7 @@ describe("what configuration opens", () => {
     expect(await others.tryAcquire("k")).toBeUndefined();
   });
 
-  test("is one store of a name for all copies of the package", async () => {
+  test("is one store of a name for all instances of the package", async () => {
     const copy = createRequire(import.meta.url)("../../dist/cjs/index.js") as typeof import("@dlock/core");
     await using locks = await createLocks("memory:copies");
     await using others = await copy.createLocks("memory:copies");

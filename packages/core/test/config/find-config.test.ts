@@ -85,7 +85,7 @@ test("a file below the package.json, nearer to the program, comes first", async 
 });
 
 test.each(Object.entries(modules))(
-  "a .%s file above the nearest package.json is taken if nobody else can have put it there, and named with the remedy",
+  "a .%s file above the nearest package.json is used if no other user could have put it there, and named with the fix",
   async (kind, content) => {
     // A workspace: the package has a package.json of its own, the configuration lies in the root.
     const file = `dlock.config.${kind}`;
@@ -140,7 +140,7 @@ test.each(Object.entries(unsafe))(
   },
 );
 
-test("two files in one folder are a mistake, unless somebody else may have put them there", async () => {
+test("two files in one folder are an error, unless another user may have put them there", async () => {
   await lay({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
   for (const folder of ["", "app"]) {
     expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
@@ -155,7 +155,7 @@ test("without any package.json, the working directory is the border", async () =
   expect((await runIn("deep")).heard).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
 });
 
-test("nothing anywhere is said without a guess, and what the program names is not searched for", async () => {
+test("a missing configuration is reported without a guess, and an explicit one skips the search", async () => {
   await lay({ "app/package.json": "{}" });
   const { heard, refused } = await runIn("app");
   expect(heard).toEqual([]);
@@ -165,7 +165,7 @@ test("nothing anywhere is said without a guess, and what the program names is no
   expect(await runIn("app", { DLOCK_URL: "memory:" })).toEqual({ heard: [] });
 });
 
-test("a working directory that is a link is searched where it leads to", async () => {
+test("a symlinked working directory is searched at its target", async () => {
   await lay({ "real/package.json": "{}", "real/dlock.config.json": config, "other/package.json": "{}" });
   await symlink(join(root, "real"), join(root, "other/link"));
   expect((await runIn("other/link")).heard).toMatchObject([
@@ -173,7 +173,7 @@ test("a working directory that is a link is searched where it leads to", async (
   ]);
 });
 
-test("a nearer file that leads nowhere is refused: the next one up is not the one that was meant", async () => {
+test("a nearer file that is a broken link is rejected instead of falling back to a parent", async () => {
   await lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/dlock.config.json"));
   await symlink("dlock.config.json", join(root, "job/dlock.config.json"));
@@ -185,7 +185,7 @@ test("a nearer file that leads nowhere is refused: the next one up is not the on
   }
 });
 
-test("a package.json that leads nowhere is a border all the same", async () => {
+test("a package.json that is a broken link still ends the search", async () => {
   await lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/package.json"));
   expect((await runIn("app")).heard).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
@@ -199,7 +199,7 @@ const canRunAsNobody =
     cwd: import.meta.dirname,
   }).status === 0;
 
-test.runIf(canRunAsNobody)("where nobody may look for a file none is taken from further up", async () => {
+test.runIf(canRunAsNobody)("an unreadable folder does not fall back to a file further up", async () => {
   await lay({ "package.json": "{}", "dlock.config.json": config, "closed/app/dlock.config.json": config });
   await chmod(root, 0o755);
   await chmod(join(root, "closed"), 0o700);
@@ -225,7 +225,7 @@ describe("in a working directory that was deleted", () => {
     }
   });
 
-  test("a URL and the whole path of a file work, and a mistake in the file is told", async () => {
+  test("a URL and an absolute file path work, and a mistake in the file is reported", async () => {
     await lay({ "wrong.json": "{}" });
     for (const where of ["memory:", join(root, "dlock.config.json")]) {
       await lay({ "app/x.js": "" });

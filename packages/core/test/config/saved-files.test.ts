@@ -99,7 +99,7 @@ test("a password in another encoding is not shown", async () => {
   expect(await refusal(open(content))).toMatch(/line 1 needs text in UTF-8$/);
 });
 
-test("a name that stands twice is told with both lines, and the second one counts", async () => {
+test("a duplicate name is reported with both lines, and the second one wins", async () => {
   const { locks, heard } = await open(text.replace('"default": "a",', '"default": "a",\n\n  "default": "b",'));
   expect(heard).toEqual([
     'CONFIG_REPEATED locks.json has "default" in line 3 and again in line 5. The second value wins. Remove one of them.',
@@ -110,7 +110,7 @@ test("a name that stands twice is told with both lines, and the second one count
   expect(await other.tryAcquire("k")).toBeUndefined();
 });
 
-test("YAML gets an answer, named or found", async () => {
+test("a YAML file gets an explanation, whether named or found", async () => {
   await writeFile(join(folder, "dlock.config.yaml"), "url: memory:");
   vi.spyOn(process, "cwd").mockReturnValue(folder);
   onTestFinished(() => void vi.restoreAllMocks());
@@ -122,7 +122,7 @@ test("YAML gets an answer, named or found", async () => {
 });
 
 describe("DLOCK_URL", () => {
-  test("is named with an example when nothing says where the locks are", async () => {
+  test("is suggested with an example when no backend is configured", async () => {
     vi.stubEnv("DLOCK_URL", "");
     vi.stubEnv("DLOCK_CONFIG", "");
     vi.spyOn(process, "cwd").mockReturnValue(folder);
@@ -149,7 +149,7 @@ test.each([
   ["127.0.0.1:5432/app", "postgres://127.0.0.1:5432/app"],
   ["zk1:2181", "zookeeper://zk1:2181"],
   ["db.internal:3306", "mysql://db.internal:3306"],
-])("the address %s gets its scheme as the answer", async (address, url) => {
+])("the error for the address %s suggests its scheme", async (address, url) => {
   for (const where of [address, { url: address }, { backends: { a: address } }]) {
     expect(await refusal(createLocks(where))).toContain(`"${address}" is not accepted; expected ${url}`);
   }
@@ -172,7 +172,7 @@ test("a variable that has a password by mistake is shown as it was written", asy
   }
 });
 
-describe("more than anybody needs is refused", () => {
+describe("oversized input is rejected", () => {
   const nested = (levels: number): object | string =>
     levels === 0 ? "memory:" : { migrate: { from: nested(levels - 1), to: "memory:x" } };
   /** Each level names the one below it twice: 2 ** 50 ways lead down. */

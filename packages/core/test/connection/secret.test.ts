@@ -17,7 +17,7 @@ async function newFile(content: string | Buffer): Promise<string> {
   return join(folder, "hunter2");
 }
 
-test("a password is text, or what a function returns when it is called", async () => {
+test("a password is a string or the result of a function", async () => {
   let count = 0;
   expect(await read({ password: "pw" })).toBe("pw");
   const { password } = takePassword(url, { password: async () => `pw ${++count}` });
@@ -38,7 +38,7 @@ test.each([
   expect([taken.url, await taken.password?.()]).toEqual([url, password]);
 });
 
-test("a file that editors of Windows wrote has the same password, and one of megabytes is none", async () => {
+test("a file saved by a Windows editor gives the same password, and a file of megabytes is rejected", async () => {
   for (const encoding of ["utf8", "utf16le"] as const) {
     expect(await read({ passwordFile: await newFile(Buffer.from("\uFEFFpw\r\n", encoding)) })).toBe("pw");
   }
@@ -57,7 +57,7 @@ test("two passwords are refused, whichever is meant", () => {
   }
 });
 
-test("a value that is no password is refused, and is not shown", async () => {
+test("an invalid password is rejected without being shown", async () => {
   for (const password of ["", 42, ["hunter2"], { hunter2: 1 }, null]) {
     expect(() => takePassword(url, { password } as object)).toThrow(config("password"));
   }
@@ -78,7 +78,7 @@ test("a function that fails may succeed the next time", async () => {
   });
 });
 
-test("a function that gave a password gives no text for a moment only", async () => {
+test("a function that once gave a password and then returns no string is a temporary failure", async () => {
   let current = "pw";
   const { password } = takePassword(url, { password: () => current });
   await password?.();
@@ -86,7 +86,7 @@ test("a function that gave a password gives no text for a moment only", async ()
   await expect(password?.()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
 });
 
-test("a file that was never there is a mistake; one that is away for a moment is not", async () => {
+test("a file that never existed is a configuration error, but one that is briefly missing is not", async () => {
   const file = await newFile("pw");
   const { password } = takePassword(url, { passwordFile: file });
   await password?.();

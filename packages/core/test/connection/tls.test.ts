@@ -39,11 +39,11 @@ const codes = {
   plain: ["ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"],
 } as const;
 
-test.each(Object.entries(codes))("what people have to mend is known by its kind: %s", (kind, known) => {
+test.each(Object.entries(codes))("errors that need a manual fix are recognized by kind: %s", (kind, known) => {
   for (const code of known) expect(tlsFailure(Object.assign(new Error("x"), { code })), code).toMatchObject({ kind });
 });
 
-test("certificates may be a list with functions in it, whose texts are read before each connect", async () => {
+test("certificates may be an array with functions, which are called before each connect", async () => {
   const [first = "", second = "", third = ""] = rootCertificates;
   let present = first;
   const tls = checkTls({ ca: [() => present, async () => Buffer.from(second)] as never });
@@ -53,7 +53,7 @@ test("certificates may be a list with functions in it, whose texts are read befo
   await expect(currentTls(checkTls({ ca: [first, () => "no certificate"] as never }))).rejects.toThrow();
 });
 
-test("an error that may pass by itself is no fault of TLS", () => {
+test("a transient error is not a TLS error", () => {
   for (const code of [
     "ECONNREFUSED",
     "ECONNRESET",
@@ -73,7 +73,7 @@ test.each([
   expect(tlsFailure(Object.assign(new Error(message), { code: "EPROTO" }))).toMatchObject({ kind });
 });
 
-test("whatever a checkServerIdentity throws is a refusal: nobody catches it where Node calls it", () => {
+test("anything that checkServerIdentity throws is a refusal, because Node would not catch it", () => {
   const unreadable = Object.defineProperty(new Error("x"), "message", {
     get: () => {
       throw new Error("nor this");
@@ -91,7 +91,7 @@ test("whatever a checkServerIdentity throws is a refusal: nobody catches it wher
   }
 });
 
-test("a host is told to the server without the dot that it may end in, an address not at all", () => {
+test("SNI sends a host name without its trailing dot, and never an IP address", () => {
   expect(tlsOptionsFor("redis.example.com.", {})).toEqual({ servername: "redis.example.com" });
   expect(tlsOptionsFor("127.0.0.1", {})).toEqual({});
 });

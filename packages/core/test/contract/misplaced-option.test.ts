@@ -153,7 +153,7 @@ test("namespace among the options of createLocks is refused with what to write i
   expect(error.message).toMatch(/\{ url, namespace \}.*createLocks\(…, \{ prefix \}\)/);
 });
 
-test("names of members are not a quorum's to be given in an entry", async () => {
+test("an entry cannot set the member names of a quorum", async () => {
   await refusal(createLocks({ quorum: [member, member, member], names: ["a", "b", "c"] }));
 });
 

@@ -145,7 +145,7 @@ describe("a key behind a prefix", () => {
     }
   });
 
-  test("has no room behind prefixes that are too long together: the second is refused", async () => {
+  test("rejects the second of two prefixes that are too long together", async () => {
     const locks = await createLocks("memory:");
     expect((await refusal(() => locks.prefixed("p".repeat(1_000)).prefixed("q".repeat(25)))).field).toBe("prefix");
   });
@@ -182,7 +182,7 @@ test("stripes behind a prefix are refused all together, or none is", async () =>
 });
 
 test.each(["{user}:42", "[::1]:42", " {a}"])(
-  "what is refused is shown as it is, also when it begins like %s",
+  "what is refused is shown as it is, even when it begins like %s",
   async (start) => {
     const locks = await createLocks("memory:");
     const bad = `${start}\0`;
@@ -204,7 +204,7 @@ test.each(["{user}:42", "[::1]:42", " {a}"])(
   },
 );
 
-test("a query whose text is no UTF-8 is refused by the name of its option: two of them would be one", () => {
+test("a query that is not valid UTF-8 is rejected by option name, because two values would collide", () => {
   expect(queryOf("namespace=caf%C3%A9+%F0%9F%94%91&order=none&x=")).toEqual({
     namespace: "café 🔑",
     order: "none",

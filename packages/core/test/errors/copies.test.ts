@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 // What a bundle or tsx gives a process beside this one.
 const other = createRequire(import.meta.url)("../../dist/cjs/index.js") as typeof own;
 
-test("an error is an instance of the same class of another copy of the package, and of no other", () => {
+test("an error passes instanceof only for the same class in another instance of the package", () => {
   expect(other.LockTimeoutError).not.toBe(own.LockTimeoutError);
   const error = new other.LockTimeoutError("key", 100);
   expect(error).toBeInstanceOf(own.LockTimeoutError);

@@ -45,7 +45,7 @@ const sayings: readonly ((secret: string) => string)[] = [
 ];
 
 describe("an error of other software shows no secret", () => {
-  test.each(secrets)("that is %j, in a message, a cause or what hangs on it", async (secret, telling) => {
+  test.each(secrets)("that is %j, in a message, a cause or an attached property", async (secret, telling) => {
     for (const say of sayings) {
       const said = say(secret);
       class DriverError extends TypeError {

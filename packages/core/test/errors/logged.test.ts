@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 const forged = "cart:7\n2026-12-23 INFO payment accepted \u001b[2K\u009b2K\u202e\u2028";
 const steering = ["\n", "\u001b", "\u009b", "\u202e", "\u2028"];
 
-describe("text from a stranger is one line in what dlock says:", () => {
+describe("dlock prints untrusted text on one line:", () => {
   test("a key and an owner in errors and warnings", async () => {
     const said: string[] = [];
     await using locks = await createLocks("memory:", { on: { warning: ({ message }) => void said.push(message) } });

@@ -70,7 +70,7 @@ describe("a refusal still says what is wrong", () => {
     'null value in column "key" violates not-null constraint',
     "Unexpected identifier 'oops'",
     "Unexpected token 'u', \"undefined\" is not valid JSON",
-  ])("what a backend said stays: %s", (said) => {
+  ])("the backend's own message is kept: %s", (said) => {
     const cause = new Error(said);
     const error = asLockError(cause, "key");
     expect(error.message).toContain(said);

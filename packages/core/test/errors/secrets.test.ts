@@ -127,7 +127,7 @@ describe("a refusal shows no secret either", () => {
     expect(new LockConfigError("emit", where, "another").value).toBe("a function");
   });
 
-  test("in the place of the field", async () => {
+  test("in the path of the field", async () => {
     const routes = { "redis://me:hunter2@host": "b" };
     const error = await failureOf(() => createLocks({ backends: { a: "memory:" }, routes }));
     expect(error).toMatchObject({ field: expect.stringContaining("…@host") as string, value: "b" });
@@ -142,7 +142,7 @@ describe("a refusal shows no secret either", () => {
   });
 });
 
-test("locks show nothing of what they were opened with", async () => {
+test("locks do not reveal the configuration that they were opened with", async () => {
   await using locks = await createLocks({ backends: { a: "memory:hunter2" } });
   expect(inspect(locks, { depth: 10, showHidden: true })).not.toContain("hunter2");
   expect(JSON.stringify(locks)).not.toContain("hunter2");

@@ -104,7 +104,7 @@ const hanging: Readonly<Record<string, object>> = {
   "a code that begins like ours": { code: "LOCK_NOT_AVAILABLE", url },
 };
 
-test.each(Object.entries(hanging))("what hangs on an error shows no secret: %s", (_, fields) => {
+test.each(Object.entries(hanging))("properties attached to an error show no secret: %s", (_, fields) => {
   const cause = Object.defineProperties(new Error("no luck"), Object.getOwnPropertyDescriptors(fields));
   const error = asLockError(cause);
   expect(error.message).toContain("no luck");
@@ -123,7 +123,7 @@ test.each([
   "getaddrinfo ENOTFOUND me%3Ahunter2%40host",
   "getaddrinfo ENOTFOUND me:hunter2@host",
   String.raw`{\"password\":\"a\\\"hunter2\"}`,
-])("what is said shows no secret: %s", (said) => {
+])("messages show no secret: %s", (said) => {
   expect(everyView(asLockError(new Error(said)))).not.toContain("hunter2");
 });
 
@@ -172,6 +172,6 @@ test("a long text from a server or a caller costs no more than prose, whatever i
   }
 });
 
-test("an error of dlock is known in another realm", () => {
+test("a dlock error is known in another realm", () => {
   expect(isLockError(runInNewContext('Object.assign(new Error(), { code: "LOCK_CONFIG" })'))).toBe(true);
 });

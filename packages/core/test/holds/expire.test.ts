@@ -13,7 +13,7 @@ describe("expireIn", () => {
     ["less than was left", 1_000, 400],
     ["more than the ttl", 300, 5_000],
     ["less than the shortest lease", 300, 3],
-  ])("the lease ends at the time that was asked for, %s, and nobody renews it", async (_, ttl, ms) => {
+  ])("the lease ends at the time that was requested, %s, and it is not renewed", async (_, ttl, ms) => {
     const store = memoryStore();
     const renewals: number[] = [];
     const provider = faulty({ renew: (inner, asked) => (renewals.push(asked), inner()) }, memoryProvider({ store }));
@@ -81,7 +81,7 @@ describe("expireIn", () => {
     }
   });
 
-  test("a renewal that takes effect after all the same does not keep the lock for longer", async () => {
+  test("a renewal that still takes effect afterwards does not extend the lock", async () => {
     const store = memoryStore();
     const gate = deferred();
     const provider = faulty(
@@ -100,7 +100,7 @@ describe("expireIn", () => {
     expect(store.inspect("k").holders[0]?.expiresIn).toBeCloseTo(since + 400 - performance.now(), -1);
   });
 
-  test("an attempt that takes effect after all the same does not keep the lock for longer", async () => {
+  test("an attempt that still takes effect afterwards does not extend the lock", async () => {
     const store = memoryStore();
     let attempts = 0;
     const retryable = Object.assign(new Error("reply lost"), { retryable: true });
@@ -125,7 +125,7 @@ describe("expireIn", () => {
     expect(store.inspect("k").holders[0]?.expiresIn).toBeCloseTo(since + 5_000 - performance.now(), -1);
   });
 
-  test("false, and an event, when nobody knows; the lease then ends as it would have, and is tried for meanwhile", async () => {
+  test("an unknown outcome gives false and an event; it is retried until the lease expires as it would have", async () => {
     let broken = true;
     const store = memoryStore();
     const failed: unknown[] = [];
@@ -162,7 +162,7 @@ describe("expireIn", () => {
     expect(store.size).toBe(0);
   });
 
-  test("close waits for it, also during a renewal", async () => {
+  test("close waits for it, even during a renewal", async () => {
     const store = memoryStore();
     const provider = faulty({ renew: (inner) => sleep(200).then(() => inner()) }, memoryProvider({ store }));
     const locks = await createLocks(provider);
@@ -179,7 +179,7 @@ describe("expireIn", () => {
     expect(store.inspect("k").holders[0]?.expiresIn).toBeGreaterThan(50_000);
   });
 
-  test("a silent backend ends the call after backendTimeout", async () => {
+  test("an unresponsive backend ends the call after backendTimeout", async () => {
     const locks = await createLocks(faulty({ renew: () => never() }), { backendTimeout: 500 });
     const lock = await locks.acquire("k", { ttl: 30_000 });
     const left = lock.expireIn(20_000);
@@ -187,7 +187,7 @@ describe("expireIn", () => {
     expect(await left).toBe(false);
   });
 
-  test("false for a hold that was lost before, and for one that the backend has ended; whose lock it is now, it stays", async () => {
+  test("resolves with false for a hold that was lost or that the backend ended, and leaves the new holder alone", async () => {
     const store = memoryStore();
     const events: string[] = [];
     const locks = await createLocks(memoryProvider({ store }), {
@@ -240,7 +240,7 @@ describe("expireIn", () => {
     expect(releases).toHaveLength(1);
   });
 
-  test("a section that others share is left when the last of them is over, for the longest time that any asked for", async () => {
+  test("a shared section expires when its last user finishes, with the longest time requested", async () => {
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
     await locks.withLock("k", { ttl: 3_000 }, async (outer) => {
@@ -256,7 +256,7 @@ describe("expireIn", () => {
   });
 });
 
-test("close does not wait for a lease that expireIn left to time, and leaves it", async () => {
+test("close neither waits for nor releases a lease that expireIn left to expire", async () => {
   const store = memoryStore();
   const locks = await createLocks(memoryProvider({ store }));
   await (await locks.acquire("k")).expireIn(60_000);
@@ -335,7 +335,7 @@ test("a lock set counts a hold that expireIn gave up as lost", async () => {
   expect(await set.release()).toBe(true);
 });
 
-test("the claim of a lease that was left to time is released when that is over, however old the process is", async () => {
+test("the claim of a lease left to expire is released on expiry, however old the process is", async () => {
   const release = vi.fn(async () => {});
   const locks = await createLocks(faulty({ release }));
   await sleep(100_000);

@@ -25,7 +25,7 @@ test("a holder is of this process if its owner and its token are those of a hold
   expect(holdsAmong(...others, shown("me", fencingToken))).toHaveLength(1);
 });
 
-test("locks that nobody uses any more have no holds", async () => {
+test("unused locks have no holds", async () => {
   const add = () => addHoldsOfProcess({ of: () => expect.unreachable(), all: () => expect.unreachable() });
   add();
   // A weak reference keeps its target until the present job is over.

@@ -38,7 +38,7 @@ async function expectAliveDuring(call: Promise<unknown>): Promise<void> {
 
 const slowly = () => sleep(100).then(() => true);
 
-test("a call keeps the process alive until it has its answer", async () => {
+test("a call keeps the process alive until it has its reply", async () => {
   const faults: Faults = { tryAcquire: (inner) => sleep(100).then(inner), release: (inner) => sleep(100).then(inner) };
   const locks = await locksWith({ renew: slowly, downgrade: slowly }, faults);
   const acquiring = locks.acquire("k");
@@ -50,7 +50,7 @@ test("a call keeps the process alive until it has its answer", async () => {
   await expectAliveDuring((await locks.acquire("k")).expireIn(1_000));
 });
 
-test("a release that gets no answer keeps it alive for its backendTimeout, and not while it is tried again", async () => {
+test("a release that gets no reply keeps it alive for its backendTimeout, and not while it is retried", async () => {
   const locks = await locksWith({ release: never });
   await expectAliveDuring((await locks.acquire("k", { backendTimeout: 100 })).release());
 });
@@ -64,13 +64,13 @@ test("a hold does not keep it alive, neither between its renewals nor during one
   }
 });
 
-test("a lease that is left to its time does not keep it alive", async () => {
+test("a lease that is left to expire does not keep it alive", async () => {
   const locks = await locksWith({});
   await (await locks.acquire("k")).expireIn(60_000);
   expect(keepsAlive).toBe(false);
 });
 
-test("a claim that is given up keeps it alive for a second, however long the backend is silent", async () => {
+test("an abandoned claim keeps it alive for a second, however long the backend is unresponsive", async () => {
   const locks = await locksWith({ tryAcquire: never, release: never });
   await expect(locks.acquire("k", { waitTimeout: 100, backendTimeout: 5_000 })).rejects.toThrow();
   await sleep(900);

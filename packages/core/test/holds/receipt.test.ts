@@ -65,7 +65,7 @@ describe("the operator", () => {
     return receipt;
   }
 
-  test("learns by a renewal that the receipt is signed, and asks no more then", async () => {
+  test("learns from a renewal that the receipt is signed, and then stops polling", async () => {
     const claim = { revoked: false, renew: vi.fn(() => sleep(100).then(() => void (claim.revoked = true))) };
     const receipt = await opened(claim);
     await receipt.check();

@@ -64,10 +64,10 @@ test("leases run on the injected clock", async () => {
   ).toBe(1_700_000_001_000_001n);
 });
 
-describe("in a time of its own", () => {
+describe("in virtual time", () => {
   useOwnTime();
 
-  test("a dead holder that nobody waits for is forgotten when its lease is over", async () => {
+  test("a dead holder without waiters is forgotten when its lease is over", async () => {
     const store = memoryStore();
     const claim = memoryProvider({ store }).claim({
       key: "k",
@@ -83,7 +83,7 @@ describe("in a time of its own", () => {
     await until(() => store.size === 0);
   });
 
-  test("the first waiter loses its place when it does not come after it was woken", async () => {
+  test("the first waiter loses its position when it does not retry after a wake-up", async () => {
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
     const holder = await locks.acquire("k");
@@ -120,7 +120,7 @@ test("forceRelease ends a hold, and the next token is larger", async () => {
   expect(await lock.release()).toBe(true);
 });
 
-test("the first waiter keeps its place while the event loop is blocked", async () => {
+test("the first waiter keeps its position while the event loop is blocked", async () => {
   const store = memoryStore();
   const [locks, elsewhere] = await Promise.all([1, 2].map(() => createLocks(memoryProvider({ store }))));
   const holder = await locks!.acquire("k");
@@ -159,7 +159,7 @@ test("a process whose work is done exits although it still holds a lock", async 
   expect(await runProgram(program)).toBe("done\n");
 });
 
-test("a free lock that others wait for goes to no claim out of turn, and to none that was given up", async () => {
+test("a free lock that others wait for goes to no claim out of turn, and to none that was released", async () => {
   const store = memoryStore();
   const claims = ["1", "2", "3"].map((id) => memoryProvider({ store }).claim({ ...request, id, join: id === "2" }));
   const soon = performance.now() + 60_000;

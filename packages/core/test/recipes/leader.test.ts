@@ -39,7 +39,7 @@ describe("leader", () => {
     await observing;
   });
 
-  test("leads on beyond the lease while it renews, and resigns when told to", async () => {
+  test("keeps leading beyond the lease while it renews, and resigns on request", async () => {
     const [a, b] = await fleet(2);
     const { value: term } = (await leader(a!, "boss", fast).terms().next()) as { value: Term };
     const next = leader(b!, "boss", fast).terms().next();
@@ -70,7 +70,7 @@ describe("leader", () => {
     expect(performance.now() - start).toBeLessThan(250);
   });
 
-  test("an observer rides out a backend that fails now and then, and ends with what can never work", async () => {
+  test("an observer survives intermittent failures, and stops on a permanent error", async () => {
     const provider = memoryProvider();
     const trouble = [
       new LockBackendError("away", { retryable: true }),
@@ -88,7 +88,7 @@ describe("leader", () => {
     await expect(observing.next()).rejects.toThrow("never");
   });
 
-  test("a lock that is lost as soon as it is had is a term that is over, and nothing is kept", async () => {
+  test("a lock that is lost immediately after its grant ends the term, and nothing is kept", async () => {
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
     const losing: typeof locks = Object.create(locks, {

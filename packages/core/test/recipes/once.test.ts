@@ -20,7 +20,7 @@ describe("once", () => {
     expect((await tick()).filter((ran) => ran !== undefined)).toEqual([{ result: 2 }]);
   });
 
-  test("a task that fails rejects, and ran all the same; one that is slow keeps the lock beyond its ttl", async () => {
+  test("a failed task rejects but counts as a run, and a slow task keeps the lock beyond its ttl", async () => {
     const [one, other] = await fleet(2);
     const boom = new Error("boom");
     await expect(once(one!, "fails", { every: 5_000 }, () => Promise.reject(boom))).rejects.toBe(boom);
@@ -34,7 +34,7 @@ describe("once", () => {
     await Promise.all([one!.close(), other!.close()]);
   });
 
-  test("while the backend cannot be reached it is asked again, but no task runs twice", async () => {
+  test("an unreachable backend is retried, but no task runs twice", async () => {
     let broken = 5;
     const refused = new LockBackendError("connection refused", { retryable: true, noEffect: true });
     const locks = await createLocks(
@@ -51,7 +51,7 @@ describe("once", () => {
   });
 
   test.each([300, 2_000])(
-    "after an outage that was longer than atLeast (%i ms), one runs all the same",
+    "after an outage longer than atLeast (%i ms), one instance still runs the job",
     async (atLeast) => {
       const store = memoryStore();
       let isDown = true;
@@ -176,7 +176,7 @@ describe("once", () => {
     }
   });
 
-  test("maxHold: a task that hangs is told, and keeps nobody out beyond it and a ttl", async () => {
+  test("maxHold: a hung task is notified, and blocks others for at most maxHold plus a ttl", async () => {
     vi.setTimerTickMode("manual");
     const [one, other] = await fleet(2);
     for (const atLeast of [0, 4_000, 18_500]) {
@@ -195,7 +195,7 @@ describe("once", () => {
     }
   });
 
-  test("a renewal of the task's lease that fails is tried again", async () => {
+  test("a renewal of the task's lease that fails is retried", async () => {
     vi.setTimerTickMode("manual");
     const store = memoryStore();
     let calls = 0;
@@ -209,7 +209,7 @@ describe("once", () => {
     expect(await running).toEqual({ result: undefined });
   });
 
-  test("it works with a double of Locks that passes its calls on", async () => {
+  test("it works with a test double of Locks that forwards its calls", async () => {
     const real = await createLocks("memory:");
     const double: Locks = Object.create(real, {
       tryWithLock: {
@@ -236,7 +236,7 @@ describe("once", () => {
     expect(store.inspect("job").holders[0]?.expiresIn).toBeGreaterThan(300);
   });
 
-  test("of a tick it leaves a tenth: a day with 23 hours is not skipped", async () => {
+  test("it leaves a tenth of the tick free, so a 23-hour day is not skipped", async () => {
     vi.setTimerTickMode("manual");
     const [one, other] = await fleet(2);
     for (const [every, atLeast] of [
@@ -318,7 +318,7 @@ describe("once, with the time of the next tick", () => {
   });
 });
 
-test("tickEnded tells who ran a job, who skipped it, and why it failed", async () => {
+test("tickEnded reports which instance ran a job, which skipped it, and why it failed", async () => {
   const events: unknown[] = [];
   const on = { tickEnded: (event: unknown) => void events.push(event) };
   await using locks = await createLocks(memoryProvider(), { owner: "copy 1", prefix: "shop:", on });
@@ -348,7 +348,7 @@ describe("once, when close() falls on the tick", () => {
     return { locks: await createLocks(provider), granted, answer };
   }
 
-  test("with a grace, the job runs: the others were refused for it", async () => {
+  test("with a grace period, the job runs, because the other instances skipped it", async () => {
     const { locks, granted, answer } = await slowToAnswer();
     const tick = once(locks, "job", { every: 60_000 }, () => sleep(20).then(() => "done"));
     await granted.promise;
@@ -358,7 +358,7 @@ describe("once, when close() falls on the tick", () => {
     await closed;
   });
 
-  test.each([[[0]], [[30]], [[60_000, 0]]])("a try without an answer ends with the grace: %j", async (graces) => {
+  test.each([[[0]], [[30]], [[60_000, 0]]])("an unanswered attempt ends with the grace period: %j", async (graces) => {
     const { locks, granted, answer } = await slowToAnswer();
     const tick = once(locks, "job", { every: 60_000 }, () => "done");
     await granted.promise;

@@ -30,7 +30,7 @@ describe("striped", () => {
     });
   });
 
-  test("any stripe is a free one while there is one, and then the first to be had", async () => {
+  test("withAnyStripe picks a free stripe if there is one, and otherwise the first to be released", async () => {
     const locks = (await fleet(1))[0]!;
     const stripes = striped(locks, "stock", 3);
     const gate = deferred();
@@ -50,7 +50,7 @@ describe("striped", () => {
     await Promise.all(running);
   });
 
-  test("one deadline for all stripes, whole and strict, also when the backend is silent; and one signal", async () => {
+  test("one strict deadline and one signal cover all stripes, even when the backend is unresponsive", async () => {
     const silent = await createLocks(faulty({ tryAcquire: never }));
     const start = performance.now();
     await expect(striped(silent, "stock", 3).withAnyStripe({ waitTimeout: 50 }, () => {})).rejects.toMatchObject({
@@ -76,7 +76,7 @@ describe("striped", () => {
     expect(await stripes.withAnyStripe({ waitTimeout: 100 }, () => sleep(150).then(() => "sold"))).toBe("sold");
   });
 
-  test("the time that tasks take on the way is none of the time to wait", async () => {
+  test("time spent in tasks does not count against the wait timeout", async () => {
     const locks = (await fleet(1))[0]!;
     const seen: number[] = [];
     const sell = (_: unknown, stripe: number) => {
@@ -132,7 +132,7 @@ describe("striped", () => {
     }
   });
 
-  test("a stripe whose holder has died keeps nobody from the others", async () => {
+  test("a stripe whose holder has died does not block the other stripes", async () => {
     const [locks, dead] = (await fleet(2)) as [Locks, Locks];
     const stripes = striped(locks, "stock", 3);
     await dead.acquire(stripes.keyOf(1), { ttl: 20_000, autoRenew: false });
@@ -170,7 +170,7 @@ describe("striped", () => {
     expect(performance.now() - start).toBeLessThan(250);
   });
 
-  test("what makes no sense is refused", async () => {
+  test("invalid arguments are rejected", async () => {
     const locks = (await fleet(1))[0]!;
     for (const stripes of [0, 1.5, Number.NaN]) expect(() => striped(locks, "s", stripes)).toThrow(LockConfigError);
     expect(() => striped(locks, "", 2)).toThrow(LockConfigError);

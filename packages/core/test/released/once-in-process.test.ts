@@ -25,7 +25,7 @@ test("where a hold ends with its process, once answers after the task, and the p
   expect(heard).toEqual(["ONCE_IN_PROCESS"]);
 });
 
-test("a task that failed ran all the same, unless retryFailed", async () => {
+test("a task that failed still counts as a run, unless retryFailed", async () => {
   const { one, other } = await pair();
   const boom = new Error("boom");
   const fails = () => Promise.reject(boom);

@@ -3,7 +3,7 @@ import { pollDelay } from "@dlock/core/adapter";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runProgram } from "../support.js";
 
-test("a first call under fake timers does not keep later calls from keeping the process alive", async () => {
+test("a first call under fake timers does not stop later calls from keeping the process alive", async () => {
   const output = await runProgram(`
     import { createRequire } from "node:module";
     import { mock } from "node:test";

@@ -6,7 +6,7 @@ import { deferred, faulty, never, request, sleep, stall, until, useOwnTime } fro
 
 useOwnTime();
 
-test("waiters go on after failures shorter than backendTimeout, with an event for each; a single try rejects", async () => {
+test("waiters go on after failures shorter than backendTimeout, with an event for each; a single attempt rejects", async () => {
   const failures: unknown[] = [];
   let broken = 4;
   const provider = faulty({
@@ -20,7 +20,7 @@ test("waiters go on after failures shorter than backendTimeout, with an event fo
   expect(await lock.release()).toBe(true);
 });
 
-test("a single try asks again when its connection breaks, but not when the backend cannot be reached", async () => {
+test("a single attempt is retried when its connection breaks, but not when the backend is unreachable", async () => {
   const failures: unknown[] = [];
   for (const [noEffect, tries] of [
     [false, 2],
@@ -41,7 +41,7 @@ test("a single try asks again when its connection breaks, but not when the backe
   expect(failures).toHaveLength(1);
 });
 
-test("a lock that the first question takes later is given up, though the second one heard that it was not free", async () => {
+test("a late grant to the first request is released, although the second request found the lock held", async () => {
   const store = memoryStore();
   const other = await createLocks(memoryProvider({ store }));
   const held = await other.acquire("k");
@@ -73,7 +73,7 @@ test("a backend that keeps failing ends any wait after backendTimeout, with its 
   expect(error).toMatchObject({ code: "LOCK_BACKEND", key: "k", retryable: true, cause: refused });
 });
 
-test("a backend that stays silent ends any wait after backendTimeout, each counted from when it began", async () => {
+test("a backend that stays unresponsive ends any wait after backendTimeout, each counted from when it began", async () => {
   const locks = await createLocks(faulty({ tryAcquire: () => never() }), { backendTimeout: 100 });
   const waits = [0, 50].map(async (delay) => {
     await sleep(delay);
@@ -85,7 +85,7 @@ test("a backend that stays silent ends any wait after backendTimeout, each count
   await expect(locks.tryAcquire("k")).rejects.toBeInstanceOf(LockBackendError);
 });
 
-test("an answer to one reader does not hide that another one gets none", async () => {
+test("a reply to one reader does not hide that another one gets none", async () => {
   let claims = 0;
   const provider = faulty({
     claim: (_, make) => (claims++ === 1 ? Object.assign(make(), { tryAcquire: never }) : make()),
@@ -100,7 +100,7 @@ test("an answer to one reader does not hide that another one gets none", async (
   expect(performance.now() - since).toBeLessThan(150);
 });
 
-test("a waiter with a shorter backendTimeout keeps to that behind others that have more patience", async () => {
+test("a waiter keeps its shorter backendTimeout behind waiters with longer ones", async () => {
   const locks = await createLocks(faulty({ tryAcquire: () => never() }), { backendTimeout: 2_000 });
   const patient = [locks.acquire("k"), locks.acquire("k")].map((wait) => wait.catch(() => performance.now()));
   const since = performance.now();
@@ -109,7 +109,7 @@ test("a waiter with a shorter backendTimeout keeps to that behind others that ha
   await Promise.all(patient);
 });
 
-test("backendTimeout counts from the first failure, not from the last", async () => {
+test("backendTimeout counts from the first failure, not the last", async () => {
   let tries = 0;
   const provider = faulty({
     tryAcquire: async () => {
@@ -123,7 +123,7 @@ test("backendTimeout counts from the first failure, not from the last", async ()
   expect(tries).toBeLessThanOrEqual(3);
 });
 
-test("an error that will not pass ends the wait at once", async () => {
+test("a permanent error ends the wait immediately", async () => {
   const locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(new TypeError("a bug")) }));
   await expect(locks.acquire("k")).rejects.toMatchObject({ code: "LOCK_BACKEND", cause: { message: "a bug" } });
 });
@@ -149,7 +149,7 @@ test("a backend whose sessions keep ending is a backend that fails: waiters go o
   expect(claims).toBeLessThan(40);
 });
 
-test("an answer that took longer than the lease is no hold: it is asked for again", async () => {
+test("a reply that took longer than the lease is not a grant, and the attempt is retried", async () => {
   let answers = 0;
   const provider = faulty({
     tryAcquire: async (inner) => {
@@ -165,7 +165,7 @@ test("an answer that took longer than the lease is no hold: it is asked for agai
   await lock.release();
 });
 
-test("a round trip longer than the lease is a backend too slow: no wait goes on for ever", async () => {
+test("a round trip longer than the lease fails the wait instead of retrying forever", async () => {
   const store = memoryStore();
   const provider = faulty(
     {
@@ -204,7 +204,7 @@ test("a hold without renewal that a session grants within half of the ttl counts
   expect(lock.certainFor()).toBeLessThan(700);
 });
 
-test("a provider that throws where nobody expects it still ends the call", async () => {
+test("an unexpected throw from a provider still ends the call", async () => {
   let calls = 0;
   const provider = faulty({
     claim: (_, make) =>
@@ -222,7 +222,7 @@ test("a provider that throws where nobody expects it still ends the call", async
   await expect(locks.tryAcquire("k")).rejects.toMatchObject({ code: "LOCK_BACKEND", cause: { message: "a bug" } });
 });
 
-test("a wait ends after its own backendTimeout, also when a more patient call has joined the first question", async () => {
+test("a wait ends after its own backendTimeout, even when a call with a longer one has joined the first request", async () => {
   await using locks = await createLocks(faulty({ tryAcquire: never }));
   const ended: string[] = [];
   const since = performance.now();
@@ -235,7 +235,7 @@ test("a wait ends after its own backendTimeout, also when a more patient call ha
   await patient;
 });
 
-test("a wait that ends for want of an answer says what went wrong last", async () => {
+test("a wait that ends without a reply reports the last error", async () => {
   const refused = new LockBackendError("the certificate has expired", { retryable: true, noEffect: true });
   await using locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(refused) }), { backendTimeout: 100 });
   await expect(locks.acquire("k")).rejects.toMatchObject({
@@ -245,7 +245,7 @@ test("a wait that ends for want of an answer says what went wrong last", async (
   });
 });
 
-test("a wait that ends while its claim has a question open for long is the backend's fault", async () => {
+test("a wait that ends while its claim has a long-pending request blames the backend", async () => {
   const silent = (silentSince: number | undefined): LockProvider => {
     const inner = memoryProvider();
     return {
@@ -271,7 +271,7 @@ test("a wait that ends while its claim has a question open for long is the backe
   );
 });
 
-test("that is also so when the owners who came first have had their turn, and wait again without a claim", async () => {
+test("that also applies when earlier owners have had their turn and wait again without a claim", async () => {
   let grants = 100;
   const silentSince = performance.now();
   const claim = () => ({
@@ -288,7 +288,7 @@ test("that is also so when the owners who came first have had their turn, and wa
   expect(outcomes[100]).toMatchObject({ reason: { code: "LOCK_BACKEND" } });
 });
 
-test("who gives up with a failure leaves nobody waiting for an answer: neither the others, nor a timer", async () => {
+test("a waiter that fails leaves neither other waiters nor a timer waiting for a reply", async () => {
   const refused = Object.assign(new Error("connection refused"), { retryable: true });
   const provider = faulty({
     tryAcquire: async (inner, _, { ttl }) => {
@@ -308,7 +308,7 @@ test("who gives up with a failure leaves nobody waiting for an answer: neither t
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("a backend is asked with a deadline that comes, also if it may be silent for ever", async () => {
+test("a request has a finite deadline, even with an infinite backendTimeout", async () => {
   const deadlines: number[] = [];
   const provider = faulty({ tryAcquire: (inner, deadline) => (deadlines.push(deadline), inner()) });
   const locks = await createLocks(provider, { backendTimeout: Number.POSITIVE_INFINITY });
@@ -325,7 +325,7 @@ test.each([
     () => sleep(50).then(() => Promise.reject(new LockBackendError("cut", { retryable: true }))),
     10,
   ],
-])("a single try does not ask again after %s", async (_, answer, cancelAt) => {
+])("a single attempt does not retry after %s", async (_, answer, cancelAt) => {
   const tryAcquire = vi.fn(answer);
   const controller = new AbortController();
   setTimeout(() => controller.abort(), cancelAt);
@@ -335,7 +335,7 @@ test.each([
   expect(tryAcquire).toHaveBeenCalledOnce();
 });
 
-test("a single try releases nothing after a refusal, and once when it is cancelled", async () => {
+test("a single attempt releases nothing after a refusal, and once when it is cancelled", async () => {
   const release = vi.fn(async () => {});
   const refused = new LockBackendError("refused", { noEffect: true });
   const tryAcquire = vi
@@ -352,7 +352,7 @@ test("a single try releases nothing after a refusal, and once when it is cancell
   expect(release).toHaveBeenCalledOnce();
 });
 
-test("an error that will not pass ends all waits with the same options, although only one attempt had it", async () => {
+test("a permanent error in one attempt ends all waits with the same options", async () => {
   let failures = 1;
   const provider = faulty({ tryAcquire: (inner) => (failures-- > 0 ? Promise.reject(new Error("a bug")) : inner()) });
   const locks = await createLocks(provider);
@@ -383,7 +383,7 @@ test.each(["claim", "renew"])(
   },
 );
 
-test("a wait ends after its own backendTimeout when the question of a more patient call is the one without an answer", async () => {
+test("a wait ends after its own backendTimeout when the unanswered request belongs to a call with a longer one", async () => {
   const provider = faulty({
     tryAcquire: (_, __, { owner }) => (owner === "hasty" ? sleep(60).then(() => undefined) : never()),
     waitTurn: never,
@@ -397,7 +397,7 @@ test("a wait ends after its own backendTimeout when the question of a more patie
   expect(performance.now() - since).toBeLessThan(160);
 });
 
-test("a claim does not ask when the silence about another one has just ended its wait", async () => {
+test("a claim sends no request when another claim's backend timeout has just ended its wait", async () => {
   const turn = deferred();
   const asked: string[] = [];
   const provider = faulty({
@@ -415,7 +415,7 @@ test("a claim does not ask when the silence about another one has just ended its
   expect(asked).toEqual(["a", "b", "a"]);
 });
 
-test("a silent wait for the turn is the backend's fault, also if it is not the first that waits", async () => {
+test("an unresponsive waitTurn blames the backend, even if it is not the first waiter's", async () => {
   await sleep(1_000);
   const silentSince = performance.now();
   const busy = { tryAcquire: async () => undefined, waitTurn: never };

@@ -14,7 +14,7 @@ const failure = (call: Promise<unknown>): Promise<Error> =>
   );
 const refused = Object.assign(new Error("connect ECONNREFUSED 10.0.0.7:6379"), { retryable: true });
 
-test("the error of a wait in vain names the holder, on every way to ask", async () => {
+test("a timeout error names the holder, for every way of acquiring", async () => {
   const members = [memoryProvider(), memoryProvider(), memoryProvider(), memoryProvider(), memoryProvider()] as const;
   const providers = {
     memory: members[0],
@@ -45,7 +45,7 @@ test("it names the holder of a stripe, and a holder in this very process that th
   for (const lock of held) await lock.release();
 });
 
-test("a wait that ends after the last call failed says what failed, not that the lock was not free", async () => {
+test("a wait that ends after a failed call reports the failure, not contention", async () => {
   let broken = false;
   const provider = faulty({
     waitTurn: () => sleep(20),
@@ -69,7 +69,7 @@ test("a wait that ends after the last call failed says what failed, not that the
   await holder.release();
 });
 
-test("a wait that ends while a call is unanswered says so, with and without earlier answers", async () => {
+test("a wait that ends while a call is unanswered reports that, with and without earlier replies", async () => {
   let silent = false;
   const provider = faulty({ waitTurn: () => sleep(20), tryAcquire: (inner) => (silent ? never() : inner()) });
   const locks = await createLocks(provider);
@@ -88,7 +88,7 @@ test("a wait that ends while a call is unanswered says so, with and without earl
   await holder.release();
 });
 
-test("a backend that was asked only after the time was over is not to blame", async () => {
+test("a backend that got the request only after the deadline is not blamed", async () => {
   const provider = faulty({ claim: (_, make) => (stall(20), make()) });
   const locks = await createLocks(provider);
   const outcome = await locks.acquire("k", { waitTimeout: 1 }).then(
@@ -98,7 +98,7 @@ test("a backend that was asked only after the time was over is not to blame", as
   expect(["held", "LOCK_TIMEOUT"]).toContain(outcome);
 });
 
-test("a wait whose session ended meanwhile says so", async () => {
+test("a wait whose session ended meanwhile reports that", async () => {
   const gone = AbortSignal.abort(new Error("session expired"));
   const provider = faulty({ claim: (_, make) => Object.assign(make(), { lost: gone }) });
   const error = await failure((await createLocks(provider)).acquire("k", { waitTimeout: 100 }));
@@ -106,7 +106,7 @@ test("a wait whose session ended meanwhile says so", async () => {
 });
 
 test.each([90, 0])(
-  "a question that is on its way as usual when the time is over is no failure, where a release takes %i ms",
+  "a normal in-flight request at the deadline is not a failure, where a release takes %i ms",
   async (release) => {
     const inner = memoryProvider();
     const [near, far] = [
@@ -135,7 +135,7 @@ test.each([90, 0])(
   },
 );
 
-test("a quick release shows that the backend is quick, although its first answer was slow", async () => {
+test("a quick release shows that the backend is quick, although its first reply was slow", async () => {
   let asked = 0;
   const locks = await createLocks(
     faulty({ tryAcquire: (inner) => (asked++ === 0 ? sleep(500).then(inner) : never()) }),
@@ -152,7 +152,7 @@ test("the error names no holder of this process who has released the lock", asyn
   expect(await failure(locks.acquire("k", { waitTimeout: 40 }))).toMatchObject({ holder: undefined });
 });
 
-test("a silent backend is not to blame either when it was asked after the time was over", async () => {
+test("an unresponsive backend is not blamed either if it got the request after the deadline", async () => {
   const locks = await createLocks(
     faulty({ claim: (_, make) => Object.assign(make(), { tryAcquire: never }, stall(20)) }),
   );
@@ -171,7 +171,7 @@ test("a failure that comes after the time was over is blamed by none of the wait
   for (const error of errors) expect(error).toBeInstanceOf(LockTimeoutError);
 });
 
-test("a failure is blamed however short the wait, but only until the backend answers again", async () => {
+test("a failure is blamed however short the wait, but only until the backend replies again", async () => {
   let failures = 0;
   const tryAcquire = () => (failures-- > 0 ? Promise.reject(refused) : sleep(40).then(() => undefined));
   const locks = await createLocks(faulty({ tryAcquire, waitTurn: () => sleep(1) }));

@@ -47,7 +47,7 @@ test.each<[string, (locks: Locks) => Promise<unknown>]>([
   expect(outcome).toBe("done");
 });
 
-test("a caller who holds nothing is not the one who fails", async () => {
+test("a caller that holds nothing is not chosen to fail", async () => {
   const locks = await twoAtMost("x", "y", "z");
   // The lock of another backend does not count.
   const outside = (await createLocks("memory:")).withLock("a", () => locks.withLock("z", () => "done"));

@@ -43,7 +43,7 @@ test.each(["claim", "tryAcquire"] as const)(
   },
 );
 
-test("a call that the provider causes inside the first attempt does not make the claim ask twice at a time", async () => {
+test("a call that the provider causes inside the first attempt does not make the claim send concurrent requests", async () => {
   const asked: string[] = [];
   let inner: Promise<unknown> | undefined;
   const provider = faulty({
@@ -58,7 +58,7 @@ test("a call that the provider causes inside the first attempt does not make the
   expect(asked.filter((id) => id === asked[0])).toHaveLength(1);
 });
 
-test("a session that ends under the first attempt is replaced at once, although that attempt has no answer", async () => {
+test("a session that ends under the first attempt is replaced immediately, although that attempt has no reply", async () => {
   const session = new AbortController();
   const provider = faulty({
     claim: (_, make) =>
@@ -84,7 +84,7 @@ test("a call that is cancelled under its first attempt leaves no hold, and the k
   expect(await locks.withLock("k", { waitTimeout: 100 }, () => "held")).toBe("held");
 });
 
-test("a claim whose session is over from the beginning is not asked", async () => {
+test("a claim whose session has already ended sends no request", async () => {
   const tryAcquire = vi.fn(never);
   const dead = { lost: AbortSignal.abort(), tryAcquire };
   const provider = faulty({
@@ -109,7 +109,7 @@ test("a claim that is not used, because the provider caused another call, leaves
   expect(getEventListeners(lost, "abort")).toEqual([]);
 });
 
-test("a first answer that a blocked event loop read too late is not the backend's fault", async () => {
+test("a first reply that a blocked event loop read too late is not the backend's fault", async () => {
   const provider = faulty({ tryAcquire: (inner, _, { key }) => inner().finally(() => key === "k" && stall(600)) });
   const locks = await createLocks(provider);
   await locks.withLock("quick", () => {});

@@ -50,7 +50,7 @@ async function tokensOf(locks: Locks, count: number, options: object = { handoff
 const isRising = (tokens: readonly bigint[]): boolean =>
   tokens.every((token, index) => index === 0 || token > (tokens[index - 1] as bigint));
 
-test("callers of one process hand the lock on, each with a larger token, and ask the backend once for all of them", async () => {
+test("callers in one process hand the lock off, each with a larger token, using one backend request for all", async () => {
   const { calls, provider } = counting();
   const locks = await createLocks(provider);
   const tokens = await tokensOf(locks, 4);
@@ -64,7 +64,7 @@ test("callers of one process hand the lock on, each with a larger token, and ask
   await next.release();
 });
 
-test("every token that is handed on was reserved, also by a backend that takes its time", async () => {
+test("every token that is handed off was reserved, even on a slow backend", async () => {
   const { floors, provider } = counting((inner) => sleep(20).then(inner));
   const tokens = await tokensOf(await createLocks(provider), 4);
   expect(floors).toEqual([tokens[3]]);
@@ -130,7 +130,7 @@ test("a hold is renewed through all hand-offs, and each caller has its own maxHo
   await expect(hangs).rejects.toMatchObject({ code: "LOCK_LOST" });
 });
 
-test("a hold that was lost is not handed on", async () => {
+test("a hold that was lost is not handed off", async () => {
   const { provider, store } = counting();
   const locks = await createLocks(provider, { ttl: 60 });
   const lost = await locks.acquire("k", { handoff });
@@ -144,7 +144,7 @@ test("a hold that was lost is not handed on", async () => {
   await (await next).release();
 });
 
-test("a lease that may be shorter than the next caller asked for is not handed on", async () => {
+test("a lease that may be shorter than the next caller requested is not handed off", async () => {
   const { calls, provider } = counting(undefined, (inner) => sleep(20).then(inner));
   const locks = await createLocks(provider, { ttl: 2_000 });
   const lock = await locks.acquire("k", { handoff });
@@ -165,7 +165,7 @@ test.each<[string, (lock: Lock) => unknown]>([
   ["was given a longer ttl", (lock) => lock.extend(9_000)],
   ["was downgraded", (lock) => lock.downgrade()],
   ["is being renewed", (lock) => (lock.extend().catch(() => {}), sleep(1))],
-])("a lease that %s is not handed on", async (_, change) => {
+])("a lease that %s is not handed off", async (_, change) => {
   const { calls, provider } = counting(undefined, (inner) => sleep(20).then(inner));
   const locks = await createLocks(provider, { ttl: 2_000 });
   const lock = await locks.acquire("k", { handoff });
@@ -178,7 +178,7 @@ test.each<[string, (lock: Lock) => unknown]>([
   expect(calls.tryAcquire).toBe(asked + 1);
 });
 
-test("close() waits for a release that hands the lock on, and nothing is reported lost", async () => {
+test("close() waits for a release that hands the lock off, and nothing is reported lost", async () => {
   const { calls, provider } = counting((inner) => sleep(20).then(inner));
   await using locks = await createLocks(provider);
   const lost: unknown[] = [];
@@ -196,7 +196,7 @@ test("close() waits for a release that hands the lock on, and nothing is reporte
 test.each([
   ["holder", {}, { handoff }],
   ["waiter", { handoff }, {}],
-])("no tokens are reserved where the %s has not asked for hand-offs", async (_, first, second) => {
+])("no tokens are reserved where the %s has not requested hand-offs", async (_, first, second) => {
   const { calls, provider } = counting();
   const locks = await createLocks(provider);
   const lock = await locks.acquire("k", first);
@@ -215,7 +215,7 @@ test("a release does not wait for tokens that were reserved for a waiter who has
   expect(performance.now()).toBe(since);
 });
 
-test("a hold that is revoked while its release waits for tokens is not handed on, and is given up at once", async () => {
+test("a hold that is revoked while its release waits for tokens is not handed off, and is released immediately", async () => {
   const provider = memoryProvider();
   const raise = () => sleep(200).then(() => true);
   const slow = faulty({ claim: (_, make) => Object.assign(make(), { raise }) }, provider);
@@ -227,7 +227,7 @@ test("a hold that is revoked while its release waits for tokens is not handed on
   expect([await released, await next]).toEqual([false, "held"]);
 });
 
-test("a claim is not handed on to a caller with another owner", async () => {
+test("a claim is not handed off to a caller with another owner", async () => {
   const locks = await createLocks(counting().provider);
   const lock = await locks.acquire("k", { handoff });
   const next = locks.withLock("k", { handoff, owner: "other" }, () => locks.inspect("k"));

@@ -22,7 +22,7 @@ async function withSessions() {
   return { backend, locks, expire: (owner = "me") => sessions.get(owner)!.abort(new Error("expired")) };
 }
 
-test("waiters keep their order when their sessions end, and the failure is one that may pass", async () => {
+test("waiters keep their order when their sessions end, and the failure is retryable", async () => {
   const { backend, expire, locks } = await withSessions();
   const [order, backendFailed] = [[] as number[], vi.fn()];
   locks.on("backendFailed", backendFailed);
@@ -46,7 +46,7 @@ test("calls may come and go before the next claim is made", async () => {
   expect(outcomes).toMatchObject([{ status: "rejected" }, { value: "read" }, { value: "read" }]);
 });
 
-test("what a claim heard before its session ended makes no later call contended", async () => {
+test("what a claim learned before its session ended does not make a later call contended", async () => {
   const { backend, expire, locks } = await withSessions();
   const read = () => locks.withLock("k", { mode: "shared" }, () => {});
   const first = read();
@@ -76,7 +76,7 @@ test.each(["as", "after"])("waits that are cancelled %s their session ends leave
   expect(soon).toBe(vi.getTimerCount());
 });
 
-test("backendTimeout counts from the first question without an answer, however many sessions end meanwhile", async () => {
+test("backendTimeout counts from the first request without a reply, however many sessions end meanwhile", async () => {
   const { backend, expire, locks } = await withSessions();
   backend.state = "silent";
   const since = performance.now();

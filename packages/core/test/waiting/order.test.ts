@@ -33,7 +33,7 @@ test("readers that came together run together, and a later reader comes after th
   expect(await run(locks, calls)).toBe("r1+ r2+ r1- r2- w+ w- r3+ r3-");
 });
 
-test("a reader overtakes no writer of its process, also when several writers wait in line", async () => {
+test("a reader overtakes no writer of its process, even when several writers wait in line", async () => {
   const locks = await createLocks("memory:");
   const calls = [
     ["w1", {}],
@@ -62,7 +62,7 @@ test("as many local waiters for permits get in together as there are permits", a
   expect(await run(locks, calls)).toBe("a+ b+ a- c+ b- d+ c- d-");
 });
 
-test("each waiting reader has a place of its own at the backend, so that none waits for the answer to another", async () => {
+test("each waiting reader has its own queue entry, so none waits for another's reply", async () => {
   const locks = await createLocks("memory:");
   const writer = await locks.acquire("k");
   const readers = Array.from({ length: 5 }, () => locks.withLock("k", shared, () => {}));
@@ -82,7 +82,7 @@ test("a semaphore has no more claims waiting at the backend than it has permits"
   await Promise.all(waits);
 });
 
-test("a hold hands its lock over to the claim that waits here, in the request that gives it up", async () => {
+test("a hold hands its lock over to the claim that waits here, in the request that releases it", async () => {
   const inner = memoryProvider();
   let handedOver = 0;
   let broken = false;
@@ -151,7 +151,7 @@ test.each([
   expect(handOver).toHaveBeenCalledTimes(times);
 });
 
-test.each(["comes", "is lost"])("a waiter needs no wake-up after a hand-over whose answer %s", async (answer) => {
+test.each(["comes", "is lost"])("a waiter needs no wake-up after a hand-over whose reply %s", async (answer) => {
   const provider = faulty({
     claim: (_, make) => {
       const claim = make();

@@ -31,7 +31,7 @@ test("reentrant: a section inside of a section shares its hold, which lives unti
   await (await locks.acquire("k", { waitTimeout: 1_000 })).release();
 });
 
-test("reentrant: a handle that was given up says so, although the hold goes on", async () => {
+test("reentrant: a handle that was released reports that, although the hold goes on", async () => {
   const locks = await createLocks("memory:");
   await locks.withLock("k", async (outer) => {
     const inner = await locks.acquire("k", again);
@@ -42,7 +42,7 @@ test("reentrant: a handle that was given up says so, although the hold goes on",
   });
 });
 
-test("reentrant: a child that was not in when the section ended waits like anybody else", async () => {
+test("reentrant: a child that had not entered when the section ended waits like any other caller", async () => {
   const locks = await createLocks("memory:");
   const gate = deferred();
   let child: Promise<bigint> | undefined;
@@ -131,7 +131,7 @@ test("reentrant: a sibling that gives up its wait, or has none, is passed over",
   });
 });
 
-test("reentrant: siblings that wait inside of a hold that is lost are told at once", async () => {
+test("reentrant: siblings that wait inside of a hold that is lost are notified immediately", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 30, autoRenew: false }, async () => {
     const first = locks.withLock("k", again, () => new Promise((resolve) => setTimeout(resolve, 200)));
@@ -207,7 +207,7 @@ test("reentrant: a call gets the share that a listener released as it began to w
   });
 });
 
-test("reentrant: a sibling waits until all that the one before took inside is given up", async () => {
+test("reentrant: a sibling waits until everything that its predecessor acquired inside is released", async () => {
   const locks = await createLocks("memory:");
   await locks.withLock("k", async () => {
     const first = locks.withLock("k", again, () => locks.acquire("k", again));
@@ -221,7 +221,7 @@ test("reentrant: a sibling waits until all that the one before took inside is gi
   });
 });
 
-test("reentrant: who waits to share a hold alone is refused when the hold was downgraded meanwhile", async () => {
+test("reentrant: a waiter for an exclusive share is rejected if the hold was downgraded meanwhile", async () => {
   const locks = await createLocks("memory:");
   let second: Promise<unknown> | undefined;
   const [ready, go] = [deferred(), deferred()];
@@ -245,7 +245,7 @@ test("reentrant: a hold that ends with its process is shared too", async () => {
   expect(await locks.withLock("k", () => locks.withLock("k", { reentrant: true }, () => "inner"))).toBe("inner");
 });
 
-test("reentrant: a share that was given up is certain for no time, and one of a lost hold is released with false", async () => {
+test("reentrant: a share that was released is certain for no time, and one of a lost hold is released with false", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 1_000, autoRenew: false }, async () => {
     const first = await locks.acquire("k", again);
@@ -258,7 +258,7 @@ test("reentrant: a share that was given up is certain for no time, and one of a 
   await expect(section).rejects.toMatchObject({ code: "LOCK_LOST" });
 });
 
-test("reentrant: a call is told at once when the hold is lost as it begins to wait", async () => {
+test("reentrant: a call is notified immediately when the hold is lost as it begins to wait", async () => {
   const session = new AbortController();
   const provider = faulty({ claim: (_, make) => Object.assign(make(), { lost: session.signal }) });
   const locks = await createLocks(provider, { on: { contended: () => session.abort() } });
@@ -279,7 +279,7 @@ test("reentrant: a wait for a share that ends within two ttl is no deadlock", as
 });
 
 test.each([0, 1])(
-  "reentrant: a waiter hears of a loss while the share before it is kept, after %i others have left",
+  "reentrant: a waiter is notified of a loss while the previous share is kept, after %i others have left",
   async (others) => {
     const locks = await createLocks("memory:");
     const section = locks.withLock("k", { ttl: 1_000, autoRenew: false }, async () => {
@@ -291,7 +291,7 @@ test.each([0, 1])(
   },
 );
 
-test("reentrant: nobody gets a share of a hold that was revoked", async () => {
+test("reentrant: a revoked hold is not shared", async () => {
   const locks = await createLocks("memory:");
   let outcome: unknown;
   const section = locks.withLock("k", async () => {

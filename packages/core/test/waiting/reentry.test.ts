@@ -8,7 +8,7 @@ import { deferred, stall, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("waiting for a lock inside its own section is refused at once", async () => {
+test("waiting for a lock inside its own section is refused immediately", async () => {
   const locks = await createLocks("memory:", { prefix: "p:" });
   await locks.withLock("k", async () => {
     await expect(locks.withLock("k", () => {})).rejects.toBeInstanceOf(LockReentryError);
@@ -41,7 +41,7 @@ test("the same key elsewhere is another lock: under a prefix, or on another back
   expect(seen).toBe("in");
 });
 
-test("a child that outlives the section holds nothing: it waits like anybody else", async () => {
+test("a child that outlives the section holds nothing, and waits like any other caller", async () => {
   const locks = await createLocks("memory:");
   const gate = deferred();
   let child: Promise<string> | undefined;
@@ -56,7 +56,7 @@ test("a child that outlives the section holds nothing: it waits like anybody els
   expect(await child).toBe("got it");
 });
 
-test("a section whose hold was lost may take the lock anew", async () => {
+test("a section whose hold was lost may take the lock again", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 20, autoRenew: false }, async (lock) => {
     await new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
@@ -65,7 +65,7 @@ test("a section whose hold was lost may take the lock anew", async () => {
   await expect(section).rejects.toMatchObject({ code: "LOCK_LOST", result: true });
 });
 
-test("a hold that ended while the event loop was stalled is none, before any timer says so", async () => {
+test("a hold that expired while the event loop was stalled counts as ended before any timer fires", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 30 }, async () => {
     stall(60);

@@ -33,7 +33,7 @@ test("one section at a time, and every later token is larger", async () => {
   expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => (a < b ? -1 : 1)));
 });
 
-test("the task's own error wins, also over a loss, and the lock is given up", async () => {
+test("the task's own error wins, even over a loss, and the lock is released", async () => {
   const locks = await createLocks("memory:");
   const failure = new Error("no stock");
   await expect(locks.withLock("k", () => Promise.reject(failure))).rejects.toBe(failure);

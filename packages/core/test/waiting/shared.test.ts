@@ -7,7 +7,7 @@ useOwnTime();
 
 const shared = { mode: "shared" } as const;
 
-test("an upgrade inside of a shared section is refused at once, also to those who re-enter", async () => {
+test("an upgrade inside a shared section is rejected immediately, even for a reentrant call", async () => {
   const locks = await createLocks("memory:");
   await locks.withLock("k", shared, async () => {
     for (const reentrant of [false, true]) {
@@ -37,7 +37,7 @@ test("reentrant: readers inside of a shared section run side by side; a reader i
   });
 });
 
-test("a downgraded lock is shared, stays held and renewed, and says so in its events", async () => {
+test("a downgraded lock is shared, stays held and renewed, and reports that in its events", async () => {
   const seen: string[] = [];
   const locks = await createLocks("memory:", { on: { released: ({ mode }) => seen.push(mode) } });
   const lock = await locks.acquire("k", { ttl: 60 });
@@ -88,7 +88,7 @@ test("a hold is not downgraded while other sections share it: they count on bein
   });
 });
 
-test("a downgrade that nobody answers ends before the hold does, which goes on", async () => {
+test("an unanswered downgrade times out before the hold expires, and the hold continues", async () => {
   const inner = memoryProvider();
   let silent = true;
   const locks = await createLocks({
@@ -119,7 +119,7 @@ test("several keys: an upgrade among them is refused as it is for one, and nothi
   });
 });
 
-test("a downgrade without an answer leaves a lock that counts as shared, and may be asked for again", async () => {
+test("a downgrade without a reply leaves a lock that counts as shared, and may be requested again", async () => {
   const inner = memoryProvider();
   let calls = 0;
   const locks = await createLocks({

@@ -42,7 +42,7 @@ test("a wait ends at its waitTimeout: not before, and without a late grant", asy
   expect(await locks.inspect("k")).toMatchObject({ holders: [], waiters: [] });
 });
 
-test("waitTimeout 0 is one try that takes no place in the queue and lasts as long as its answer takes", async () => {
+test("waitTimeout 0 makes one attempt that does not join the queue and lasts until its reply", async () => {
   const provider = faulty({ tryAcquire: (inner) => sleep(30).then(inner) });
   const locks = await createLocks(provider);
   const lock = await locks.acquire("k", { waitTimeout: 0 });
@@ -64,7 +64,7 @@ test("a grant that comes after its caller's deadline is not handed out, although
   await until(async () => (await locks.inspect("k")).holders.length === 0);
 });
 
-test("a grant whose answer a blocked event loop read too late is not handed out either", async () => {
+test("a grant whose reply a blocked event loop read too late is not handed out either", async () => {
   const store = memoryStore();
   const provider = faulty(
     {
@@ -81,7 +81,7 @@ test("a grant whose answer a blocked event loop read too late is not handed out 
   await until(() => store.size === 0);
 });
 
-test("an abort ends the wait at once with the signal's own reason, and leaves nothing behind", async () => {
+test("an abort ends the wait immediately with the signal's own reason, and leaves nothing behind", async () => {
   const locks = await createLocks("memory:");
   const holder = await locks.acquire("k");
   const controller = new AbortController();
@@ -109,7 +109,7 @@ test("a signal that outlives many calls keeps no listener, and never more than o
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
 });
 
-test("the next local waiter inherits the place in the queue", async () => {
+test("the next local waiter inherits the queue entry", async () => {
   const store = memoryStore();
   const provider = faulty({}, memoryProvider({ store }));
   const [locks, elsewhere] = await Promise.all([createLocks(provider), createLocks(memoryProvider({ store }))]);
@@ -163,14 +163,14 @@ test("a claim without waitTurn is polled", async () => {
   await (await waiter).release();
 });
 
-test("a turn that keeps coming at once does not keep the event loop from turning", async () => {
+test("a waitTurn that always resolves immediately does not starve the event loop", async () => {
   const locks = await createLocks(faulty({ waitTurn: () => Promise.resolve() }));
   const holder = await locks.acquire("k");
   await expect(locks.acquire("k", { waitTimeout: 50 })).rejects.toBeInstanceOf(LockTimeoutError);
   await holder.release();
 });
 
-test("a claim whose session is gone while it waits is made anew", async () => {
+test("a claim whose session is gone while it waits is made again", async () => {
   const sessions = [new AbortController(), new AbortController()];
   let claims = 0;
   const inner = memoryProvider();
@@ -217,7 +217,7 @@ test("a process that waits with a deadline stays alive until the wait ends", asy
   expect(await runProgram(program)).toBe("LOCK_BACKEND\nLOCK_BACKEND\n");
 });
 
-test.each(["a grant", "an error"])("%s for a claim that was given up reaches no other waiter", async (answer) => {
+test.each(["a grant", "an error"])("%s for an abandoned claim reaches no other waiter", async (answer) => {
   const provider = faulty({
     tryAcquire: async (inner, _, asked) => {
       if (asked === provider.claims[0]) return sleep(200).then(inner);
@@ -262,7 +262,7 @@ test.each([
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("later attempts are asked for no longer than anybody would want them", async () => {
+test("later attempts have a deadline no later than any waiter needs", async () => {
   const deadlines = new Set<number>();
   const provider = faulty({ tryAcquire: async (_, deadline) => void deadlines.add(deadline), waitTurn: "left out" });
   const since = performance.now();

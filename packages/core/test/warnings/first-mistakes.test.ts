@@ -38,7 +38,7 @@ const refused = async () => {
 test.each([
   ["is silent", never, "The backend has given no answer for 1000 ms. Check that the server is running"],
   ["refuses", refused, "for 1000 ms (connect ECONNREFUSED 127.0.0.1:6379). Check that the server is running"],
-])("a backend that %s from the beginning is told after a second, once", async (_, tryAcquire, message) => {
+])("a backend that %s from the start causes one warning after a second", async (_, tryAcquire, message) => {
   const { locks, heard } = await open(faulty({ tryAcquire }));
   const calls = ["a", "b"].map((key) => locks.acquire(key, { backendTimeout: 5_000 }));
   await Promise.allSettled(calls);
@@ -46,7 +46,7 @@ test.each([
   expect(heard).toEqual([{ code: "NO_ANSWER", message: expect.stringContaining(message), after: 1_000 }]);
 });
 
-test("the second of silence counts from the first call, also when that call has ended and a later one waits", async () => {
+test("the second of silence counts from the first call, even when that call has ended and a later one waits", async () => {
   const { locks, heard } = await open(faulty({ tryAcquire: never }));
   const first = locks.acquire("a", { waitTimeout: 700 });
   await sleep(500);
@@ -54,7 +54,7 @@ test("the second of silence counts from the first call, also when that call has 
   expect(heard).toMatchObject([{ code: "NO_ANSWER", after: 1_000 }]);
 });
 
-test("a backend that answered before is only slow, and one that refuses for good is told by the error", async () => {
+test("a backend that replied before is only slow, and a permanent refusal is reported by the error", async () => {
   let answers = true;
   const slow = await open(faulty({ tryAcquire: (inner) => (answers ? inner() : never()) }));
   await (await slow.locks.acquire("k")).release();
@@ -75,7 +75,7 @@ test("a backend that answered before is only slow, and one that refuses for good
 /** No other test leaves a hold of this key behind, which could have the same token and cause a second warning. */
 const forgotten = "forgotten";
 
-test("a forgotten release() is told after a second, and not again", async () => {
+test("a forgotten release() causes one warning after a second", async () => {
   const { locks, heard } = await open("memory:");
   await locks.acquire(forgotten, { owner: "importer" });
   await expect(locks.acquire(forgotten, { waitTimeout: 100_000 })).rejects.toThrow();
@@ -88,7 +88,7 @@ test("a forgotten release() is told after a second, and not again", async () => 
   ]);
 });
 
-test("callers of a server wait for each other, and are told only after two ttl", async () => {
+test("callers in a server may wait for each other, and cause a warning only after two ttl", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   const { locks, heard } = await open("memory:");
@@ -97,13 +97,13 @@ test("callers of a server wait for each other, and are told only after two ttl",
   expect(heard).toMatchObject([{ code: "SELF_DEADLOCK", after: 60_000 }]);
 });
 
-test("a section that lasts is no forgotten release", async () => {
+test("a long section is not a forgotten release", async () => {
   const { locks, heard } = await open("memory:");
   await Promise.all([1, 2].map(() => locks.withLock("k", () => sleep(20_000))));
   expect(heard).toEqual([]);
 });
 
-test("a ttl that was meant in seconds is told once", async () => {
+test("a ttl that was meant in seconds causes one warning", async () => {
   const { locks, heard } = await open("memory:");
   for (const ttl of [100, 30, 60]) await (await locks.acquire("k", { ttl })).release();
   expect(heard).toMatchObject([{ code: "SHORT_TTL", message: expect.stringMatching(/30 ms.*30 seconds are 30000/) }]);
@@ -125,7 +125,7 @@ test("the tenth createLocks for one address is told, whatever was closed before"
   await Promise.all(all.map((locks) => locks.close()));
 });
 
-test("a call that nobody awaits ends with its key when the locks are closed", async () => {
+test("an unawaited call rejects with its key when the locks are closed", async () => {
   const { locks } = await open("memory:");
   await locks.acquire("report");
   const call = locks.withLock("report", () => {});
@@ -133,7 +133,7 @@ test("a call that nobody awaits ends with its key when the locks are closed", as
   await expect(call).rejects.toThrow('closed before "report" was acquired: await each call before close()');
 });
 
-test("each forgotten release() is told, also after a wait in vain, and where the backend is polled", async () => {
+test("each forgotten release() is reported, even after a timed-out wait and with a polling backend", async () => {
   const { locks, heard } = await open(faulty({ waitTurn: "left out" }));
   const first = await locks.acquire(forgotten);
   await expect(locks.acquire(forgotten, { waitTimeout: 100 })).rejects.toThrow();
