@@ -5,7 +5,7 @@ import { throwsIntoTheProcess } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
 import { soundProviders } from "./sound-providers.js";
-import { brokenLaws, undecidedLaws } from "./defect.js";
+import { failingTests, undecidedTests } from "./defect.js";
 import { nameDefects } from "./input/name-defects.js";
 import { textDefects } from "./input/text-defects.js";
 import { modeDefects } from "./modes/mode-defects.js";
@@ -33,15 +33,15 @@ const defects = Object.entries({
   ...quorumDefects,
   ...ticketDefects,
 });
-/** This law looks at everything that is thrown into the process. */
+/** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";
 
 describe("a provider", () => {
   useVirtualTime();
 
   for (const [index, [name, defect]] of defects.entries()) {
-    test(`that ${name} breaks the law meant for it, and obeys the others`, async () => {
-      const [expected, undecided] = [brokenLaws(defect), undecidedLaws(defect)];
+    test(`that ${name} fails the test for that defect and passes the others`, async () => {
+      const [expected, undecided] = [failingTests(defect), undecidedTests(defect)];
       const isOne = portion(index, 12);
       const isChosen = (id: string) => expected.includes(id) || (isOne(id) && !undecided.includes(id));
       expect(await findSurprises(defect.harness(), expected, isChosen)).toEqual([]);
@@ -49,12 +49,12 @@ describe("a provider", () => {
   }
 
   for (const [name, harness] of Object.entries(soundProviders)) {
-    test(`that is whole and ${name} obeys the laws`, async () => {
+    test(`that is correct and ${name} passes the suite`, async () => {
       expect(await findSurprises(harness(), [], () => true)).toEqual([]);
     });
   }
 
-  test("that throws into the process breaks the law about errors that nobody handles", async () => {
+  test("that throws an uncaught error fails the test for unhandled errors", async () => {
     const listeners = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", () => {});
@@ -69,7 +69,7 @@ describe("a provider", () => {
 });
 
 describe("the broken providers together", () => {
-  /** Core keeps these laws whatever a provider does, or a provider that breaks them also breaks most others. */
+  /** Either core passes these tests with any provider, or a provider that fails them also fails most others. */
   const aboutCore = [
     "cleanup/grace",
     "faults/prompt-result",
@@ -83,8 +83,8 @@ describe("the broken providers together", () => {
     "waiting/free-again",
   ];
 
-  test("break every other law of one process", () => {
-    const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => brokenLaws(defect))]);
+  test("fail every other single-process test", () => {
+    const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => failingTests(defect))]);
     const unbroken = laws(modelHarness()).filter(({ id }) => !broken.has(id) && !id.startsWith("processes/"));
     expect(unbroken.map(({ id }) => id).toSorted()).toEqual(aboutCore);
   });

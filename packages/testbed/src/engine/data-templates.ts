@@ -3,33 +3,35 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeOnExit } from "../processes/watchdog.js";
 
-/** Names the folder with the initial data that servers of one test run share. Without it each server makes its own. */
-const variable = "DLOCK_TEMPLATES";
+/**
+ * Holds the path of the data templates that a test run shares. If it is unset, each server initializes its own data.
+ */
+const templatesVariable = "DLOCK_TEMPLATES";
 
-/** Lets the servers of a whole test run share their initial data. Returns a function that ends this. */
+/** Lets all servers of a test run copy their initial data from shared templates. Returns a cleanup function. */
 export function shareDataTemplates(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "dlock-templates-"));
-  // Servers run as users of their own and must be able to write here.
+  // Each server runs as its own user and needs write access to this folder.
   chmodSync(folder, 0o1777);
-  const forget = removeOnExit({ kind: "folder", path: folder });
-  process.env[variable] = folder;
+  const cancelCleanup = removeOnExit({ kind: "folder", path: folder });
+  process.env[templatesVariable] = folder;
   return () => {
-    delete process.env[variable];
+    delete process.env[templatesVariable];
     rmSync(folder, { recursive: true, force: true });
-    forget();
+    cancelCleanup();
   };
 }
 
 /**
- * Returns shell lines that create the folder `db`: as a copy of what another server of this run made under this `name`, otherwise with the
- * lines `make`.
+ * Returns shell commands that create the folder `db`. They copy the template `name` if another server of this run has
+ * saved it, and otherwise run the commands in `initialize`.
  */
-export const reuseOrMakeData = (name: string, make: string): string => `
-made="$${variable}/${name}"
-if [ -n "$${variable}" ] && [ -d "$made" ]; then
+export const copyOrInitializeData = (name: string, initialize: string): string => `
+made="$${templatesVariable}/${name}"
+if [ -n "$${templatesVariable}" ] && [ -d "$made" ]; then
   cp -a "$made" db
 else
-  ${make}
-  if [ -n "$${variable}" ] && mkdir "$made.claim" 2>/dev/null; then cp -a db "$made.new" && mv "$made.new" "$made"; fi
+  ${initialize}
+  if [ -n "$${templatesVariable}" ] && mkdir "$made.claim" 2>/dev/null; then cp -a db "$made.new" && mv "$made.new" "$made"; fi
 fi
 `;

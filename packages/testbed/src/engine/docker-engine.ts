@@ -11,19 +11,20 @@ type Container = ReturnType<ContainerRuntimeClient["container"]["getById"]>;
 
 let docker: Promise<ContainerRuntimeClient | undefined> | undefined;
 
-/** Resolves with undefined if no Docker engine answers. */
+/** Resolves with a Docker client, or with `undefined` if Docker is unreachable. */
 export function findDocker(): Promise<ContainerRuntimeClient | undefined> {
-  // `findDockerEngine` reports the absence, whatever its cause.
-  return (docker ??= settledWithin(10_000, getContainerRuntimeClient(), "finding Docker").catch(() => undefined));
+  // The cause is ignored: `findDockerEngine` reports every failure as a missing Docker engine.
+  docker ??= settledWithin(10_000, getContainerRuntimeClient(), "finding Docker").catch(() => undefined);
+  return docker;
 }
 
-/** Returns an engine that runs Docker images. Returns a text that says what is missing if no Docker engine answers or the image cannot be had. */
+/** Returns an engine that runs Docker images, or a string that explains why Docker or the image is unavailable. */
 export async function findDockerEngine({ image }: Software): Promise<Engine | string> {
   const runtime = await findDocker();
   if (runtime === undefined) return "no Docker engine answers";
   try {
     const pull = runtime.image.pull(ImageName.fromString(image), { force: false, platform: undefined });
-    await settledWithin(300_000, pull, `getting ${image}`);
+    await settledWithin(300_000, pull, `pulling ${image}`);
   } catch (error) {
     return `Docker has no image ${image} and cannot pull it (${(error as Error).message})`;
   }
@@ -37,7 +38,7 @@ class DockerInstance implements ServerInstance {
   readonly #runtime: ContainerRuntimeClient;
   readonly #program: Program;
   #container: Container | undefined;
-  #forget: (() => void) | undefined;
+  #cancelCleanup: (() => void) | undefined;
 
   constructor(runtime: ContainerRuntimeClient, program: Program) {
     this.#runtime = runtime;
@@ -55,9 +56,9 @@ class DockerInstance implements ServerInstance {
 
   async kill(): Promise<void> {
     if (!(await this.isRunning())) return;
-    const gone = this.#container?.wait();
+    const exited = this.#container?.wait();
     await this.#container?.kill();
-    await gone;
+    await exited;
   }
 
   async pause(): Promise<void> {
@@ -74,7 +75,7 @@ class DockerInstance implements ServerInstance {
       if (error.statusCode !== 404) throw error;
     });
     this.#container = undefined;
-    this.#forget?.();
+    this.#cancelCleanup?.();
   }
 
   remove(): Promise<void> {
@@ -83,48 +84,50 @@ class DockerInstance implements ServerInstance {
 
   async log(): Promise<string> {
     const log = await this.#container?.logs({ stdout: true, stderr: true, tail: 20 });
-    return log === undefined ? "" : text(log).trim();
+    return log === undefined ? "" : stripFrameHeaders(log).trim();
   }
 
   async #create(): Promise<void> {
     const { software, args, files = {}, env, setup } = this.#program;
     const name = `dlock-${software.backend}-${randomUUID()}`;
-    // The entry points of the images differ in what they add. This script runs the same command line as the local engine.
+    // Each image's entry point adds different defaults. This script replaces it, so that the container runs the same
+    // command line as the local engine.
     const script = [
       "mkdir -p /tmp/data && cd /tmp/data",
       'for file in $FILES; do printf %s "${file#*=}" | base64 -d > "${file%%=*}"; chmod 600 "${file%%=*}"; done',
       'for name in $COMMANDS; do SERVER="$(command -v "$name")" && break; done',
       setup === undefined ? 'exec "$SERVER" "$@"' : `export SERVER\n${startScript(setup)}`,
     ].join("\n");
-    this.#forget = removeOnExit({ kind: "container", name });
+    this.#cancelCleanup = removeOnExit({ kind: "container", name });
     const container = new GenericContainer(software.image);
     if (software.imageUser !== undefined) container.withUser(software.imageUser);
     container
       .withName(name)
-      // The servers of a cluster, and a sentinel, tell clients their addresses. On the host's network an address means the same to everybody.
+      // Cluster nodes and sentinels announce their addresses to clients. With host networking, those addresses are
+      // valid both inside and outside the container.
       .withNetworkMode("host")
-      .withEnvironment({ ...env, FILES: inBase64(files), COMMANDS: software.commands.join(" ") })
+      .withEnvironment({ ...env, FILES: encodeFiles(files), COMMANDS: software.commands.join(" ") })
       .withEntrypoint(["sh", "-c", script, "sh"])
       .withCommand([...args]);
-    // Remembered before the start, because a container that fails to start must be removed too.
+    // Keep the handle before starting, because a container that fails to start must be removed too.
     this.#container = this.#runtime.container.getById(name);
     await container.start();
   }
 }
 
 /** Encodes each file as one word, `name=base64`, separated by spaces. */
-function inBase64(files: Readonly<Record<string, string>>): string {
-  const words = Object.entries(files).map(([name, text]) => `${name}=${Buffer.from(text).toString("base64")}`);
-  return words.join(" ");
+function encodeFiles(files: Readonly<Record<string, string>>): string {
+  const entries = Object.entries(files).map(([name, content]) => `${name}=${Buffer.from(content).toString("base64")}`);
+  return entries.join(" ");
 }
 
-/** Removes the headers from a Docker log: eight bytes before each piece say which stream it belongs to and how long it is. */
-function text(log: Buffer): string {
-  const pieces: Buffer[] = [];
-  for (let at = 8; at <= log.length;) {
-    const end = at + log.readUInt32BE(at - 4);
-    pieces.push(log.subarray(at, end));
-    at = end + 8;
+/** Strips the frame headers from a Docker log. Each frame starts with eight bytes that give its stream and length. */
+function stripFrameHeaders(log: Buffer): string {
+  const frames: Buffer[] = [];
+  for (let offset = 8; offset <= log.length;) {
+    const end = offset + log.readUInt32BE(offset - 4);
+    frames.push(log.subarray(offset, end));
+    offset = end + 8;
   }
-  return Buffer.concat(pieces).toString();
+  return Buffer.concat(frames).toString();
 }

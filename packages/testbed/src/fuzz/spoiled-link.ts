@@ -2,35 +2,37 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { setTimeout as sleep } from "node:timers/promises";
 import { loopback } from "../network/free-port.js";
 
-/** The data that the client gets in place of a chunk. */
+/** What the client receives instead of a chunk that the server sent. */
 export interface SpoiledChunk {
   readonly chunk: Buffer;
-  /** True if the connection ends after this chunk. */
+  /** Closes the connection after this chunk. */
   readonly last?: boolean;
-  /** True if no data follows, though the connection stays open. */
+  /** Drops all later data but keeps the connection open. */
   readonly mute?: boolean;
-  /** Delay in ms before the chunk is sent. */
+  /** Delays the chunk by this many milliseconds. */
   readonly delay?: number;
-  /** True if the bytes are sent one by one. */
+  /** Sends the bytes one at a time. */
   readonly singly?: boolean;
 }
 
-/** Decides what the client gets in place of a chunk. `offset` is the number of bytes that were answered on the connection before it. */
+/**
+ * Transforms a chunk from the server. `offset` is the number of bytes that the server sent before it on this
+ * connection.
+ */
 export type Mangle = (chunk: Buffer, offset: number) => SpoiledChunk;
 
-/** Options of a `SpoiledLink`. */
 export interface SpoiledLinkOptions {
   readonly host?: string;
-  /** The index of the connection that is spoiled, or `every`; default 0. All other connections are sound. */
+  /** The index of the connection to corrupt, or `every`. Defaults to 0. Other connections pass through unchanged. */
   readonly connection?: number | "every";
 }
 
-/** A proxy that spoils the server's answers on one connection, or on every one. */
+/** A proxy that corrupts the server's replies on one connection or on all of them. */
 export class SpoiledLink {
   readonly port: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  #answered = 0;
+  #replyBytes = 0;
 
   private constructor(server: Server) {
     this.#server = server;
@@ -43,9 +45,9 @@ export class SpoiledLink {
     const server = createServer({ noDelay: true }, (client) => {
       const upstream = connect({ port, host, noDelay: true });
       link.#join(client, upstream);
-      const spoils = connection === "every" || count === connection;
+      const isCorrupted = connection === "every" || count === connection;
       count += 1;
-      if (spoils) link.#spoil(client, upstream, mangle);
+      if (isCorrupted) link.#spoil(client, upstream, mangle);
       else upstream.pipe(client);
     });
     await new Promise<void>((resolve) => server.listen(0, loopback, resolve));
@@ -53,9 +55,9 @@ export class SpoiledLink {
     return link;
   }
 
-  /** Number of bytes that the server has answered on spoiled connections. */
+  /** The number of bytes that the server has sent on corrupted connections. */
   get answered(): number {
-    return this.#answered;
+    return this.#replyBytes;
   }
 
   async close(): Promise<void> {
@@ -64,7 +66,7 @@ export class SpoiledLink {
   }
 
   #join(client: Socket, upstream: Socket): void {
-    for (const [socket, other] of [
+    for (const [socket, peer] of [
       [client, upstream],
       [upstream, client],
     ] as const) {
@@ -72,7 +74,7 @@ export class SpoiledLink {
       socket.on("error", () => {});
       socket.on("close", () => {
         this.#sockets.delete(socket);
-        other.destroySoon();
+        peer.destroySoon();
       });
     }
     client.pipe(upstream);
@@ -80,17 +82,19 @@ export class SpoiledLink {
 
   #spoil(client: Socket, upstream: Socket, mangle: Mangle): void {
     let sent = Promise.resolve();
-    let over = false;
+    let hasEnded = false;
     let offset = 0;
-    upstream.on("data", (whole) => {
-      if (over) return;
-      const spoiled = mangle(whole, offset);
-      offset += whole.length;
-      this.#answered += whole.length;
-      over = spoiled.last === true || spoiled.mute === true;
+    upstream.on("data", (chunk) => {
+      if (hasEnded) return;
+      const spoiled = mangle(chunk, offset);
+      offset += chunk.length;
+      this.#replyBytes += chunk.length;
+      hasEnded = spoiled.last === true || spoiled.mute === true;
       sent = sent.then(() => deliver(client, spoiled));
     });
-    upstream.on("end", () => void sent.then(() => client.destroySoon()));
+    upstream.on("end", () => {
+      void sent.then(() => client.destroySoon());
+    });
   }
 }
 
@@ -99,9 +103,11 @@ async function deliver(client: Socket, { chunk, delay, singly, last }: SpoiledCh
   if (singly) {
     for (const byte of chunk) {
       client.write(Buffer.of(byte));
-      // So that each byte goes into a TCP segment of its own.
+      // Yield so that each byte goes into its own TCP segment.
       await new Promise((resolve) => setImmediate(resolve));
     }
-  } else if (chunk.length > 0) client.write(chunk);
+  } else if (chunk.length > 0) {
+    client.write(chunk);
+  }
   if (last) client.destroySoon();
 }

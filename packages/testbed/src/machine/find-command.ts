@@ -1,7 +1,10 @@
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 
-/** Returns the path of a program, or undefined. In an absolute path `*` stands for any folder; the folder with the highest number wins. */
+/**
+ * Returns the path of a program, or `undefined`. In an absolute path, `*` matches any folder, and the highest version
+ * number wins.
+ */
 export function findCommand(command: string): string | undefined {
   if (isAbsolute(command)) return expand(command).find(isExecutable);
   const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/usr/local/sbin"];
@@ -13,7 +16,7 @@ function expand(pattern: string): readonly string[] {
   if (before === undefined || after === undefined) return [pattern];
   const folders = existsSync(before) ? readdirSync(before) : [];
   return folders
-    .toSorted((one, other) => other.localeCompare(one, "en", { numeric: true }))
+    .toSorted((a, b) => b.localeCompare(a, "en", { numeric: true }))
     .map((folder) => join(before, folder, after));
 }
 

@@ -6,19 +6,21 @@ import { join } from "node:path";
 import { removeFolder } from "../processes/remove-folder.js";
 import { removeOnExit } from "../processes/watchdog.js";
 
-/** A folder on a small file system of its own in memory. `fill` makes that file system full. */
+/** A folder on its own small tmpfs, for testing what happens when the disk is full. */
 export class SmallDisk {
   readonly path: string;
   readonly #undo: string;
-  readonly #forget: () => void;
+  readonly #cancelCleanup: () => void;
 
   private constructor(path: string) {
     this.path = path;
     this.#undo = `cd / && umount -l '${path}'`;
-    this.#forget = removeOnExit({ kind: "folder", path, undo: this.#undo });
+    this.#cancelCleanup = removeOnExit({ kind: "folder", path, undo: this.#undo });
   }
 
-  /** Creates a file system with room for `bytes`. Resolves with undefined if we may not mount one: only root on Linux may. */
+  /**
+   * Mounts a file system of `bytes` bytes. Resolves with `undefined` if that fails, since it requires root on Linux.
+   */
   static async make(bytes: number): Promise<SmallDisk | undefined> {
     const path = await mkdtemp(join(tmpdir(), "dlock-disk-"));
     const disk = new SmallDisk(path);
@@ -33,21 +35,21 @@ export class SmallDisk {
 
   /** Removes the file that fills the disk. */
   clear(): void {
-    rmSync(this.#ballast, { force: true });
+    rmSync(this.#fillerFile, { force: true });
   }
 
   async remove(): Promise<void> {
     await removeFolder(this.path, this.#undo);
-    this.#forget();
+    this.#cancelCleanup();
   }
 
-  get #ballast(): string {
+  get #fillerFile(): string {
     return join(this.path, "ballast");
   }
 
   #append(size: number): void {
     try {
-      for (;;) appendFileSync(this.#ballast, Buffer.alloc(size));
+      for (;;) appendFileSync(this.#fillerFile, Buffer.alloc(size));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
     }

@@ -1,24 +1,28 @@
-/** Calls `probe` again and again until it returns true. Rejects after `timeout` ms; `describe` says in the message what did not happen. */
+/** Polls `probe` until it returns true. After `timeoutMs`, rejects with the message that `describe` returns. */
 export async function until(
   probe: () => boolean | Promise<boolean>,
-  timeout: number,
+  timeoutMs: number,
   describe: () => string,
 ): Promise<void> {
-  const end = performance.now() + timeout;
+  const deadline = performance.now() + timeoutMs;
   while (!(await probe())) {
-    if (performance.now() > end) throw new Error(`${describe()} (waited ${timeout} ms)`);
+    if (performance.now() > deadline) throw new Error(`${describe()} (waited ${timeoutMs} ms)`);
     await new Promise((resolve) => setTimeout(resolve, 15));
   }
 }
 
-/** Resolves or rejects like `promise`. Rejects with an error that names `what` if that takes more than `timeout` ms. */
-export async function settledWithin<Value>(timeout: number, promise: Promise<Value>, what: string): Promise<Value> {
+/** Settles like `promise`, or rejects after `timeoutMs` with an error that names the `operation`. */
+export async function settledWithin<Value>(
+  timeoutMs: number,
+  promise: Promise<Value>,
+  operation: string,
+): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what} took longer than ${timeout} ms`)), timeout);
+  const timedOut = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`${operation} took longer than ${timeoutMs} ms`)), timeoutMs);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timedOut]);
   } finally {
     clearTimeout(timer);
   }

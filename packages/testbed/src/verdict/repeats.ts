@@ -2,27 +2,29 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { StallMonitor } from "@dlock/conformance";
 import type { SerializedError } from "vitest";
 import { createVitest, type Vitest } from "vitest/node";
-import { type Failure, failuresOf, has, hasPassed, partsOf } from "./failures.js";
+import { type Failure, failuresOf, includesId, hasPassed, partsOf } from "./failures.js";
 
-/** How often a test that failed has to pass alone. */
+/** How many times a failed test must pass in isolation. */
 export const repeats = 5;
-/** The largest factor that a repeat gets for its times. `judge` takes a larger one on a very slow machine. */
-const slowestPace = 3;
+/** The largest factor by which a rerun's timings are stretched. `judge` may go higher on a very slow machine. */
+const maxPace = 3;
 
-/** What went wrong in a run. */
+/** The failures and unhandled errors of a run. */
 interface Outcome {
   readonly failures: readonly Failure[];
   readonly unhandled: readonly SerializedError[];
 }
 
-/** Runs tests again, while nothing else runs, until they fail or have passed often enough. Resolves with what failed. */
-export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
-  console.log(`dlock: ${accidents.length} failed beside others; each runs again alone, ${repeats} times …`);
+/**
+ * Reruns failed tests in isolation until each fails again or has passed `repeats` times. Resolves with the failures.
+ */
+export async function repeatAlone(vitest: Vitest, suspects: readonly Failure[]): Promise<Outcome> {
+  console.log(`dlock: ${suspects.length} failed beside others; each runs again alone, ${repeats} times …`);
   const rounds: Outcome[] = [];
-  for (let left = accidents; left.length > 0 && rounds.length < repeats;) {
-    const round = await runOnce(vitest, left);
+  for (let remaining = suspects; remaining.length > 0 && rounds.length < repeats;) {
+    const round = await runOnce(vitest, remaining);
     rounds.push(round);
-    left = left.filter((accident) => !has(round.failures, accident));
+    remaining = remaining.filter((suspect) => !includesId(round.failures, suspect));
   }
   return {
     failures: rounds.flatMap(({ failures }) => failures),
@@ -30,47 +32,47 @@ export async function repeatAlone(vitest: Vitest, accidents: readonly Failure[])
   };
 }
 
-/** Runs tests one after the other. One that was skipped has not passed, so it counts as failed again. */
-async function runOnce(vitest: Vitest, accidents: readonly Failure[]): Promise<Outcome> {
+/** Reruns the tests once, sequentially. A skipped test has not passed, so it counts as failing again. */
+async function runOnce(vitest: Vitest, suspects: readonly Failure[]): Promise<Outcome> {
   const { config, vite } = vitest;
-  const pace = Math.max(Number(accidents[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await paceOfMachine());
+  const pace = Math.max(Number(suspects[0]?.module.project.config.env?.["DLOCK_PACE"] ?? 1), await measurePace());
   if (pace > 1) console.log(`dlock: this repeat gets ${pace} times the time`);
-  const alone = await createVitest("test", {
+  const isolatedRun = await createVitest("test", {
     root: config.root,
     config: vite.config.configFile ?? false,
     watch: false,
-    // What they prepared is still there.
+    // The main run's global setup is still in effect.
     globalSetup: [],
     reporters: [{}],
     isolate: true,
     maxWorkers: 1,
   });
   // Vitest does not pass these two options on to projects.
-  for (const project of alone.projects) {
+  for (const project of isolatedRun.projects) {
     project.config.maxConcurrency = 1;
     project.config.env = { ...project.config.env, DLOCK_PACE: String(pace) };
   }
-  const specifications = [...new Set(accidents.map(({ module }) => module))].map((module) => {
-    const here = accidents.filter((accident) => accident.module === module);
-    // A file that could not be loaded does not know its tests.
-    const tests = has(here, module) ? {} : { testIds: here.flatMap(({ tests }) => tests) };
-    return alone.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
+  const specifications = [...new Set(suspects.map(({ module }) => module))].map((module) => {
+    const moduleFailures = suspects.filter((suspect) => suspect.module === module);
+    // A file that failed to load has no test ids, so it is rerun in full.
+    const tests = includesId(moduleFailures, module) ? {} : { testIds: moduleFailures.flatMap(({ tests }) => tests) };
+    return isolatedRun.getProjectByName(module.project.name).createSpecification(module.moduleId, tests);
   });
-  const { testModules, unhandledErrors } = await alone.runTestSpecifications(specifications);
-  await alone.close();
+  const { testModules, unhandledErrors } = await isolatedRun.runTestSpecifications(specifications);
+  await isolatedRun.close();
   const passed = testModules.flatMap(partsOf).filter(hasPassed);
   return {
-    failures: [...testModules.flatMap(failuresOf), ...accidents.filter((accident) => !has(passed, accident))],
+    failures: [...testModules.flatMap(failuresOf), ...suspects.filter((suspect) => !includesId(passed, suspect))],
     unhandled: unhandledErrors as SerializedError[],
   };
 }
 
 /**
- * Resolves with the factor by which other programs slow the machine down; call it while no test runs. Only they may give a repeat more time:
- * on a quiet machine that would let code pass that is always too slow.
+ * Measures how much other programs slow the machine down. Call it while no test is running. Only outside load may
+ * stretch a rerun's timings, or code that is always too slow would pass on an idle machine.
  */
-async function paceOfMachine(): Promise<number> {
-  // The monitor tells of the last second.
+async function measurePace(): Promise<number> {
+  // The monitor reports on the last second, which must not include the tests' own load.
   await sleep(1_000);
-  return Math.min(slowestPace, Math.round(StallMonitor.get().slowness()));
+  return Math.min(maxPace, Math.round(StallMonitor.get().slowness()));
 }

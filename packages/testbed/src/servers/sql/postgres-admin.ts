@@ -2,7 +2,7 @@ import { Client, Pool } from "pg";
 import type { Row, Session, AdminConnection } from "./database.js";
 
 const application = "dlock-testbed";
-const timeout = 15_000;
+const timeoutMs = 15_000;
 
 /** The testbed's own connection to a Postgres server. */
 export class PostgresAdmin implements AdminConnection {
@@ -14,8 +14,8 @@ export class PostgresAdmin implements AdminConnection {
       application_name: application,
       max: 1,
       allowExitOnIdle: true,
-      connectionTimeoutMillis: timeout,
-      query_timeout: timeout,
+      connectionTimeoutMillis: timeoutMs,
+      query_timeout: timeoutMs,
     });
     this.#pool.on("error", () => {});
   }
@@ -32,7 +32,7 @@ export class PostgresAdmin implements AdminConnection {
        where client_port is not null and datname = current_database() and application_name <> $1`,
       [application],
     );
-    return rows as unknown as readonly Session[]; // The columns have the names of the fields.
+    return rows as unknown as readonly Session[]; // The column aliases match the fields of `Session`.
   }
 
   async terminate(id: number): Promise<void> {
@@ -44,8 +44,8 @@ export class PostgresAdmin implements AdminConnection {
   }
 }
 
-/** Resolves with true if a server answers a statement at this URL. */
-export async function answersPostgres(url: string, statement = "select 1"): Promise<boolean> {
+/** Resolves with true if the server at `url` can run the statement. */
+export async function isPostgresReady(url: string, statement = "select 1"): Promise<boolean> {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000, query_timeout: 10_000 });
   client.on("error", () => {});
   try {
@@ -53,7 +53,7 @@ export async function answersPostgres(url: string, statement = "select 1"): Prom
     await client.query(statement);
     return true;
   } catch {
-    // The server does not listen yet, or still recovers.
+    // The server is not listening yet, or is still recovering.
     return false;
   } finally {
     await client.end().catch(() => {});
