@@ -4,7 +4,7 @@ import { longestStall } from "./stall.js";
 import { AssertionError } from "node:assert/strict";
 
 /** A violation of mutual exclusion. With long leases, no machine stall can explain it, so the test is not retried. */
-export class Overlap extends AssertionError {
+class Overlap extends AssertionError {
   override readonly name = "Overlap";
 
   constructor(message: string) {

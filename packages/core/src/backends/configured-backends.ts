@@ -152,7 +152,7 @@ function nameOf(member: BackendRef): string {
 }
 
 /** Warns about each option that has different values in the URL's query and in the entry. The entry's value wins. */
-export function warnOfConflictingOptions({ url, ...options }: ProviderEntry, context: ProviderContext): void {
+function warnOfConflictingOptions({ url, ...options }: ProviderEntry, context: ProviderContext): void {
   const query = new URLSearchParams(url.replace(/^[^?]*\??/, ""));
   for (const [name, value] of Object.entries(options)) {
     const text = typeof value === "string" ? value : JSON.stringify(value);

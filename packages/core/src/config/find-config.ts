@@ -11,7 +11,7 @@ const othersWrite = 0o022;
  * `undefined` if all paths are safe. Symbolic links count as unsafe, and so does every path on a system without POSIX
  * permissions, such as Windows.
  */
-export function firstWritableByOthers(paths: readonly string[]): string | undefined {
+function firstWritableByOthers(paths: readonly string[]): string | undefined {
   const user = process.geteuid?.();
   return paths.find((path) => {
     // A missing path counts as safe: creating it requires write access to its parent directory.

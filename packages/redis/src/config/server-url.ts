@@ -30,7 +30,7 @@ const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary];
  * Returns the client library with this name. Without a name, it prefers a library that an entry point has imported,
  * then ioredis, then node-redis. Throws `LockConfigError` for an unknown name.
  */
-export function libraryFor(name: unknown): ClientLibrary {
+function libraryFor(name: unknown): ClientLibrary {
   const requestedName = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
   const found =
     libraries.find((library) => library.name === requestedName) ??

@@ -17,7 +17,7 @@ const clusters = new WeakMap<object, boolean>();
  * In a multi-primary cluster, resolves with an SQL condition that is true only on the transaction's node. Otherwise
  * resolves with `undefined`.
  */
-export async function clusterNodeCondition(trx: TransactionRunner): Promise<string | undefined> {
+async function clusterNodeCondition(trx: TransactionRunner): Promise<string | undefined> {
   const { nodes } = trx.family;
   if (nodes === undefined) return undefined;
   if (!clusters.has(trx.databaseId)) {

@@ -15,7 +15,7 @@ import { MigrationClaim, type MigrationState } from "./migration-claim.js";
  * A migration claim in which at least one backend uses sessions. If the other uses leases, this claim renews them
  * itself.
  */
-export class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
+class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
   constructor(state: MigrationState, request: ClaimRequest) {
     super(state, request, { renewsLeases: true });
   }
@@ -31,7 +31,7 @@ export class SessionMigrationClaim extends MigrationClaim implements SessionClai
 }
 
 /** A migration claim for two lease-based backends. Core calls `renew`, which renews both leases. */
-export class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
+class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
   constructor(state: MigrationState, request: ClaimRequest) {
     super(state, request, { renewsLeases: false });
   }

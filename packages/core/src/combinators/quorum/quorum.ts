@@ -19,7 +19,7 @@ import { QuorumClaim } from "./quorum-claim.js";
 import type { Signal } from "../../contract/signal.js";
 
 /** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
-export class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
+class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   declare readonly lost: Signal;
 
   constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
@@ -36,7 +36,7 @@ export class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
 }
 
 /** A quorum claim whose members all use leases. Core calls `renew`, which has to succeed on a majority. */
-export class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
+class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
   constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
     super(quorumMembers, request, false);
   }
