@@ -1,4 +1,4 @@
-# Everything that a change has to pass. It runs as root, so that the tests can install missing servers.
+# Runs everything that a change must pass. It runs as root, so that the tests can install missing servers.
 name: CI
 on:
   push:
@@ -15,13 +15,13 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-          # Tests build released packages from the history.
+          # Some tests build earlier releases from the git history.
           fetch-depth: 0
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
       - run: sudo env "PATH=$PATH" .ci/run
-  # Next.js is large: it is installed only here, beside the others.
+  # Next.js is large, so only this separate job installs it.
   next:
     runs-on: ubuntu-latest
     timeout-minutes: 20

@@ -1,4 +1,4 @@
-# New versions of drivers come out at any time. Every other workflow keeps to the lockfile.
+# Tests the newest and oldest driver versions every week. All other workflows use the versions of the lockfile.
 name: Drivers
 on:
   schedule:

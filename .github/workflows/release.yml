@@ -1,4 +1,4 @@
-# A tag such as v0.1.0 publishes all packages at that version. Their provenance names this repository, the commit and this run.
+# Pushing a tag such as v0.1.0 publishes all packages at that version, with provenance.
 name: Release
 on:
   push:
@@ -8,7 +8,7 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
-  # As different teams install it. It takes too long for every change.
+  # Installs the packages into sample applications. This is too slow to run for every change.
   apps:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -20,7 +20,7 @@ jobs:
         with:
           node-version: 20
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:apps
-      # What the pages tell a new user to do.
+      # Follows the installation instructions of the manual.
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter docs follow
   publish:
     needs: [test, apps]

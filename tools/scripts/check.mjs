@@ -1,14 +1,14 @@
 import { run, scheduleAsBatch } from "./run.mjs";
 
-/** One page of each kind; `pnpm --filter docs look` opens all of them. */
-const somePages =
+/** One page of each kind. `pnpm --filter docs look` opens all pages. */
+const samplePages =
   "/ /docs/errors /docs/guarantees /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
 
 /**
- * Two lists, which run side by side. The steps of a list run in its order: a page is looked at when the site is there. `--only` keeps turbo
- * from writing the built files again while other steps, or tests, read them.
+ * The two lanes run in parallel. The steps of a lane run in order, so the site is built before the browser opens it.
+ * `--only` keeps turbo from rewriting the built files while other steps or tests read them.
  */
-const sides = [
+const lanes = [
   [
     { name: "types", command: "turbo run typecheck --only --continue --concurrency=1 --output-logs=errors-only" },
     { name: "lint", command: "oxlint" },
@@ -17,14 +17,14 @@ const sides = [
     { name: "repeated sentences", command: "node tools/scripts/repeated-sentences.mjs" },
     { name: "unused code", command: "knip" },
     { name: "generated files", command: "node tools/scripts/generate.mjs --check" },
-    { name: "what releases offered", command: "node tools/scripts/surface.mjs", show: true },
-    { name: "site, and its links", command: "turbo run site --only --output-logs=errors-only" },
-    { name: "site in a browser", command: `node docs/site/look.mjs ${somePages}`, show: true },
+    { name: "released API", command: "node tools/scripts/surface.mjs", show: true },
+    { name: "site and links", command: "turbo run site --only --output-logs=errors-only" },
+    { name: "site in a browser", command: `node docs/site/look.mjs ${samplePages}`, show: true },
     { name: "examples in the documentation", command: "node tools/scripts/snippets.mjs", show: true },
   ],
   [
     { name: "workspace", command: "sherif -i typescript@6.0.3 -r root-package-dependencies" },
-    // Without an answer of the registry it says so, and passes.
+    // If the registry is unreachable, the audit reports that and passes.
     { name: "known vulnerabilities", command: "pnpm audit --prod --ignore-registry-errors", show: true },
     { name: "cost of a lock", command: "node tools/scripts/cost.mjs", show: true },
     { name: "package contents", command: "turbo run pack:check --only --output-logs=errors-only" },
@@ -33,10 +33,10 @@ const sides = [
   ],
 ];
 
-/** Runs every step, also after one has failed, and ends with how many passed. */
+/** Runs every step, even after a failure, and prints how many passed. */
 export async function check() {
   await scheduleAsBatch();
-  const results = (await Promise.all(sides.map(runInOrder))).flat();
+  const results = (await Promise.all(lanes.map(runInOrder))).flat();
   const failed = results.filter((passed) => !passed).length;
   console.log(`${results.length - failed} passed, ${failed} failed`);
   return { status: failed === 0 ? 0 : 1 };
@@ -44,15 +44,17 @@ export async function check() {
 
 async function runInOrder(steps) {
   const results = [];
-  for (const step of steps) results.push(await passes(step));
+  for (const step of steps) results.push(await runStep(step));
   return results;
 }
 
-/** Prints the result of a step when it ends, so that the lines of two steps do not mix. */
-async function passes({ name, command, show = false }) {
+/**
+ * Resolves with true if the step passed. It buffers the output, so that the lines of parallel steps do not interleave.
+ */
+async function runStep({ name, command, show = false }) {
   const start = performance.now();
   const [program, ...args] = command.split(" ");
-  // This only ends what hangs. In .ci/run a step gets little CPU time for as long as the slow tests run.
+  // The timeout only catches hangs. In .ci/run, a step gets little CPU time while the slow tests run.
   const { status, output } = await run(program, args, { show: false, timeout: 2_400_000 });
   if ((show || status !== 0) && output !== "") console.log(output.trimEnd());
   const seconds = ((performance.now() - start) / 1000).toFixed(1);

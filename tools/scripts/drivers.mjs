@@ -1,20 +1,34 @@
-// Runs the laws and the tests of connections on the newest version of each driver that its peer range accepts, and on the oldest that the
-// documentation names: `pnpm --filter scripts test:drivers`. Everything else runs on the versions of the lockfile. The repository stays as it is: the tests run in a copy.
-// Arguments choose a part: `redis`, `oldest`, `oldest packages/sql/test/server/rotation`. From the first option on, they are for vitest.
+// Runs the conformance and connection tests against the newest version of each driver that its peer range accepts, and
+// against the oldest version that the manual names: `pnpm --filter scripts test:drivers`. All other dependencies keep
+// the versions of the lockfile. The tests run in a temporary copy, so the repository does not change.
+//
+// Arguments select a subset: `redis`, `oldest`, or `oldest packages/sql/test/server/rotation`. The first option and
+// everything after it are passed to Vitest.
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { root, run } from "./run.mjs";
 
 /**
- * `drivers`: each with its oldest version. `tests`: what meets the driver itself, by the start of its path. `except`: those among them that are about the rules of
- * locks alone, and use the driver as the laws do. `built`: a driver that has to be compiled, and the folder of the tests that need it.
+ * - `drivers`: the oldest supported version of each driver.
+ * - `tests`: path prefixes of the tests that exercise the driver.
+ * - `except`: tests among those that only check lock semantics, and use the driver like the conformance tests do.
+ * - `built`: a driver with a native addon, and the folder of the tests that need it.
  */
 const adapters = {
   redis: {
     drivers: { ioredis: "5.4.1", redis: "5.0.0", iovalkey: "0.4.0" },
-    tests: ["laws/", "connection/", "sockets/", "servers/", "errors/", "notifications/", "ioredis/", "node-redis/"],
-    except: ["laws/model", "laws/quorum-laws"],
+    tests: [
+      "conformance/",
+      "connection/",
+      "sockets/",
+      "servers/",
+      "errors/",
+      "notifications/",
+      "ioredis/",
+      "node-redis/",
+    ],
+    except: ["conformance/model", "conformance/quorum"],
   },
   mongodb: {
     drivers: { mongodb: "6.13.0" },
@@ -36,7 +50,7 @@ const adapters = {
       sequelize: "6.37.0",
       typeorm: "0.3.31",
     },
-    // Version 13 ends the process on Node 20.
+    // better-sqlite3 13 crashes on Node 20.
     newest: process.versions.node.startsWith("20.") ? { "better-sqlite3": "12" } : {},
     built: { driver: "better-sqlite3", tests: "sqlite/" },
     tests: [
@@ -52,9 +66,9 @@ const adapters = {
       "postgres/postgres-tls",
       "postgres/hostile-postgres",
       "postgres/prepared-names",
-      // Other tests of SQLite open the file with libsql too, which in one process drops the locks of better-sqlite3.
-      "sqlite/laws",
-      "sqlite/lent-knex",
+      // The other SQLite tests also open the file with libsql, which drops better-sqlite3's file locks in that process.
+      "sqlite/conformance",
+      "sqlite/external-knex",
     ],
     except: [
       "version/version-model",
@@ -63,7 +77,6 @@ const adapters = {
       "version/order",
       "connection-locks/model",
       "connection-locks/nested",
-      "connection-locks/order",
       "server/locked-table",
     ],
   },
@@ -75,10 +88,10 @@ const firstOption = args.findIndex((arg) => arg.startsWith("-"));
 const options = firstOption < 0 ? [] : args.splice(firstOption);
 const chosenAges = ages.filter((age) => args.includes(age));
 const parts = args.filter((arg) => !ages.includes(arg));
-const unknown = parts.filter((part) => !Object.keys(adapters).some((adapter) => isOf(adapter, part)));
+const unknown = parts.filter((part) => !Object.keys(adapters).some((adapter) => belongsTo(adapter, part)));
 if (unknown.length > 0) {
   const known = [...ages, ...Object.keys(adapters), "paths such as packages/sql/test/server"];
-  throw new Error(`there is no ${unknown.join()}; there are ${known.join(", ")}`);
+  throw new Error(`Unknown argument: ${unknown.join()}. Choose from ${known.join(", ")}.`);
 }
 const chosen = Object.keys(adapters)
   .map((adapter) => ({ adapter, ...adapters[adapter], ...selectionOf(adapter) }))
@@ -91,21 +104,21 @@ console.log(
 );
 process.exitCode = results.every(({ status }) => status === 0) ? 0 : 1;
 
-function isOf(adapter, part) {
+function belongsTo(adapter, part) {
   return part === adapter || part.startsWith(`packages/${adapter}/test/`);
 }
 
-/** Returns the paths of the tests of an adapter that the arguments ask for, and patterns of those among them to leave out. */
+/** Returns the test paths of an adapter that the arguments select, and the patterns to exclude from them. */
 function selectionOf(adapter) {
   if (parts.length > 0 && !parts.includes(adapter)) {
-    return { paths: parts.filter((part) => isOf(adapter, part)), leftOut: [] };
+    return { paths: parts.filter((part) => belongsTo(adapter, part)), excluded: [] };
   }
   const { tests, except } = adapters[adapter];
   const pathOf = (test) => `packages/${adapter}/test/${test}`;
-  return { paths: tests.map(pathOf), leftOut: except.map((test) => `${pathOf(test)}{,.slow}.test.ts`) };
+  return { paths: tests.map(pathOf), excluded: except.map((test) => `${pathOf(test)}{,.slow}.test.ts`) };
 }
 
-/** Resolves with the status of the tests, and the versions that they ran on. */
+/** Resolves with the exit status of the tests and the driver versions that they used. */
 async function testOn(age) {
   const copy = mkdtempSync(join(tmpdir(), "dlock-drivers-"));
   try {
@@ -115,7 +128,7 @@ async function testOn(age) {
     const versions = [];
     for (const adapter of chosen) versions.push(...(await replaceDrivers(copy, adapter, age)));
     console.log(`dlock: testing on the ${age} drivers, ${versions.join(", ")} …`);
-    const tests = chosen.flatMap(({ paths, leftOut }) => [...paths, ...leftOut.map((test) => `--exclude=${test}`)]);
+    const tests = chosen.flatMap(({ paths, excluded }) => [...paths, ...excluded.map((test) => `--exclude=${test}`)]);
     const vitest = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...options];
     const { status } = await run(process.execPath, vitest, { cwd: copy });
     return { age, status, versions: versions.join(", ") };
@@ -124,7 +137,7 @@ async function testOn(age) {
   }
 }
 
-/** Copies the built packages, and the links to what they have installed. */
+/** Copies the built packages, including the symbolic links to their dependencies. */
 function copyRepository(copy) {
   const links = { recursive: true, verbatimSymlinks: true };
   cpSync(join(root, "packages"), join(copy, "packages"), { ...links, filter: (path) => basename(path) !== ".turbo" });
@@ -138,11 +151,11 @@ function copyRepository(copy) {
   }
 }
 
-/** Installs the drivers of one adapter beside its copy, and puts them in place of those of the lockfile. Resolves with their names and versions. */
+/** Installs an adapter's drivers and links them into the copy. Resolves with their names and versions. */
 async function replaceDrivers(copy, { adapter, paths, drivers, newest = {}, built }, age) {
-  const needing = built && `packages/${adapter}/test/${built.tests}`;
-  const builds = built && paths.some((path) => path.startsWith(needing) || needing.startsWith(path));
-  const names = Object.keys(drivers).filter((name) => builds || name !== built?.driver);
+  const nativeTests = built && `packages/${adapter}/test/${built.tests}`;
+  const needsBuild = built && paths.some((path) => path.startsWith(nativeTests) || nativeTests.startsWith(path));
+  const names = Object.keys(drivers).filter((name) => needsBuild || name !== built?.driver);
   const { peerDependencies } = JSON.parse(readFileSync(join(root, "packages", adapter, "package.json"), "utf8"));
   const versionOf = (name) => (age === "oldest" ? drivers[name] : (newest[name] ?? peerDependencies[name] ?? "latest"));
   const folder = join(copy, "drivers", adapter);
@@ -151,22 +164,23 @@ async function replaceDrivers(copy, { adapter, paths, drivers, newest = {}, buil
   const flags = ["--prefix", folder, "--no-save", "--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps"];
   const { status, output } = await run("npm", ["install", ...flags, ...specs], { show: false, cwd: folder });
   if (status !== 0) throw new Error(`${specs.join(", ")} could not be installed:\n${output}`);
-  if (builds) await build(built.driver, folder);
+  if (needsBuild) await build(built.driver, folder);
   return names.map((name) => {
-    const [installed, place] = [
-      join(folder, "node_modules", name),
-      join(copy, "packages", adapter, "node_modules", name),
-    ];
-    rmSync(place, { recursive: true, force: true });
-    mkdirSync(dirname(place), { recursive: true });
-    symlinkSync(installed, place);
+    const installed = join(folder, "node_modules", name);
+    const link = join(copy, "packages", adapter, "node_modules", name);
+    rmSync(link, { recursive: true, force: true });
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(installed, link);
     return `${name} ${JSON.parse(readFileSync(join(installed, "package.json"), "utf8")).version}`;
   });
 }
 
-/** Runs the install scripts of a driver. Rejects if they fail: dlock would take another driver in its place, and the tests would pass. */
+/**
+ * Runs a driver's install scripts. It rejects if they fail, because dlock would fall back to another driver and the
+ * tests would pass without testing this one.
+ */
 async function build(name, folder) {
-  // Where its authors have no binary for the machine, it is compiled. To optimize it would take minutes.
+  // Without a prebuilt binary for this machine, the addon is compiled. An optimized build would take minutes.
   const env = { CFLAGS: "-O0", CXXFLAGS: "-O0" };
   const { status, output } = await run("npm", ["rebuild", "--prefix", folder, name], { show: false, cwd: folder, env });
   if (status !== 0) throw new Error(`${name} could not be built:\n${output}`);

@@ -1,9 +1,10 @@
-// Checks that each room (folder) of a package imports only from those before it, and that nothing imports in a circle, also not by types.
+// Checks that each layer (a folder of `src`) imports only from lower layers, and that there are no import cycles,
+// including cycles of types.
 import { cruise } from "dependency-cruiser";
 import { readdirSync } from "node:fs";
 
-/** The rooms of each package, in their order. What stands beside them, the doors, may import from all of them. */
-const rooms = {
+/** The layers of each package, from lowest to highest. Entry points sit directly in `src` and may import any layer. */
+const layers = {
   "packages/core":
     "errors collections contract time kit api claims holds warnings waiting memory combinators connection config backends client released recipes telemetry",
   "packages/redis": `client/keys client/errors client/sockets client/driver client/ioredis client/node-redis client
@@ -25,29 +26,32 @@ const rooms = {
   "tools/chaos": "history workers checkers faults environments run report soak",
   "tools/simulation": "time backends world scenarios run",
 };
-const planted = "tools/scripts/planted-circle";
+const planted = "tools/scripts/planted-cycle";
 
-/** Returns the pattern for the files of a room. A folder inside it that is a room itself does not belong to it. */
-function filesOf(home, room, all) {
-  const inner = all.filter((other) => other.startsWith(`${room}/`));
-  return `^${home}/src/${inner.map((other) => `(?!${other}/)`).join("")}${room}/`;
+/** Returns the pattern for the files of a layer. It excludes subfolders that are layers themselves. */
+function filesOf(packageFolder, layer, all) {
+  const nested = all.filter((name) => name.startsWith(`${layer}/`));
+  return `^${packageFolder}/src/${nested.map((name) => `(?!${name}/)`).join("")}${layer}/`;
 }
 
-const orders = Object.entries(rooms).flatMap(([home, names]) =>
-  names.split(/\s+/).map((room, place, all) => ({
-    name: `${home}: ${room} imports only from ${all.slice(0, place).join(", ") || "itself"}`,
+const layerRules = Object.entries(layers).flatMap(([packageFolder, names]) =>
+  names.split(/\s+/).map((layer, index, all) => ({
+    name: `${packageFolder}: ${layer} may import only from ${all.slice(0, index).join(", ") || "itself"}`,
     severity: "error",
-    from: { path: filesOf(home, room, all) },
-    to: { path: `^${home}/src/`, pathNot: all.slice(0, place + 1).map((allowed) => filesOf(home, allowed, all)) },
+    from: { path: filesOf(packageFolder, layer, all) },
+    to: {
+      path: `^${packageFolder}/src/`,
+      pathNot: all.slice(0, index + 1).map((allowed) => filesOf(packageFolder, allowed, all)),
+    },
   })),
 );
-const circle = { name: "nothing imports in a circle", severity: "error", from: {}, to: { circular: true } };
+const cycleRule = { name: "import cycle", severity: "error", from: {}, to: { circular: true } };
 
-const sources = Object.keys(rooms).map((home) => `${home}/src`);
+const sources = Object.keys(layers).map((packageFolder) => `${packageFolder}/src`);
 const { output } = await cruise([...sources, planted], {
-  ruleSet: { forbidden: [...orders, circle] },
+  ruleSet: { forbidden: [...layerRules, cycleRule] },
   validate: true,
-  // Beside TypeScript 7 the default parser sees no module at all, and finds nothing wrong with that.
+  // With TypeScript 7 installed, the default parser finds no modules and reports success.
   parser: "swc",
   tsPreCompilationDeps: true,
   doNotFollow: { path: "node_modules" },
@@ -56,12 +60,14 @@ const { output } = await cruise([...sources, planted], {
 const problems = output.summary.violations
   .filter(({ from }) => !from.startsWith(planted))
   .map(({ rule, from, to }) => `${rule.name}: ${from} → ${to}`);
-// A tool that sees nothing finds nothing wrong.
-if (output.summary.violations.length === problems.length) problems.push("the planted circle was not found");
-const seen = output.modules.filter(({ source }) => sources.some((home) => source.startsWith(`${home}/`))).length;
-const there = sources.flatMap((home) =>
-  readdirSync(home, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts")),
+// These two checks make sure that the tool has really parsed the sources.
+if (output.summary.violations.length === problems.length) problems.push("The planted import cycle was not detected.");
+const checkedCount = output.modules.filter(({ source }) =>
+  sources.some((folder) => source.startsWith(`${folder}/`)),
+).length;
+const files = sources.flatMap((folder) =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts")),
 );
-if (seen < there.length) problems.push(`only ${seen} of ${there.length} files were looked at`);
+if (checkedCount < files.length) problems.push(`Only ${checkedCount} of ${files.length} files were checked.`);
 for (const problem of problems) console.log(problem);
 process.exitCode = problems.length === 0 ? 0 : 1;

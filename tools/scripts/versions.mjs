@@ -1,6 +1,10 @@
-// Runs all laws on the oldest and the newest versions of Node and the servers, and writes the table of SUPPORT.md from the results:
-// `pnpm --filter scripts test:versions`, or `pnpm --filter scripts test:versions redis postgresql@14.1` for some. With `-t TITLE` only those laws run, and nothing is written.
-// It needs micromamba and Maven.
+// Runs the conformance tests on the oldest and newest supported versions of Node and the servers, and writes the
+// results
+// into the table in SUPPORT.md. It needs micromamba and Maven.
+//
+//   pnpm --filter scripts test:versions                         all versions
+//   pnpm --filter scripts test:versions redis postgresql@14.1   only these
+//   pnpm --filter scripts test:versions -t TITLE                only the matching tests, without writing results
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +13,7 @@ import { parseArgs } from "node:util";
 import { between, update } from "./generated-file.mjs";
 import { run } from "./run.mjs";
 import { installers } from "./versions/programs.mjs";
-import { promised } from "./versions/promised.mjs";
+import { supported } from "./versions/supported.mjs";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -17,11 +21,15 @@ const { values, positionals } = parseArgs({
 });
 const file = "tools/chaos/results/versions.json";
 const results = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
-const idOf = ({ name }, wanted) => `${name.toLowerCase()}@${wanted}`;
-const all = promised.flatMap((row) => (row.runs ?? []).map((wanted) => ({ ...row, wanted, id: idOf(row, wanted) })));
+const idOf = ({ name }, requested) => `${name.toLowerCase()}@${requested}`;
+const all = supported.flatMap((row) =>
+  (row.runs ?? []).map((requested) => ({ ...row, requested, id: idOf(row, requested) })),
+);
 const isNamed = ({ id }, name) => id === name || id.startsWith(`${name}@`);
-const odd = positionals.find((name) => !all.some((target) => isNamed(target, name)));
-if (odd !== undefined) throw new Error(`there is no ${odd}; there are ${all.map(({ id }) => id).join(", ")}`);
+const unknown = positionals.find((name) => !all.some((target) => isNamed(target, name)));
+if (unknown !== undefined) {
+  throw new Error(`Unknown version: ${unknown}. Choose from ${all.map(({ id }) => id).join(", ")}.`);
+}
 
 const chosen = all.filter((target) => positionals.length === 0 || positionals.some((name) => isNamed(target, name)));
 const commit = execFileSync("git", ["describe", "--always", "--dirty", "--abbrev=8"], { encoding: "utf8" }).trim();
@@ -44,30 +52,30 @@ const failed = verdicts.filter((verdict) => verdict.startsWith("FAILED")).length
 console.log([...verdicts, `${verdicts.length - failed} passed, ${failed} failed`].join("\n"));
 process.exitCode = failed === 0 ? 0 : 1;
 
-async function testOn({ id, name, backend, wanted, leavesOut }) {
+async function testOn({ id, name, backend, requested, excludes }) {
   const folder = mkdtempSync(join(tmpdir(), "dlock-version-"));
   try {
-    // Servers run as users of their own.
+    // The servers run as other users.
     chmodSync(folder, 0o755);
-    console.log(`dlock: getting ${id} …`);
-    const { program, version } = await installers[name](wanted, folder);
+    console.log(`dlock: installing ${id} …`);
+    const { program, version } = await installers[name](requested, folder);
     const report = join(folder, "report.json");
-    const laws = lawsOf(backend).filter((path) => !leavesOut?.[wanted]?.test(path));
+    const tests = conformanceTestsOf(backend).filter((path) => !excludes?.[requested]?.test(path));
     const title = values.title === undefined ? [] : ["-t", values.title];
-    const args = ["node_modules/vitest/vitest.mjs", "run", ...laws, ...title, "--outputFile.json", report];
+    const args = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...title, "--outputFile.json", report];
     const { status } = await (backend === undefined
       ? run(program, args, { env: { PATH: [dirname(program), process.env.PATH].join(delimiter) } })
       : run(process.execPath, args, { env: variablesFor(backend, program) }));
     const { numPassedTests, numFailedTests } = JSON.parse(readFileSync(report, "utf8"));
-    if (numPassedTests + numFailedTests === 0) throw new Error("no law ran: see above");
-    // By the status, because a test that failed may have passed its repeats.
+    if (numPassedTests + numFailedTests === 0) throw new Error("No conformance test ran. See the output above.");
+    // The exit status decides, because a failed test may have passed its reruns.
     return { version, commit, tests: numPassedTests + numFailedTests, isWhole: status === 0 };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** Returns the variables with which every law meets this program, and no other server. */
+/** Returns the environment variables that run every conformance test against this server binary only. */
 function variablesFor(backend, program) {
   return {
     DLOCK_TEST_ALL: "1",
@@ -78,23 +86,30 @@ function variablesFor(backend, program) {
   };
 }
 
-/** Returns the files with the laws of a server; without one, those of all backends. */
-function lawsOf(backend) {
-  if (backend === undefined) return ["laws.test.ts", "laws.slow.test.ts"];
-  const folder = `packages/${["redis", "zookeeper", "mongodb"].includes(backend) ? backend : "sql"}/test`;
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((path) => /laws(?:\.slow)?\.test\.ts$/.test(path) && !path.startsWith("sqlite"))
-    .filter((path) => backend === "postgres" || !path.startsWith("postgres"))
-    .map((path) => `${folder}/${path}`);
+/** Returns the conformance test files for a server, or those for all backends if `backend` is undefined. */
+function conformanceTestsOf(backend) {
+  if (backend === undefined) {
+    const adapters = ["redis", "sql", "zookeeper", "mongodb"].map((name) => `packages/${name}`);
+    return [...adapters, "examples/file-adapter"].flatMap(conformanceTestsIn);
+  }
+  return conformanceTestsIn(`packages/${["redis", "zookeeper", "mongodb"].includes(backend) ? backend : "sql"}`)
+    .filter((path) => !path.includes("/test/sqlite/"))
+    .filter((path) => backend === "postgres" || !path.includes("/test/postgres/"));
+}
+
+function conformanceTestsIn(packageFolder) {
+  return readdirSync(`${packageFolder}/test`, { recursive: true, encoding: "utf8" })
+    .filter((path) => /(?:conformance|laws|^conformance\/(?!model)[\w-]+)(?:\.slow)?\.test\.ts$/.test(path))
+    .map((path) => `${packageFolder}/test/${path}`);
 }
 
 function table() {
-  const rows = promised.map((row) => {
-    const { name, promise, runs = [], unavailable, byOtherTests } = row;
-    const done = runs.flatMap((wanted) => results[idOf(row, wanted)] ?? []);
+  const rows = supported.map((row) => {
+    const { name, range, runs = [], unavailable, byOtherTests } = row;
+    const done = runs.flatMap((requested) => results[idOf(row, requested)] ?? []);
     const tested = new Set(done.map(({ version, isWhole }) => (isWhole ? version : `${version} (**fails**)`)));
-    const notRun = [unavailable ?? [], runs.filter((wanted) => !results[idOf(row, wanted)])].flat();
-    return `| ${name} | ${promise} | ${byOtherTests ?? [...tested].join(", ")} | ${notRun.join(", ")} |`;
+    const notRun = [unavailable ?? [], runs.filter((requested) => !results[idOf(row, requested)])].flat();
+    return `| ${name} | ${range} | ${byOtherTests ?? [...tested].join(", ")} | ${notRun.join(", ")} |`;
   });
   return ["| software | versions | tested with | not run |", "| --- | --- | --- | --- |", ...rows];
 }

@@ -1,6 +1,6 @@
 import type { Other } from "./other.js";
 
-/** Stands in a circle, which the check of the rooms has to find. */
+/** Part of a deliberate import cycle, which layers.mjs must detect. */
 export interface One {
   readonly other: Other;
 }

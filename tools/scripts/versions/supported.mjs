@@ -1,0 +1,52 @@
+/**
+ * The rows of the table in SUPPORT.md.
+ *
+ * - `runs`: the versions to test, from the oldest that a registry offers to the newest.
+ * - `excludes`: by version, the test files that do not apply.
+ * - `unavailable`: supported versions for which no registry offers a binary.
+ * - `byOtherTests`: the tested versions of software that has no `runs`.
+ */
+export const supported = [
+  { name: "Node", range: "20.19 and later; 22.3 and later", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
+  { name: "Redis", backend: "redis", range: "6.2 and later", runs: ["6.2.5", "newest"] },
+  { name: "Valkey", backend: "redis", range: "all", runs: ["9.0.3", "newest"], unavailable: "before 9.0" },
+  {
+    name: "PostgreSQL",
+    backend: "postgres",
+    range: "9.6 and later; 14 and later for `for-update` and `advisory`",
+    runs: ["9.6.3", "14.1", "newest"],
+    excludes: { "9.6.3": /connection-conformance/ },
+  },
+  {
+    name: "pgbouncer",
+    range: "all; 1.18 has [a defect](docs/sql.md#behind-a-connection-pooler)",
+    byOtherTests: "1.18, 1.26",
+  },
+  {
+    name: "MySQL",
+    backend: "mysql",
+    range: "8.0.1 and later",
+    runs: ["8.0.19", "newest"],
+    unavailable: "before 8.0.19",
+  },
+  {
+    name: "MariaDB",
+    backend: "mariadb",
+    range: "10.6 and later",
+    runs: ["10.11.5", "11.4.5"],
+    unavailable: "before 10.11, after 11.4",
+  },
+  {
+    name: "ZooKeeper",
+    backend: "zookeeper",
+    // In 3.5.5, a new leader commits nothing, even for ZooKeeper's own client.
+    range: "3.5 and later; 3.5.5 hangs after a failover",
+    runs: ["3.5.10", "newest"],
+  },
+  { name: "MongoDB", backend: "mongodb", range: "5.0 and later", runs: ["5.0.3", "newest"] },
+  {
+    name: "SQLite",
+    range: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",
+    byOtherTests: "libsql 0.5.29, better-sqlite3 12.11.1, Node 22.24 and later",
+  },
+];
