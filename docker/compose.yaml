@@ -1,5 +1,5 @@
-# Every server that dlock locks on, for a laptop: nothing is kept, and only this machine reaches the ports.
-# DLOCK_IMAGE_… names another image, as in the tests.
+# Every server that dlock supports, for local development. Data is not persisted, and ports are bound to localhost.
+# As in the tests, the DLOCK_IMAGE_… variables override the images.
 name: dlock
 
 x-redis: &redis
@@ -12,7 +12,7 @@ x-redis: &redis
     timeout: 2s
     retries: 30
 
-# Sentinel tells clients the address that it sees itself. These three share one network, so that it is 127.0.0.1 for everybody.
+# Sentinel gives clients the address that it uses itself. These services share a network, so that is always 127.0.0.1.
 x-sentinel-group: &sentinel-group
   <<: *redis
   network_mode: service:redis-network
@@ -131,7 +131,7 @@ services:
       <<: *healthcheck
       test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/$$HOSTNAME/27017"]
 
-  # docker compose --profile monitoring up: what `npm run example -- metrics` counts, as a dashboard.
+  # `docker compose --profile monitoring up` shows the metrics of `npm run example -- metrics` on a dashboard.
   prometheus:
     profiles: [monitoring]
     image: prom/prometheus:v3.5.0

@@ -1,4 +1,5 @@
-// Starts the servers of compose.yaml, runs the flash sale on each of them, and says what each guaranteed. `pnpm --filter flash-sale docker redis mysql` chooses.
+// Starts the servers of compose.yaml, runs the flash sale on each, and prints their guarantees and results.
+// Arguments select servers: `pnpm --filter flash-sale docker redis mysql`.
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
@@ -22,7 +23,7 @@ const backends = {
   redis: `redis://:${REDIS_PASSWORD}@${host}:6379`,
   sentinel: `redis+sentinel://:${REDIS_PASSWORD}@${host}:26379/main`,
   quorum: `redis+quorum://:${REDIS_PASSWORD}@${hosts(6380, 6381, 6382, 6383, 6384)}`,
-  // A paused seller keeps its lock for as long as its session lasts.
+  // A paused seller keeps its lock until its session expires, so a short session keeps the demo fast.
   zookeeper: `zookeeper://${hosts(2181, 2182, 2183)}/shop?sessionTimeout=4000`,
   postgres: `postgres://app:${POSTGRES_PASSWORD}@${host}:5432/app`,
   pgbouncer: `postgres://app:${POSTGRES_PASSWORD}@${host}:6432/app`,
@@ -30,7 +31,7 @@ const backends = {
   mongodb: `mongodb://app:${MONGODB_PASSWORD}@${host}:27017/app?authSource=admin`,
 };
 
-/** The services of compose.yaml that each needs, without those that compose starts before them. */
+/** The services that each backend needs. Compose starts their dependencies. */
 const services = {
   redis: ["redis"],
   sentinel: ["redis-replica", "redis-sentinel"],
@@ -42,25 +43,25 @@ const services = {
   mongodb: ["mongodb"],
 };
 
-/** Returns the command that this machine has: the plugin of docker, or the older program. */
+/** Returns the Compose command of this machine: the Docker plugin or the older standalone program. */
 async function findCompose() {
   for (const command of [["docker", "compose"], ["docker-compose"]]) {
     const [program, ...args] = command;
     if ((await run(program, [...args, "version"], { show: false })).status === 0) return command;
   }
-  throw new PreparationError("docker compose is needed: https://docs.docker.com/compose/install");
+  throw new PreparationError("Docker Compose was not found. Install it: https://docs.docker.com/compose/install");
 }
 
-/** Returns the guarantees of the locks as soon as the server gives one. */
+/** Waits until the server grants a lock, and then returns its guarantees. */
 async function guaranteesOf(url) {
-  const end = performance.now() + 120_000;
+  const deadline = performance.now() + 120_000;
   for (;;) {
     const locks = await createLocks(url, { backendTimeout: 2_000 });
     try {
       await locks.withLock("demo:ready", { waitTimeout: 2_000 }, () => {});
       return locks.guarantees;
     } catch (error) {
-      if (performance.now() > end) throw error;
+      if (performance.now() > deadline) throw error;
       await new Promise((resolve) => setTimeout(resolve, 500));
     } finally {
       await locks.close();
@@ -75,7 +76,7 @@ async function tryServer(url) {
     guarantees = await guaranteesOf(url);
   } catch (error) {
     console.error(error.message);
-    return { outcome: "not reached" };
+    return { outcome: "unreachable" };
   }
   const { exclusion, failover, fencing, order, waiting } = guarantees;
   const start = performance.now();
@@ -85,12 +86,15 @@ async function tryServer(url) {
   return { exclusion, failover, fencing, order, waiting, outcome, seconds };
 }
 
-/** Runs the demo on the chosen servers, or on all. Resolves with status 1 if one of them was not reached or the demo ended unexpectedly. */
+/**
+ * Runs the demo on the chosen servers, or on all. The status is 1 if a server was unreachable or a round had an
+ * unexpected outcome.
+ */
 export async function demoOnDocker(chosen) {
   const names = chosen.length > 0 ? chosen : Object.keys(backends);
   const unknown = names.find((name) => !Object.hasOwn(backends, name));
   if (unknown !== undefined) {
-    throw new PreparationError(`${unknown}: expected some of ${Object.keys(backends).join(", ")}`);
+    throw new PreparationError(`Unknown server: ${unknown}. Choose from ${Object.keys(backends).join(", ")}.`);
   }
   const [program, ...args] = await findCompose();
   const compose = (...more) => run(program, [...args, ...more], { cwd: folder });
@@ -101,9 +105,9 @@ export async function demoOnDocker(chosen) {
     console.log(`\n━━ ${name}`);
     rows[name] = await tryServer(backends[name]);
   }
-  console.log("\nWhat each server guaranteed, and whether every round of the demo ended as expected:");
+  console.log("\nThe guarantees of each server, and whether every round ended as expected:");
   console.table(rows);
   const down = [program, ...args, "--profile monitoring down --volumes"].join(" ");
-  console.log(`The servers still run. To stop them and remove what they stored: (cd docker && ${down})`);
+  console.log(`The servers are still running. To stop them and delete their data: (cd docker && ${down})`);
   return { status: Object.values(rows).every(({ outcome }) => outcome === "as expected") ? 0 : 1 };
 }

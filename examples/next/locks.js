@@ -1,7 +1,8 @@
 import { createLocks } from "@dlock/core";
 
-/** Resolves with the locks of this process. They are opened by the first request, because `next build` loads this file too. */
+/** Returns this process's `Locks`. It is created on the first request, because `next build` also loads this file. */
 export function getLocks() {
-  // Next.js has a copy of this file for each route, and makes new ones while you edit. What is global stays.
-  return (globalThis.locks ??= createLocks(process.env.DLOCK_URL || "sqlite:./locks.db"));
+  // Next.js loads this module once per route, and again on each hot reload. A global variable survives both.
+  globalThis.locks ??= createLocks(process.env.DLOCK_URL || "sqlite:./locks.db");
+  return globalThis.locks;
 }

@@ -1,5 +1,6 @@
 export default {
-  // Next.js would take the repository around this folder for the application, and write instructions for AI agents into it.
+  // Without these settings, Next.js would treat the enclosing repository as the application's root and write
+  // instruction files for AI agents into it.
   turbopack: { root: import.meta.dirname },
   agentRules: false,
   experimental: { agentUpgrade: false },

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { createLocks } from "@dlock/core";
 import { sell, stockUp } from "./stock.js";
 
-const [shared, units = "20"] = process.argv.slice(2);
+const [sharedFolder, units = "20"] = process.argv.slice(2);
 const buyers = Number(units) + 10;
 
-// The backend is the one that DLOCK_URL, DLOCK_CONFIG, or a dlock.config.json here or above names.
+// Without an argument, the backend comes from DLOCK_URL, DLOCK_CONFIG or a dlock.config.json file.
 const locks = await createLocks();
-// Processes that are given the same folder sell the same stock.
-const folder = shared ?? (await mkdtemp(join(tmpdir(), "dlock-any-backend-")));
+// Processes that receive the same folder sell from the same stock.
+const folder = sharedFolder ?? (await mkdtemp(join(tmpdir(), "dlock-any-backend-")));
 await stockUp(folder, Number(units));
 let sold = 0;
 const buy = async (): Promise<void> => {
@@ -25,4 +25,4 @@ console.log(
   `${buyers} buyers, ${sold} sold (exclusion: ${locks.guarantees.exclusion}, waiting: ${locks.guarantees.waiting})`,
 );
 await locks.close();
-if (shared === undefined) await rm(folder, { recursive: true });
+if (sharedFolder === undefined) await rm(folder, { recursive: true });

@@ -4,13 +4,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 interface Stock {
   left: number;
-  /** The largest fencing token that has written. */
+  /** The fencing token of the most recent write. */
   token: string;
 }
 
 const fileOf = (folder: string) => join(folder, "stock.json");
 
-/** Fills the stock, unless another process has done that. */
+/** Creates the stock file, unless another process already has. */
 export async function stockUp(folder: string, left: number): Promise<void> {
   const stock: Stock = { left, token: "0" };
   await writeFile(fileOf(folder), JSON.stringify(stock), { flag: "wx" }).catch((error: NodeJS.ErrnoException) => {
@@ -18,10 +18,13 @@ export async function stockUp(folder: string, left: number): Promise<void> {
   });
 }
 
-/** Sells one unit: reads, thinks, writes. Without a lock, two buyers get the same unit. Resolves with false if nothing is left. */
+/**
+ * Sells one unit, or resolves with false if the stock is empty. This is a read-modify-write, so without a lock two
+ * buyers would get the same unit.
+ */
 export async function sell(folder: string, token: bigint): Promise<boolean> {
   const stock = JSON.parse(await readFile(fileOf(folder), "utf8")) as Stock;
-  if (token <= BigInt(stock.token)) throw new Error(`a stale holder: token ${token} after ${stock.token}`);
+  if (token <= BigInt(stock.token)) throw new Error(`Stale lock holder: token ${token} is not above ${stock.token}.`);
   await sleep(1);
   const sold = stock.left > 0;
   await writeFile(fileOf(folder), JSON.stringify({ left: stock.left - Number(sold), token: String(token) }));

@@ -7,12 +7,12 @@ import { promisify } from "node:util";
 import type { Config } from "@dlock/core";
 import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper, startRedisQuorum } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { endsByItself } from "./ends-by-itself.js";
+import { exitsWithoutClose } from "./exits-without-close.js";
 
 const program = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 const units = 20;
 
-/** Runs the program in as many processes at once, with nothing but another configuration. */
+/** Runs the program in several concurrent processes. Only the configuration differs between tests. */
 async function run(config: (folder: string) => Config, processes = 2): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "dlock-any-"));
   try {
@@ -39,38 +39,38 @@ async function opened<Server extends { readonly stop: () => Promise<unknown> }>(
 
 const only = (url: string): Config => ({ backends: { main: url } });
 
-describe("the same program sells each unit once, and one that closes nothing comes to its end", () => {
+describe("the same program sells each unit once, and a program that never calls close() still exits", () => {
   test("on memory, within one process", async () => {
     await run(() => only("memory:"), 1);
-    await endsByItself("memory:");
+    await exitsWithoutClose("memory:");
   });
 
   test("on SQLite", async () => {
     await run((folder) => only(`sqlite:${folder}/locks.db`));
     const folder = await mkdtemp(join(tmpdir(), "dlock-ends-"));
-    await endsByItself(`sqlite:${folder}/locks.db`);
+    await exitsWithoutClose(`sqlite:${folder}/locks.db`);
     await rm(folder, { recursive: true });
   });
 
-  test("on an adapter of one's own", () =>
+  test("on a custom adapter", () =>
     run((folder) => ({
-      // Looked up from the configuration file's folder, and then from the program's.
+      // The adapter is resolved from the configuration file's folder first, and then from the program's.
       backends: { files: { url: `file:${folder}/locks`, adapter: fileURLToPath(import.meta.resolve("dlock-file")) } },
     })));
 
-  test.runIf(isSelected("redis"))("on Redis, and on a majority of five", async () => {
+  test.runIf(isSelected("redis"))("on Redis, and on a quorum of five", async () => {
     const [redis, quorum] = await Promise.all([opened(openRedis()), opened(startRedisQuorum(5))]);
     const majority = `redis+quorum://${quorum.nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
     await run(() => only(redis.url));
     await run(() => only(majority));
     await run(() => ({ backends: { all: { quorum: quorum.nodes.map(({ url }) => url) } } }));
-    await endsByItself(redis.url, majority);
+    await exitsWithoutClose(redis.url, majority);
   });
 
   test.runIf(isSelected("zookeeper"))("on ZooKeeper", async () => {
     const zookeeper = await opened(openZooKeeper());
     await run(() => only(`${zookeeper.url}/any-backend`));
-    await endsByItself(`${zookeeper.url}/any-backend`);
+    await exitsWithoutClose(`${zookeeper.url}/any-backend`);
   });
 
   for (const [name, open, strategies, queries] of [
@@ -82,7 +82,7 @@ describe("the same program sells each unit once, and one that closes nothing com
       for (const strategy of strategies) {
         await run(() => ({ backends: { main: { url: database.url, strategy } } }));
       }
-      await endsByItself(...queries.map((query) => `${database.url}?${query}`));
+      await exitsWithoutClose(...queries.map((query) => `${database.url}?${query}`));
     });
   }
 

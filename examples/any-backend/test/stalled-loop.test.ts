@@ -16,20 +16,20 @@ const entries = servers.flatMap(({ url }) =>
     : [{ url }],
 );
 
-/** As a long computation does, but it leaves the processor to the servers. */
+/** Blocks the event loop like a long computation, but leaves the CPU to the servers. */
 function block(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-test("an event loop that stands still loses nothing that the server kept, on any backend", async () => {
+test("a blocked event loop loses no lock that the server still holds, on any backend", async () => {
   const all = await Promise.all(entries.map((entry) => createLocks(entry)));
   onTestFinished(async () => void (await Promise.all(all.map((locks) => locks.close()))));
-  const held = await Promise.all(all.map((locks, place) => locks.acquire(`k${place}`, { ttl: 12_000 })));
+  const held = await Promise.all(all.map((locks, index) => locks.acquire(`k${index}`, { ttl: 12_000 })));
   for (const ms of [800, 300, 500, 800, 400, 700, 800]) {
     await sleep(Math.random() * 60);
     block(ms);
   }
-  // Renewals are under way, and their answers arrive meanwhile.
+  // The replies to these renewals arrive while the event loop is blocked.
   const renewed = held.map((lock) => lock.extend());
   await new Promise((resolve) => process.nextTick(resolve));
   block(3_500);

@@ -1,4 +1,5 @@
-// Sells one unit under a lock: `node main.mjs redis://localhost`. Each provider is made by hand, because a bundler cannot see what a URL would load.
+// Sells one unit under a lock: `node main.mjs redis://localhost`.
+// The providers are imported explicitly, because a bundler cannot see which adapter a URL would load at run time.
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis/ioredis";
 import { sqlProvider } from "@dlock/sql/sqlite";

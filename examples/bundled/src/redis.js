@@ -3,7 +3,7 @@ import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis/ioredis";
 
 async function main(url) {
-  // By hand, because a bundler cannot see what a URL would load.
+  // The provider is imported explicitly, because a bundler cannot see which adapter a URL would load at run time.
   const provider = redisProvider({ url });
   const locks = await createLocks(provider);
   console.log(await locks.withLock("stock:42", () => "sold"));

@@ -9,11 +9,14 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { bundlers } from "./bundlers.js";
 
-/** All drivers cost rollup and webpack many seconds, and two more servers have to start. */
+/**
+ * By default, the matrix is reduced: bundling all drivers takes rollup and webpack many seconds, and needs two more
+ * servers.
+ */
 const savesTime = !process.env["DLOCK_TEST_ALL"];
 const bundles = savesTime ? ["esbuild.cjs"] : Object.keys(bundlers);
 
-/** The folder in which the bundles run, without `node_modules` beside or above it. */
+/** The bundles run in this folder, from which no `node_modules` can be resolved. */
 let folder: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "dlock-bundled-"));
@@ -21,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-/** Makes one file of a program. Fails if the bundler warns of a package of dlock. */
+/** Bundles a program. Fails if the bundler warns about a dlock package. */
 async function bundle(program: string, name: string): Promise<string> {
   const file = `${program}-${name}`;
   const source = fileURLToPath(new URL(`../src/${program}.js`, import.meta.url));
@@ -35,8 +38,8 @@ async function run(file: string, url: string): Promise<string> {
   return stdout.trim();
 }
 
-describe("one file sells under a lock", () => {
-  test.runIf(isSelected("redis")).each(Object.keys(bundlers))("on Redis, made by %s", async (name) => {
+describe("a single-file bundle takes a lock", () => {
+  test.runIf(isSelected("redis")).each(Object.keys(bundlers))("on Redis, built as %s", async (name) => {
     const redis = await openRedis();
     onTestFinished(() => redis.stop());
     expect(await run(await bundle("redis", name), redis.url)).toBe("sold");
@@ -54,7 +57,7 @@ describe("one file sells under a lock", () => {
     });
   }
 
-  test("on SQLite, whose driver is native and stays beside the file", async () => {
+  test("on SQLite, whose native driver stays outside the bundle", async () => {
     await mkdir(join(folder, "node_modules"));
     const driver = fileURLToPath(new URL("../node_modules/libsql", import.meta.url));
     await symlink(driver, join(folder, "node_modules/libsql"));
@@ -67,8 +70,8 @@ test.each([
   ["@dlock/sql/postgres", "/pg/lib/", /mysql2|libsql|better-sqlite3|knex/],
   ["@dlock/redis/ioredis", "/ioredis/built/", /@redis/],
   ["@dlock/redis/node-redis", "/@redis/client/", /ioredis\/built/],
-])("a bundle with %s does not look for other drivers", async (door, driver, others) => {
-  const contents = `import "${door}"; import "@dlock/sql/sqlite";`;
+])("a bundle with %s includes no other drivers", async (entryPoint, driver, others) => {
+  const contents = `import "${entryPoint}"; import "@dlock/sql/sqlite";`;
   const stdin = { contents, resolveDir: fileURLToPath(new URL(".", import.meta.url)) };
   const { metafile } = await build({ stdin, bundle: true, platform: "node", write: false, metafile: true });
   const inputs = Object.keys(metafile.inputs).join("\n");
@@ -76,7 +79,7 @@ test.each([
   expect(inputs).not.toMatch(others);
 });
 
-test("a URL in a bundle is an error that says what to write", async () => {
-  const said = await run(await bundle("url", "esbuild.cjs"), "redis://localhost");
-  expect(said).toContain("createLocks(redisProvider({ url }))");
+test("a URL in a bundle fails with an error that explains the fix", async () => {
+  const message = await run(await bundle("url", "esbuild.cjs"), "redis://localhost");
+  expect(message).toContain("createLocks(redisProvider({ url }))");
 });

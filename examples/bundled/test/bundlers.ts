@@ -6,10 +6,10 @@ import { build, type BuildOptions } from "esbuild";
 import { rollup } from "rollup";
 import webpack from "webpack";
 
-/** Makes one file of a program, and resolves with the warnings. */
+/** Bundles a program into one file, and resolves with the warnings. */
 type Bundle = (program: string, file: string) => Promise<readonly string[]>;
 
-/** The bundlers, by the name of the file that each one makes. */
+/** The bundlers, by the name of their output file. */
 export const bundlers: Readonly<Record<string, Bundle>> = {
   "esbuild.cjs": withEsbuild({ format: "cjs" }),
   // Drivers are CommonJS, and call `require`.

@@ -1,2 +1,2 @@
-/** Ends the sale. The message is one line for the person who started it. */
+/** An expected failure that ends the demo. Its message is printed as one line, without a stack trace. */
 export class SaleError extends Error {}

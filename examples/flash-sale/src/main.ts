@@ -2,69 +2,69 @@ import { constants } from "node:os";
 import { parseArgs } from "node:util";
 import { createLocks, type Guarantees, LockError } from "@dlock/core";
 import { SaleError } from "./error.js";
-import { Folder } from "./folder.js";
+import { TempFolder } from "./temp-folder.js";
 import { progress } from "./progress.js";
-import { type Played, story, table } from "./report.js";
+import { type FinishedRound, describeResult, summaryTable } from "./report.js";
 import type { Result } from "./result.js";
 import { type Round, rounds, stripedRound } from "./round.js";
 import { buyers, sale, units } from "./sale.js";
-import { Staff } from "./staff.js";
+import { SellerPool } from "./seller-pool.js";
 import { Stock } from "./stock.js";
 
 const sellers = 8;
 
-/** Plays every round and prints the table. Resolves with false if a round did not end as expected. */
+/** Runs every round and prints the summary. Resolves with false if a round did not end as expected. */
 async function flashSale(signal: AbortSignal): Promise<boolean> {
-  const program = rounds.toSpliced(2, 0, ...askStripes().map(stripedRound));
-  await using folder = await Folder.create();
-  // The sellers inherit it: one environment variable is the whole choice of a backend.
+  const allRounds = rounds.toSpliced(2, 0, ...parseStripes().map(stripedRound));
+  await using folder = await TempFolder.create();
+  // The sellers inherit this variable, which is all that they need to select the backend.
   process.env["DLOCK_URL"] ||= `sqlite:${folder.file("locks.db")}`;
-  const { exclusion, fencing, alive } = await askGuarantees();
+  const { exclusion, fencing, alive } = await checkBackend();
   signal.throwIfAborted();
 
   const stockFile = folder.file("stock.db");
   using stock = new Stock(stockFile);
-  await using staff = new Staff(sellers, stockFile, signal);
-  await staff.ready();
+  await using pool = new SellerPool(sellers, stockFile, signal);
+  await pool.ready();
   console.log(`${sellers} processes sell ${units} units to ${buyers} buyers.`);
-  console.log(`Their locks give exclusion: ${exclusion}, fencing: ${fencing}, alive: ${alive}.`);
+  console.log(`The backend guarantees exclusion: ${exclusion}, fencing: ${fencing}, alive: ${alive}.`);
 
-  const played: Played[] = [];
-  for (const round of program) {
+  const finished: FinishedRound[] = [];
+  for (const round of allRounds) {
     console.log(`\nRound ${round.id}, ${round.title}\n  Expected: ${round.expected}.`);
-    const result = await play(round, staff, stock);
-    console.log(story(result));
-    played.push({ round, result });
+    const result = await runWithProgress(round, pool, stock);
+    console.log(describeResult(result));
+    finished.push({ round, result });
   }
-  console.log(`\n${table(played)}`);
-  return played.every(({ round, result }) => round.isExpected(result));
+  console.log(`\n${summaryTable(finished)}`);
+  return finished.every(({ round, result }) => round.isExpected(result));
 }
 
-async function play(round: Round, staff: Staff, stock: Stock): Promise<Result> {
-  using shown = progress(buyers);
-  return await sale(round, staff, stock, () => shown.step());
+async function runWithProgress(round: Round, pool: SellerPool, stock: Stock): Promise<Result> {
+  using display = progress(buyers);
+  return await sale(round, pool, stock, () => display.step());
 }
 
-/** Returns the number after `--stripes`, if there is one. */
-function askStripes(): readonly number[] {
-  let given: string | undefined;
+/** Returns the value of `--stripes` as an array of one number, or an empty array without that flag. */
+function parseStripes(): readonly number[] {
+  let value: string | undefined;
   try {
-    given = parseArgs({ options: { stripes: { type: "string" } } }).values.stripes;
+    value = parseArgs({ options: { stripes: { type: "string" } } }).values.stripes;
   } catch (error) {
     throw new SaleError((error as Error).message);
   }
-  if (given === undefined) return [];
-  const stripes = Number(given);
+  if (value === undefined) return [];
+  const stripes = Number(value);
   if (Number.isInteger(stripes) && stripes >= 2 && stripes <= units) return [stripes];
-  throw new SaleError(`--stripes ${given}: expected a number from 2 to ${units}`);
+  throw new SaleError(`--stripes must be a whole number from 2 to ${units}, but got ${value}.`);
 }
 
-/** Connects to the backend, so that a wrong address is reported before any seller is started. */
-async function askGuarantees(): Promise<Guarantees> {
+/** Connects to the backend, so that a wrong URL is reported before any seller starts. */
+async function checkBackend(): Promise<Guarantees> {
   await using locks = await createLocks(undefined, { connect: true });
   if (locks.guarantees.exclusion !== "process") return locks.guarantees;
   throw new SaleError(
-    "DLOCK_URL names locks that live inside one process, and the sellers are several: they cannot share them",
+    "This backend only locks inside one process, but the sellers are separate processes. Change or unset DLOCK_URL.",
   );
 }
 

@@ -1,36 +1,36 @@
 /** A way to protect the critical section. */
 export type Method = "unlocked" | "locked" | "fenced" | "striped";
 
-/** Shop to seller: one buyer to serve. */
+/** Tells a seller to serve one buyer. */
 export interface Order {
   readonly item: string;
   readonly buyer: number;
   readonly method: Method;
-  /** ms that the lock outlives a seller who cannot renew it. */
+  /** How long the lock lasts without a renewal, in milliseconds. */
   readonly ttl: number;
-  /** The number of parts of the stock. Each has a lock of its own. */
+  /** The number of parts into which the stock is split. Each part has its own lock. */
   readonly stripes: number;
-  /** True if the seller thinks until the shop says "go on". */
-  readonly hold?: boolean;
+  /** If true, the seller waits for "resume" between reading and writing the stock. */
+  readonly waitForResume?: boolean;
 }
 
-/** A message from the shop to a seller. */
-export type ToSeller = Order | "go on";
+/** A message from the main process to a seller. */
+export type ToSeller = Order | "resume";
 
-/** `refused`: the stock had already seen a larger fencing token. */
-export type Outcome = "sold" | "sold out" | "refused";
+/** "rejected" means that the stock had already seen a higher fencing token. */
+export type Outcome = "sold" | "sold out" | "rejected";
 
-/** The answer of a seller who has served a buyer. */
+/** A seller's reply to an order. */
 export interface Served {
   readonly kind: "served";
   readonly outcome: Outcome;
-  /** The message of the `LockLostError`, if the lock ended before the sale did. */
+  /** The message of the `LockLostError`, if the lock was lost during the sale. */
   readonly lost?: string;
 }
 
-/** A message from a seller to the shop. */
+/** A message from a seller to the main process. */
 export type FromSeller =
   | { readonly kind: "ready" }
-  | { readonly kind: "thinking"; readonly left: number }
+  | { readonly kind: "stock read"; readonly left: number }
   | Served
   | { readonly kind: "failed"; readonly message: string };

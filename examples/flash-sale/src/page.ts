@@ -1,19 +1,19 @@
-// The flash sale as a web page, on which the stock is seen falling in four ways.
+// Serves a web page that charts the stock live during each round of the flash sale.
 import { readFileSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SaleError } from "./error.js";
-import { Folder } from "./folder.js";
+import { TempFolder } from "./temp-folder.js";
 import { rounds } from "./round.js";
 import { sale } from "./sale.js";
-import { Staff } from "./staff.js";
+import { SellerPool } from "./seller-pool.js";
 import { Stock } from "./stock.js";
 
 const page = readFileSync(new URL("../page.html", import.meta.url));
 const sellers = 8;
 const backend = process.env["DLOCK_URL"];
 
-/** One point of a curve: after so many buyers, so many units are left and so many orders accepted. */
+/** One point of a chart: the units left and the orders accepted after this number of buyers. */
 interface Point {
   readonly round: string;
   readonly buyers: number;
@@ -21,35 +21,35 @@ interface Point {
   readonly sold: number;
 }
 
-/** Plays all rounds, and reports a point for every buyer. */
-async function play(tell: (point: Point) => void, signal: AbortSignal): Promise<void> {
-  await using folder = await Folder.create();
-  // The sellers inherit it. The folder lives for one sale.
+/** Runs all rounds, and reports a point after each buyer. */
+async function runRounds(onPoint: (point: Point) => void, signal: AbortSignal): Promise<void> {
+  await using folder = await TempFolder.create();
+  // The sellers inherit this variable. Each sale gets a new SQLite file.
   process.env["DLOCK_URL"] = backend || `sqlite:${folder.file("locks.db")}`;
   const stockFile = folder.file("stock.db");
   using stock = new Stock(stockFile);
-  await using staff = new Staff(sellers, stockFile, signal);
-  await staff.ready();
+  await using pool = new SellerPool(sellers, stockFile, signal);
+  await pool.ready();
   for (const round of rounds) {
     const item = `round-${round.id}`;
     let buyers = 0;
-    await sale(round, staff, stock, () => {
+    await sale(round, pool, stock, () => {
       buyers += 1;
-      tell({ round: round.id, buyers, left: stock.left(item), sold: stock.sold(item) });
+      onPoint({ round: round.id, buyers, left: stock.left(item), sold: stock.sold(item) });
     });
   }
 }
 
-/** Sends a sale as events of the server, until it is over or the visitor is gone. */
+/** Streams a sale as server-sent events, until it ends or the browser disconnects. */
 async function stream(response: ServerResponse): Promise<void> {
-  // The visitor left while others were served.
+  // The browser may have disconnected while an earlier sale was running.
   if (response.destroyed) return;
-  const gone = new AbortController();
-  response.on("close", () => gone.abort(new SaleError("the visitor is gone")));
+  const disconnected = new AbortController();
+  response.on("close", () => disconnected.abort(new SaleError("the browser disconnected")));
   response.writeHead(200, { "Content-Type": "text/event-stream", "Cache-Control": "no-store" });
   const send = (event: string, data: unknown) => response.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`);
   try {
-    await play((point) => send("point", point), gone.signal);
+    await runRounds((point) => send("point", point), disconnected.signal);
     send("end", null);
   } catch (error) {
     if (!(error instanceof SaleError)) throw error;
@@ -58,7 +58,7 @@ async function stream(response: ServerResponse): Promise<void> {
   response.end();
 }
 
-// Only one sale at a time: each has eight processes.
+// Sales run one at a time, because each starts eight processes.
 let running = Promise.resolve();
 const server = createServer((request, response) => {
   if (request.url === "/sale") running = running.then(() => stream(response));

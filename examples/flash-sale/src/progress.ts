@@ -1,19 +1,19 @@
 import { Presets, SingleBar } from "cli-progress";
 
-/** Shows how many buyers were served: a bar on a terminal, a few lines elsewhere. */
+/** Shows how many buyers have been served, as a progress bar on a terminal and as plain lines otherwise. */
 export interface Progress {
   step(): void;
   [Symbol.dispose](): void;
 }
 
-/** Begins to show the progress of a sale with `total` buyers. */
+/** Starts showing the progress of a sale with `total` buyers. */
 export function progress(total: number): Progress {
   const live = process.stdout.isTTY && !process.env["CI"];
   return live ? bar(total) : lines(total);
 }
 
 function bar(total: number): Progress {
-  const shown = new SingleBar(
+  const display = new SingleBar(
     {
       format: "  {bar} {value}/{total} buyers",
       stream: process.stdout,
@@ -23,8 +23,8 @@ function bar(total: number): Progress {
     },
     Presets.shades_classic,
   );
-  shown.start(total, 0);
-  return { step: () => shown.increment(), [Symbol.dispose]: () => shown.stop() };
+  display.start(total, 0);
+  return { step: () => display.increment(), [Symbol.dispose]: () => display.stop() };
 }
 
 function lines(total: number): Progress {

@@ -2,37 +2,37 @@ import Table from "cli-table3";
 import type { LateSale, Result } from "./result.js";
 import type { Round } from "./round.js";
 
-/** A round that is over. */
-export interface Played {
+/** A round and its result. */
+export interface FinishedRound {
   readonly round: Round;
   readonly result: Result;
 }
 
-/** Returns sentences about a round. */
-export function story({ units, sold, oversold, left, lost, late }: Result): string {
-  const lines = late === undefined ? [] : pauseStory(late);
+/** Describes what happened in a round. */
+export function describeResult({ units, sold, oversold, left, lost, late }: Result): string {
+  const lines = late === undefined ? [] : describePause(late);
   lines.push(...lost.map((message) => `LockLostError: ${message}.`));
-  lines.push(`Result: ${sold} orders accepted for ${units} units, ${oversold} oversold; the stock says ${left} left.`);
+  lines.push(`Result: ${sold} orders accepted for ${units} units, ${oversold} oversold, ${left} left in stock.`);
   return lines.map((line) => `  ${line}`).join("\n");
 }
 
-function pauseStory({ seller, read, before, after, outcome, paused }: LateSale): string[] {
-  const end = outcome === "sold" ? "its late write was accepted" : "its late write was refused";
+function describePause({ seller, read, before, after, outcome, pausedMs }: LateSale): string[] {
+  const verdict = outcome === "sold" ? "accepted" : "rejected";
   return [
-    `${seller} read ${read} and was stopped for ${seconds(paused)}; the others sold on, down to ${before}.`,
-    `Then ${seller} woke and ${end}: the stock went from ${before} to ${after}.`,
+    `${seller} read a stock of ${read} and was paused for ${seconds(pausedMs)}. Meanwhile, the stock fell to ${before}.`,
+    `Then ${seller} resumed, and its stale write was ${verdict}: the stock went from ${before} to ${after}.`,
   ];
 }
 
 /** Returns a table of all rounds. */
-export function table(played: readonly Played[]): string {
+export function summaryTable(finished: readonly FinishedRound[]): string {
   const rows = new Table({
-    head: ["round", "orders", "oversold", "left", "late write", "lost", "time", "outcome"],
+    head: ["round", "orders", "oversold", "left", "stale write", "locks lost", "time", "outcome"],
     colAligns: ["left", "right", "right", "right", "left", "right", "right", "left"],
     style: { head: [], border: [], compact: true },
   });
-  for (const { round, result } of played) {
-    const { sold, oversold, left, late, lost, took } = result;
+  for (const { round, result } of finished) {
+    const { sold, oversold, left, late, lost, durationMs } = result;
     rows.push([
       `${round.id} ${round.title}`,
       sold,
@@ -40,7 +40,7 @@ export function table(played: readonly Played[]): string {
       left,
       late?.outcome ?? "",
       lost.length,
-      seconds(took),
+      seconds(durationMs),
       outcomeOf(round, result),
     ]);
   }

@@ -1,31 +1,29 @@
 import type { Outcome } from "./messages.js";
 
-/** The result of a round, counted in the database and from the reports of the sellers. */
+/** The result of a round, from the database and the sellers' replies. */
 export interface Result {
   readonly units: number;
   readonly buyers: number;
-  /** Orders in the database. */
+  /** The number of accepted orders. */
   readonly sold: number;
   readonly oversold: number;
   /** The number of units that the stock shows at the end. */
   readonly left: number;
-  /** The messages of `LockLostError`, one for each sale that outlived its lock. */
+  /** One `LockLostError` message for each sale that outlasted its lock. */
   readonly lost: readonly string[];
   readonly late: LateSale | undefined;
-  /** ms */
-  readonly took: number;
+  readonly durationMs: number;
 }
 
-/** The sale of the seller who was paused. */
+/** The sale of the paused seller. */
 export interface LateSale {
   readonly seller: string;
-  /** The stock that the seller had read. */
+  /** The stock that the seller read before its pause. */
   readonly read: number;
-  /** The stock just before the seller went on. */
+  /** The stock just before the seller resumed. */
   readonly before: number;
-  /** The stock just after. */
+  /** The stock after the seller tried to write. */
   readonly after: number;
   readonly outcome: Outcome;
-  /** ms */
-  readonly paused: number;
+  readonly pausedMs: number;
 }

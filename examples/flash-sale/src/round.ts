@@ -1,21 +1,21 @@
 import type { Method } from "./messages.js";
 import type { Result } from "./result.js";
 
-/** One way to run the sale, and the outcome that it is expected to have. */
+/** One way to run the sale, with its expected outcome. */
 export interface Round {
   readonly id: string;
   readonly title: string;
   readonly method: Method;
-  /** True if one seller is stopped in the middle of a sale, for longer than its lock lives. */
+  /** If true, one seller is paused in the middle of a sale until its lock has expired. */
   readonly pause: boolean;
-  /** The number of parts of the stock. */
+  /** The number of parts into which the stock is split. */
   readonly stripes: number;
-  /** The expected outcome, in words. Some rounds are expected to oversell: they show what goes wrong. */
+  /** Describes the expected outcome. Some rounds oversell on purpose, to show what can go wrong. */
   readonly expected: string;
   isExpected(result: Result): boolean;
 }
 
-/** The rounds that are always played. */
+/** The default rounds. */
 export const rounds: readonly Round[] = [
   {
     id: "1",
@@ -23,7 +23,7 @@ export const rounds: readonly Round[] = [
     method: "unlocked",
     pause: false,
     stripes: 1,
-    expected: "overselling, because the sellers race",
+    expected: "overselling, because of a race condition between the sellers",
     isExpected: ({ oversold }) => oversold > 0,
   },
   {
@@ -33,7 +33,7 @@ export const rounds: readonly Round[] = [
     pause: false,
     stripes: 1,
     expected: "each unit is sold once",
-    isExpected: (result) => exact(result) && result.lost.length === 0,
+    isExpected: (result) => soldExactlyOnce(result) && result.lost.length === 0,
   },
   {
     id: "3a",
@@ -41,7 +41,7 @@ export const rounds: readonly Round[] = [
     method: "locked",
     pause: true,
     stripes: 1,
-    expected: "overselling, because a paused seller writes a stale stock",
+    expected: "overselling, because a paused seller writes a stale value after its lock has expired",
     isExpected: ({ oversold, late, lost }) => oversold > 0 && late?.outcome === "sold" && lost.length === 1,
   },
   {
@@ -50,12 +50,12 @@ export const rounds: readonly Round[] = [
     method: "fenced",
     pause: true,
     stripes: 1,
-    expected: "each unit is sold once, because the stale write is refused",
-    isExpected: (result) => exact(result) && result.late?.outcome === "refused" && result.lost.length === 1,
+    expected: "each unit is sold once, because the fencing token lets the database reject the stale write",
+    isExpected: (result) => soldExactlyOnce(result) && result.late?.outcome === "rejected" && result.lost.length === 1,
   },
 ];
 
-/** Returns the round in which each part of the stock has a lock of its own. */
+/** Returns a round that splits the stock into parts, each with its own lock. */
 export function stripedRound(stripes: number): Round {
   return {
     id: "2s",
@@ -64,10 +64,10 @@ export function stripedRound(stripes: number): Round {
     pause: false,
     stripes,
     expected: "each unit is sold once, under whichever lock is free",
-    isExpected: (result) => exact(result) && result.lost.length === 0,
+    isExpected: (result) => soldExactlyOnce(result) && result.lost.length === 0,
   };
 }
 
-function exact({ units, sold, left }: Result): boolean {
+function soldExactlyOnce({ units, sold, left }: Result): boolean {
   return sold === units && left === 0;
 }

@@ -2,34 +2,34 @@ import { SaleError } from "./error.js";
 import type { Order, Served } from "./messages.js";
 import type { LateSale, Result } from "./result.js";
 import type { Round } from "./round.js";
-import type { Staff } from "./staff.js";
+import type { SellerPool } from "./seller-pool.js";
 import { partOf, type Stock } from "./stock.js";
 
-/** The stock at the beginning of a round. */
+/** The stock at the start of a round. */
 export const units = 100;
 /** The number of buyers in a round. */
 export const buyers = 300;
-/** The number of buyers that the others serve while one seller is paused. */
-const meanwhile = 20;
+/** The number of buyers that the other sellers serve while one seller is paused. */
+const buyersDuringPause = 20;
 const ttl = 10_000;
-const pausedTtl = 1_000;
+const pausedTtlMs = 1_000;
 
-/** Plays one round with a full stock; `each` hears of every buyer who was served. */
-export async function sale(round: Round, staff: Staff, stock: Stock, each: () => void): Promise<Result> {
+/** Runs one round with a full stock. It calls `onServed` after each buyer. */
+export async function sale(round: Round, pool: SellerPool, stock: Stock, onServed: () => void): Promise<Result> {
   const { id, method, stripes } = round;
   const item = `round-${id}`;
   const parts = stripes === 1 ? [item] : Array.from({ length: stripes }, (_, stripe) => partOf(item, stripe));
   const orders = Array.from({ length: buyers }, (_, n): Order => ({ item, buyer: n + 1, method, ttl, stripes }));
   const lost: string[] = [];
-  const note = (served: Served): void => {
+  const record = (served: Served): void => {
     if (served.lost !== undefined) lost.push(served.lost);
-    each();
+    onServed();
   };
 
-  const started = performance.now();
-  for (const [place, part] of parts.entries()) stock.put(part, share(units, stripes, place));
-  const late = round.pause ? await pauseOne(orders.splice(0, meanwhile + 1), staff, stock, note) : undefined;
-  await staff.serve(orders, note);
+  const startedAt = performance.now();
+  for (const [index, part] of parts.entries()) stock.put(part, share(units, stripes, index));
+  const late = round.pause ? await pauseOne(orders.splice(0, buyersDuringPause + 1), pool, stock, record) : undefined;
+  await pool.serve(orders, record);
 
   const sold = sum(parts.map((part) => stock.sold(part)));
   return {
@@ -40,39 +40,43 @@ export async function sale(round: Round, staff: Staff, stock: Stock, each: () =>
     left: sum(parts.map((part) => stock.left(part))),
     lost,
     late,
-    took: performance.now() - started,
+    durationMs: performance.now() - startedAt,
   };
 }
 
-function share(all: number, parts: number, place: number): number {
-  return Math.floor(all / parts) + (place < all % parts ? 1 : 0);
+function share(all: number, parts: number, index: number): number {
+  return Math.floor(all / parts) + (index < all % parts ? 1 : 0);
 }
 
 function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0);
+  return numbers.reduce((total, value) => total + value, 0);
 }
 
-/** Stops one seller after it has taken the lock and read the stock. The others sell meanwhile. Then it wakes and writes. */
+/** Pauses one seller after it has acquired the lock and read the stock, lets the others sell, and then resumes it. */
 async function pauseOne(
   [first, ...rest]: Order[],
-  staff: Staff,
+  pool: SellerPool,
   stock: Stock,
-  note: (served: Served) => void,
+  record: (served: Served) => void,
 ): Promise<LateSale> {
-  const [sleeper, ...others] = staff.sellers;
-  if (first === undefined || sleeper === undefined) throw new SaleError("a pause takes a buyer and a seller");
+  const [pausedSeller, ...others] = pool.sellers;
+  if (first === undefined || pausedSeller === undefined)
+    throw new SaleError("a pause needs at least one buyer and one seller");
 
   const pause = async () => {
-    const read = await sleeper.thinking();
-    const stopped = performance.now();
-    sleeper.pause();
-    // Their first sale waits until the paused seller's lock has run out.
-    await staff.serve(rest, note, others);
+    const read = await pausedSeller.stockRead();
+    const pausedAt = performance.now();
+    pausedSeller.pause();
+    // The first of these sales waits until the paused seller's lock expires.
+    await pool.serve(rest, record, others);
     const before = stock.left(first.item);
-    sleeper.goOn();
-    return { read, before, paused: performance.now() - stopped };
+    pausedSeller.resume();
+    return { read, before, pausedMs: performance.now() - pausedAt };
   };
-  const [served, seen] = await Promise.all([sleeper.serve({ ...first, ttl: pausedTtl, hold: true }), pause()]);
-  note(served);
-  return { seller: sleeper.name, ...seen, after: stock.left(first.item), outcome: served.outcome };
+  const [served, seen] = await Promise.all([
+    pausedSeller.serve({ ...first, ttl: pausedTtlMs, waitForResume: true }),
+    pause(),
+  ]);
+  record(served);
+  return { seller: pausedSeller.name, ...seen, after: stock.left(first.item), outcome: served.outcome };
 }

@@ -5,21 +5,21 @@ import { nextStripe, striped } from "@dlock/core/recipes";
 import type { FromSeller, Method, Order, Outcome, Served, ToSeller } from "./messages.js";
 import { partOf, Stock } from "./stock.js";
 
-// One of the processes that sell from the same stock. DLOCK_URL says where its locks live.
+// One of several processes that sell from the same stock. DLOCK_URL selects the lock backend.
 const locks = await createLocks();
 const stock = new Stock(process.argv[2] ?? "stock.db");
 
-/** The critical section, the same in every round. */
+/** The critical section, which is the same in every round: a read-modify-write of the stock. */
 async function sell(order: Order, token?: bigint): Promise<Outcome> {
-  // Before it reads: otherwise an earlier holder could still write between its reading and its writing.
-  if (token !== undefined && !stock.show(order.item, token)) return "refused";
+  // Record the token before reading. Otherwise an earlier holder could still write between this read and this write.
+  if (token !== undefined && !stock.fence(order.item, token)) return "rejected";
   const left = stock.left(order.item);
   if (left === 0) return "sold out";
-  await think(order, left);
-  return stock.sell(order.item, order.buyer, left - 1, token) ? "sold" : "refused";
+  await simulateWork(order, left);
+  return stock.sell(order.item, order.buyer, left - 1, token) ? "sold" : "rejected";
 }
 
-/** The ways to sell: without a lock, under a lock, under a lock whose token the stock checks, and under any one of several locks. */
+/** Sells without a lock, with a lock, with a lock and its fencing token, or with any one of several striped locks. */
 const methods: Record<Method, (order: Order) => Promise<Outcome>> = {
   unlocked: (order) => sell(order),
   locked: (order) => locks.withLock(`stock:${order.item}`, { ttl: order.ttl }, () => sell(order)),
@@ -27,7 +27,7 @@ const methods: Record<Method, (order: Order) => Promise<Outcome>> = {
     locks.withLock(`stock:${order.item}`, { ttl: order.ttl }, (lock) => sell(order, lock.fencingToken)),
   striped: async (order) => {
     const stripes = striped(locks, `stock:${order.item}`, order.stripes);
-    // Nothing is ever put back: an empty stock needs no lock to be believed.
+    // The stock never grows, so it is safe to check for an empty stock without a lock.
     const isEmpty = (stripe: number) => stock.left(partOf(order.item, stripe)) === 0;
     if (Array.from({ length: stripes.stripes }, (_, stripe) => stripe).every(isEmpty)) return "sold out";
     const outcome = await stripes.withAnyStripe({ ttl: order.ttl }, async (lock, stripe) => {
@@ -43,33 +43,34 @@ async function serve(order: Order): Promise<Served> {
   try {
     return { kind: "served", outcome: await methods[order.method](order) };
   } catch (error) {
-    // The lock ended before the sale did. The error has the result of the sale.
+    // The lock was lost, but the critical section ran to its end. The error carries its result.
     if (!(error instanceof LockLostError && "result" in error)) throw error;
     return { kind: "served", outcome: error.result as Outcome, lost: error.message };
   }
 }
 
-async function think(order: Order, left: number): Promise<void> {
-  if (!order.hold) return sleep(5);
-  tell({ kind: "thinking", left });
+/** Stands in for the work between the read and the write, such as a call to a payment service. */
+async function simulateWork(order: Order, left: number): Promise<void> {
+  if (!order.waitForResume) return sleep(5);
+  send({ kind: "stock read", left });
   await once(process, "message");
 }
 
-function tell(message: FromSeller): void {
-  // A shop that is gone by now needs no answer.
+function send(message: FromSeller): void {
+  // The callback ignores the error that occurs if the main process has already exited.
   process.send?.(message, undefined, undefined, () => {});
 }
 
 process.on("message", (message: ToSeller) => {
-  if (message === "go on") return;
-  serve(message).then(tell, (error: unknown) => {
+  if (message === "resume") return;
+  serve(message).then(send, (error: unknown) => {
     if (!(error instanceof LockError)) throw error;
-    tell({ kind: "failed", message: error.message });
+    send({ kind: "failed", message: error.message });
   });
 });
 process.once("disconnect", () => {
   void locks.close().finally(() => process.exit());
 });
-// A terminal's signals reach every process in it; the shop sends its sellers home itself.
+// A terminal sends its signals to every process in the group. Ignore them, because the main process stops the sellers.
 process.on("SIGINT", () => {}).on("SIGHUP", () => {});
-tell({ kind: "ready" });
+send({ kind: "ready" });

@@ -1,13 +1,13 @@
 import Database from "libsql";
 
-/** One of the parts of an item that is sold under several locks. */
+/** Returns the name of one part of a striped item. */
 export function partOf(item: string, stripe: number): string {
   return `${item}/${stripe}`;
 }
 
 /**
- * The resource that the lock protects: one row per item in a database that all sellers open. Reading and writing are two steps, as
- * they are wherever a program has to think in between.
+ * The resource that the lock protects: one row per item in a database that all sellers share. Reading and writing are
+ * separate steps on purpose, as in any application that does some work in between.
  */
 export class Stock {
   readonly #db: Database.Database;
@@ -26,7 +26,7 @@ export class Stock {
     this.#db.prepare("INSERT INTO stock (item, units) VALUES (?, ?)").run(item, units);
   }
 
-  /** Returns the number of units that the stock shows. */
+  /** Returns the number of units in stock. */
   left(item: string): number {
     return this.#number("SELECT units AS n FROM stock WHERE item = ?", item);
   }
@@ -36,13 +36,18 @@ export class Stock {
     return this.#number("SELECT count(*) AS n FROM orders WHERE item = ?", item);
   }
 
-  /** Shows a token to the stock. No earlier holder of the lock can write after that. Returns false if a later holder came first. */
-  show(item: string, token: bigint): boolean {
+  /**
+   * Records a fencing token, after which earlier lock holders cannot write. Returns false if the row already has a
+   * higher token.
+   */
+  fence(item: string, token: bigint): boolean {
     const update = this.#db.prepare("UPDATE stock SET fence = ? WHERE item = ? AND fence <= ?");
     return update.run(token, item, token).changes === 1;
   }
 
-  /** Accepts the buyer's order and leaves `left` units. Returns false, and changes nothing, if the stock has seen a larger token. */
+  /**
+   * Accepts the order and sets the stock to `left`. Returns false and changes nothing if the row has a higher token.
+   */
   sell(item: string, buyer: number, left: number, token?: bigint): boolean {
     const write = this.#db.transaction(() => {
       if (!this.#write(item, left, token)) return false;

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 
 const program = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
-/** One run of the built demo, in a temp folder of its own so that what it leaves behind can be seen. */
+/** One run of the built demo. It has its own temp folder, so that a test can check for leftover files. */
 export class Demo {
   readonly temp: string = mkdtempSync(join(tmpdir(), "flash-sale-test-"));
   readonly #process: ChildProcess;
@@ -33,12 +33,12 @@ export class Demo {
     return status;
   }
 
-  /** Until the demo has printed it. */
+  /** Resolves once the demo has printed the text. */
   async printed(text: string): Promise<void> {
     while (!this.output.includes(text)) await Promise.race([once(this.#process.stdout!, "data"), this.#ended(text)]);
   }
 
-  /** The demo's seller processes that live now: process id and state (T: stopped). */
+  /** Returns the id and state of each live seller process. The state T means stopped. */
   sellers(): { pid: number; state: string }[] {
     return processes().filter(({ command }) => command.includes("seller.js") && command.includes(this.temp));
   }
@@ -49,7 +49,7 @@ export class Demo {
     process.kill(victim.pid, "SIGKILL");
   }
 
-  /** What the demo's temp folder holds. */
+  /** Returns the files in the demo's temp folder. */
   leftovers(): string[] {
     return readdirSync(this.temp);
   }
@@ -88,7 +88,7 @@ interface RunningProcess {
   readonly command: string;
 }
 
-/** From /proc where there is one: a minimal Debian has no ps. */
+/** Prefers /proc, because a minimal Debian has no ps. */
 function processes(): RunningProcess[] {
   if (existsSync("/proc/self/stat")) return readdirSync("/proc").filter(isNumber).flatMap(fromProc);
   const lines = execFileSync("ps", ["-ww", "-eo", "pid=,stat=,args="], { encoding: "utf8" }).split("\n");
@@ -103,7 +103,7 @@ function fromProc(pid: string): RunningProcess[] {
     const command = readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
     return [{ pid: Number(pid), state, command }];
   } catch {
-    // It ended meanwhile.
+    // The process has exited in the meantime.
     return [];
   }
 }

@@ -6,7 +6,7 @@ import { Demo } from "./demo.js";
 const minute = 60_000;
 
 test(
-  "oversells without a lock, sells exactly the stock with one, and refuses a stale token",
+  "oversells without a lock, sells exactly the stock with one, and rejects a stale token",
   { timeout: minute },
   async () => {
     await using demo = new Demo();
@@ -19,9 +19,15 @@ test(
       "3b token + pause": fenced,
     } = demo.table();
     expect(Number(none?.["oversold"])).toBeGreaterThan(0);
-    expect(locked).toMatchObject({ orders: "100", oversold: "0", left: "0", lost: "0" });
-    expect(late).toMatchObject({ orders: "120", oversold: "20", "late write": "sold", lost: "1" });
-    expect(fenced).toMatchObject({ orders: "100", oversold: "0", left: "0", "late write": "refused", lost: "1" });
+    expect(locked).toMatchObject({ orders: "100", oversold: "0", left: "0", "locks lost": "0" });
+    expect(late).toMatchObject({ orders: "120", oversold: "20", "stale write": "sold", "locks lost": "1" });
+    expect(fenced).toMatchObject({
+      orders: "100",
+      oversold: "0",
+      left: "0",
+      "stale write": "rejected",
+      "locks lost": "1",
+    });
     expect(demo.output.match(/LockLostError: the hold on "stock:round-3[ab]"/g)).toHaveLength(2);
     expect(demo.leftovers()).toEqual([]);
     expect(demo.sellers()).toEqual([]);
@@ -50,7 +56,7 @@ test.for([
   expect(demo.output).toBe("");
 });
 
-test("fails when the locks exclude nobody", { timeout: minute }, async () => {
+test("fails when the locks provide no mutual exclusion", { timeout: minute }, async () => {
   const register = fileURLToPath(new URL("unguarded/register.mjs", import.meta.url));
   await using demo = new Demo({ NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import ${register}` });
   expect(await demo.status(), demo.errors).toBe(1);

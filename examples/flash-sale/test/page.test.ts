@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 
-test("the page shows the stock falling to one visitor after the other", async () => {
+test("the page streams a sale to each visitor in turn", async () => {
   const program = fileURLToPath(new URL("../dist/page.js", import.meta.url));
   const env = { ...process.env, DLOCK_URL: "", PORT: "0" };
   const shop = spawn(process.execPath, [program], { env, stdio: ["ignore", "pipe", "inherit"] });
@@ -13,7 +13,7 @@ test("the page shows the stock falling to one visitor after the other", async ()
   const url = line.toString().trim();
   expect(await (await fetch(url)).text()).toContain("<title>dlock demo: a flash sale</title>");
 
-  /** Leaves as soon as that buyer was served. */
+  /** Disconnects as soon as that buyer has been served. */
   async function visit(round: string, buyer: number): Promise<string> {
     const sale = await fetch(`${url}/sale`);
     let events = "";

@@ -5,90 +5,95 @@ import type { Config } from "@dlock/core";
 import type { Section } from "./section.js";
 
 const program = fileURLToPath(new URL("worker.js", import.meta.url));
-/** ms in which at least one critical section is run. */
-const sectionTimeout = 60_000;
+/** The run fails if no critical section completes for this long. */
+const sectionTimeoutMs = 60_000;
 
-/** Processes that work at the same keys, each with a configuration of its own. */
+/** Worker processes that compete for the same keys. Each has its own configuration. */
 export class Fleet {
   readonly sections: Section[] = [];
   readonly #keys: number;
   readonly #workers: ChildProcess[] = [];
-  #trouble: Error | undefined;
-  #heard: () => void = () => {};
+  #failure: Error | undefined;
+  #onProgress: () => void = () => {};
 
   constructor(keys: number) {
     this.#keys = keys;
   }
 
-  /** Adds a process; resolves when it works. */
+  /** Adds a worker, and resolves when it is ready. */
   async add(config: Config): Promise<void> {
     this.#workers.push(await this.#start(config));
   }
 
-  /** Replaces one process by another, which works before the first one leaves. */
-  async replace(place: number, config: Config): Promise<void> {
+  /** Replaces a worker as a rolling deploy does: the new one starts before the old one shuts down. */
+  async replace(index: number, config: Config): Promise<void> {
     const next = await this.#start(config);
-    const [former] = this.#workers.splice(place, 1, next);
-    if (former) await leave(former);
+    const [previous] = this.#workers.splice(index, 1, next);
+    if (previous) await shutDown(previous);
   }
 
-  /** Replaces one process that was killed in the middle of its work. */
-  async crash(place: number, config: Config): Promise<void> {
-    const [former] = this.#workers.splice(place, 1, await this.#start(config));
-    if (former) await kill(former);
+  /** Like `replace`, but kills the old worker in the middle of its work. */
+  async crash(index: number, config: Config): Promise<void> {
+    const [previous] = this.#workers.splice(index, 1, await this.#start(config));
+    if (previous) await kill(previous);
   }
 
-  /** Resolves when so many more critical sections were run. */
+  /** Resolves when this many additional critical sections have completed. */
   async work(sections: number): Promise<void> {
-    const enough = this.sections.length + sections;
-    // The whole work may take as long as it likes, because machines are slow. Only a fleet that stands still has failed.
-    const timer = setTimeout(() => this.#fail(new Error(`no section in ${sectionTimeout} ms`)), sectionTimeout);
-    while (this.sections.length < enough) {
-      if (this.#trouble) throw this.#trouble;
-      await new Promise<void>((resolve) => (this.#heard = resolve));
+    const target = this.sections.length + sections;
+    // The timeout restarts after each section, so that a slow machine does not fail the run but a deadlock does.
+    const timer = setTimeout(
+      () => this.#fail(new Error(`No critical section completed within ${sectionTimeoutMs} ms.`)),
+      sectionTimeoutMs,
+    );
+    while (this.sections.length < target) {
+      if (this.#failure) throw this.#failure;
+      await new Promise<void>((resolve) => {
+        this.#onProgress = resolve;
+      });
       timer.refresh();
     }
     clearTimeout(timer);
   }
 
-  async dismiss(): Promise<void> {
-    await Promise.all(this.#workers.splice(0).map(leave));
+  async stop(): Promise<void> {
+    await Promise.all(this.#workers.splice(0).map(shutDown));
   }
 
   async #start(config: Config): Promise<ChildProcess> {
     const args = [JSON.stringify(config), String(this.#keys)];
-    // Some workers are killed on purpose, and the others would warn of that.
+    // Some workers are killed on purpose, so the warning about dead holders is expected.
     const execArgv = ["--disable-warning=DLOCK_DEAD_HOLDER"];
     const worker = fork(program, args, { serialization: "advanced", execArgv });
-    const [said] = (await Promise.race([once(worker, "message"), once(worker, "exit")])) as unknown[];
-    if (said !== "ready") throw new Error("a worker did not start");
+    const [message] = (await Promise.race([once(worker, "message"), once(worker, "exit")])) as unknown[];
+    if (message !== "ready") throw new Error("A worker failed to start.");
     worker.on("message", (section: Section) => {
       this.sections.push(section);
-      this.#heard();
+      this.#onProgress();
     });
     worker.on("exit", (code) => {
-      if (code !== 0 && this.#workers.includes(worker)) this.#fail(new Error(`a worker died with status ${code}`));
+      if (code !== 0 && this.#workers.includes(worker)) this.#fail(new Error(`A worker exited with status ${code}.`));
     });
     return worker;
   }
 
-  #fail(trouble: Error): void {
-    this.#trouble ??= trouble;
-    this.#heard();
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    this.#onProgress();
   }
 }
 
-async function leave(worker: ChildProcess): Promise<void> {
+async function shutDown(worker: ChildProcess): Promise<void> {
   if (worker.exitCode !== null || worker.signalCode !== null) return;
-  const gone = once(worker, "exit");
-  worker.send("leave", () => {});
-  const force = setTimeout(() => worker.kill("SIGKILL"), sectionTimeout / 4);
-  await gone;
-  clearTimeout(force);
+  const exited = once(worker, "exit");
+  worker.send("stop", () => {});
+  const killTimer = setTimeout(() => worker.kill("SIGKILL"), sectionTimeoutMs / 4);
+  await exited;
+  clearTimeout(killTimer);
 }
 
 async function kill(worker: ChildProcess): Promise<void> {
-  const gone = once(worker, "exit");
+  const exited = once(worker, "exit");
   worker.kill("SIGKILL");
-  await gone;
+  await exited;
 }

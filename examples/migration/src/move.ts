@@ -7,34 +7,34 @@ export interface Move {
   readonly backends: Backends;
   readonly from: string;
   readonly to: string;
-  /** The number of processes of the fleet. */
+  /** The number of workers. */
   readonly size: number;
-  /** Critical sections to run, in all. */
+  /** The total number of critical sections to run. */
   readonly sections: number;
-  /** Called after each part of the work, with the configuration of each process. */
-  readonly step: (processes: readonly string[]) => void;
+  /** Called after each step of the rollout, with the name of each worker's configuration. */
+  readonly onStep: (processes: readonly string[]) => void;
 }
 
 /**
- * Moves a fleet that works with `from` only, one process after the other: first all of them to both backends, and only
- * then, when nobody is left who knows `from` only, all of them to `to`.
+ * Migrates the workers from `from` to `to` in two rolling deploys. The first switches every worker to both backends.
+ * The second switches them to `to`, which is only safe once no worker uses `from` alone.
  */
-export async function move(fleet: Fleet, { backends, from, to, size, sections, step }: Move): Promise<void> {
+export async function move(fleet: Fleet, { backends, from, to, size, sections, onStep }: Move): Promise<void> {
   const processes = Array.from({ length: size }, () => from);
-  const share = Math.ceil(sections / (2 * size + 1));
-  const go = async (): Promise<void> => {
-    await fleet.work(share);
-    step(processes);
+  const batchSize = Math.ceil(sections / (2 * size + 1));
+  const runBatch = async (): Promise<void> => {
+    await fleet.work(batchSize);
+    onStep(processes);
   };
-  const roll = async (name: string, config: Config): Promise<void> => {
-    for (const place of processes.keys()) {
-      // One of them is killed in the middle of its work.
-      await (place === 1 ? fleet.crash(place, config) : fleet.replace(place, config));
-      processes[place] = name;
-      await go();
+  const rollOut = async (name: string, config: Config): Promise<void> => {
+    for (const index of processes.keys()) {
+      // One worker is killed instead of shut down, to show that the migration survives a crash.
+      await (index === 1 ? fleet.crash(index, config) : fleet.replace(index, config));
+      processes[index] = name;
+      await runBatch();
     }
   };
-  await go();
-  await roll("both", both(backends, from, to));
-  await roll(to, only(backends, to));
+  await runBatch();
+  await rollOut("both", both(backends, from, to));
+  await rollOut(to, only(backends, to));
 }

@@ -1,53 +1,56 @@
-/** One critical section, as the process that ran it saw it. ns, by the clock that all processes of a host share. */
+/** One critical section. `from` and `to` are nanoseconds on the monotonic clock that all processes of a host share. */
 export interface Section {
   readonly key: string;
   readonly token: bigint;
   readonly from: bigint;
   readonly to: bigint;
-  /** The id of that process. */
+  /** The id of the process that ran the section. */
   readonly process: number;
-  /** ms by which the wall clock was ahead of that clock at `from`: leases of Redis and SQLite end by the wall clock. */
-  readonly ahead: number;
+  /** The wall clock minus the monotonic clock at `from`. Redis and SQLite leases expire by the wall clock. */
+  readonly clockOffsetMs: number;
 }
 
-/** Two sections of one key that should not have followed each other like this. */
+/** Two sections on the same key that violate mutual exclusion or the order of fencing tokens. */
 export interface Pair {
   readonly before: Section;
   readonly after: Section;
-  /** ms for which both were inside; negative: they were not. */
-  readonly together: number;
+  /** How long the sections overlapped. It is negative if they did not. */
+  readonly overlapMs: number;
 }
 
-/** The result of `examine`. */
+/** The result of `checkHistory`. */
 export interface Findings {
   readonly sections: number;
   /** Pairs that ran at the same time. */
   readonly overlaps: readonly Pair[];
-  /** Pairs of which the later section has no larger token. */
+  /** Pairs in which the later section does not have a higher token. */
   readonly regressions: readonly Pair[];
-  /** ms between the smallest and the largest `ahead`: how far the wall clock was set meanwhile. */
-  readonly stepped: number;
+  /** How far the wall clock was adjusted during the run. A large jump can explain an overlap. */
+  readonly clockStepMs: number;
 }
 
-/** Looks at all sections of each key in the order in which they began. */
-export function examine(sections: readonly Section[]): Findings {
+/** Checks the sections of each key, in the order in which they started. */
+export function checkHistory(sections: readonly Section[]): Findings {
   const [overlaps, regressions]: [Pair[], Pair[]] = [[], []];
-  const last = new Map<string, { readonly longest: Section; readonly newest: Section }>();
-  let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  for (const after of sections.toSorted((one, other) => (one.from < other.from ? -1 : 1))) {
-    [least, most] = [Math.min(least, after.ahead), Math.max(most, after.ahead)];
-    const { longest, newest } = last.get(after.key) ?? { longest: undefined, newest: undefined };
-    if (longest && after.from < longest.to) overlaps.push(pair(longest, after));
-    if (newest && after.token <= newest.token) regressions.push(pair(newest, after));
+  const last = new Map<string, { readonly lastToEnd: Section; readonly highestToken: Section }>();
+  let [minOffsetMs, maxOffsetMs] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (const after of sections.toSorted((a, b) => (a.from < b.from ? -1 : 1))) {
+    [minOffsetMs, maxOffsetMs] = [
+      Math.min(minOffsetMs, after.clockOffsetMs),
+      Math.max(maxOffsetMs, after.clockOffsetMs),
+    ];
+    const { lastToEnd, highestToken } = last.get(after.key) ?? { lastToEnd: undefined, highestToken: undefined };
+    if (lastToEnd && after.from < lastToEnd.to) overlaps.push(pair(lastToEnd, after));
+    if (highestToken && after.token <= highestToken.token) regressions.push(pair(highestToken, after));
     last.set(after.key, {
-      longest: longest && longest.to > after.to ? longest : after,
-      newest: newest && newest.token > after.token ? newest : after,
+      lastToEnd: lastToEnd && lastToEnd.to > after.to ? lastToEnd : after,
+      highestToken: highestToken && highestToken.token > after.token ? highestToken : after,
     });
   }
-  return { sections: sections.length, overlaps, regressions, stepped: Math.max(0, most - least) };
+  return { sections: sections.length, overlaps, regressions, clockStepMs: Math.max(0, maxOffsetMs - minOffsetMs) };
 }
 
 function pair(before: Section, after: Section): Pair {
   const end = before.to < after.to ? before.to : after.to;
-  return { before, after, together: Number(end - after.from) / 1e6 };
+  return { before, after, overlapMs: Number(end - after.from) / 1e6 };
 }

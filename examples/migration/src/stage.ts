@@ -1,6 +1,6 @@
 import type { Config, BackendConfig } from "@dlock/core";
 
-/** Two backends by their names, which are the same for a move in the other direction. */
+/** The two backends by name. A migration in either direction uses the same names. */
 export interface Backends {
   readonly [name: string]: string | BackendConfig;
 }
@@ -10,7 +10,7 @@ export function only(backends: Backends, name: string): Config {
   return { backends, default: name };
 }
 
-/** The configuration of a process between the two: it takes each lock on both backends. */
+/** The configuration during a migration, in which a process acquires each lock on both backends. */
 export function both(backends: Backends, from: string, to: string): Config {
   return { backends: { ...backends, moving: { migrate: { from, to } } }, default: "moving" };
 }

@@ -13,7 +13,7 @@ afterAll(async () => {
 const buy = (signal?: AbortSignal): Promise<Response> =>
   POST(new Request("http://localhost/buy", { method: "POST", signal: signal ?? null }));
 
-test("a buyer who goes away stops waiting", async () => {
+test("a request stops waiting when its client disconnects", async () => {
   const stock = await ((await getLocks()) as Locks).acquire("stock:42");
   const gone = new AbortController();
   const answer = buy(gone.signal);

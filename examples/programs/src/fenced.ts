@@ -1,4 +1,5 @@
-// A process stands still for longer than its lock lives, and writes too late. The database refuses that, because of the token.
+// A process pauses until its lock has expired, and then writes a stale value. The fencing token lets the database
+// reject that write.
 import cluster from "node:cluster";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,29 +13,29 @@ async function sellOne(seller: string, file: string): Promise<void> {
   const db = new Database(file, { timeout: 5_000 });
   const left = () => (db.prepare("SELECT units FROM stock").get() as { units: number }).units;
   const sale = locks.withLock("stock:42", { ttl: 1_000 }, ({ fencingToken: token }) => {
-    // First it shows its token: from here on, no earlier holder can write.
-    const { changes: shown } = db.prepare("UPDATE stock SET fence = ? WHERE fence <= ?").run(token, token);
-    if (shown === 0) return console.log(`${seller} is too late to read`);
+    // Write the token to the row before reading it. From then on, earlier holders cannot write.
+    const { changes: fenced } = db.prepare("UPDATE stock SET fence = ? WHERE fence <= ?").run(token, token);
+    if (fenced === 0) return console.log(`${seller} stops, because a newer holder has fenced the row`);
     const units = left();
     console.log(`${seller} reads ${units}`);
-    if (seller === "slow") standStill(() => left() === units);
+    if (seller === "slow") blockWhile(() => left() === units);
     const { changes: written } = db.prepare("UPDATE stock SET units = ? WHERE fence <= ?").run(units - 1, token);
-    console.log(`${seller} writes ${units - 1}: ${written === 1 ? "done" : "refused"}`);
+    console.log(`${seller} writes ${units - 1}: ${written === 1 ? "accepted" : "rejected"}`);
   });
   await sale.catch((error: unknown) => {
     if (!(error instanceof LockLostError)) throw error;
-    console.log(`${seller} learns: ${error.message}`);
+    console.log(`${seller} gets LockLostError: ${error.message}`);
   });
   db.close();
   await locks.close();
 }
 
-/** Blocks the whole process, as a long garbage collection does, here until somebody else has sold, but at most a minute. */
-function standStill(unsold: () => boolean): void {
-  process.send?.("still");
-  const nobody = new Int32Array(new SharedArrayBuffer(4));
-  const end = performance.now() + 60_000;
-  while (unsold() && performance.now() < end) Atomics.wait(nobody, 0, 0, 100);
+/** Blocks the event loop, like a long garbage collection pause, while the condition holds but for at most a minute. */
+function blockWhile(condition: () => boolean): void {
+  process.send?.("paused");
+  const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+  const deadline = performance.now() + 60_000;
+  while (condition() && performance.now() < deadline) Atomics.wait(neverNotified, 0, 0, 100);
 }
 
 if (cluster.isPrimary) {
@@ -46,9 +47,10 @@ if (cluster.isPrimary) {
   cluster.fork({ SELLER: "slow", DATABASE: file });
   cluster.once("message", () => cluster.fork({ SELLER: "quick", DATABASE: file }));
   process.on("exit", () => rmSync(folder, { recursive: true }));
-  // A signal ends the sellers first: this process ends after them, and then removes the folder.
+  // On a signal, kill the sellers. This process then exits normally and removes the folder.
   const stop = () => Object.values(cluster.workers ?? {}).forEach((worker) => worker?.process.kill("SIGKILL"));
   process.once("SIGINT", stop).once("SIGTERM", stop);
 } else {
-  await sellOne(process.env["SELLER"] ?? "", process.env["DATABASE"] ?? "").then(() => process.disconnect());
+  await sellOne(process.env["SELLER"] ?? "", process.env["DATABASE"] ?? "");
+  process.disconnect();
 }

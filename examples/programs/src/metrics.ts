@@ -1,4 +1,4 @@
-// A service whose locks are seen in Prometheus: http://127.0.0.1:9464/metrics. dashboard.json shows them in Grafana.
+// Exports lock metrics for Prometheus at http://127.0.0.1:9464/metrics. dashboard.json is a Grafana dashboard for them.
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
@@ -13,16 +13,16 @@ const meters = new MeterProvider({ readers: [exporter] });
 const locks = await createLocks(lockUrl, { on: telemetry({ meter: meters.getMeter("dlock"), patterns: ["report"] }) });
 
 const stop = new AbortController();
-// Both listeners stay: a second signal must not end the process before its locks are closed.
+// Use `on` instead of `once`, so that a second signal cannot kill the process before it has closed its locks.
 process.on("SIGTERM", () => stop.abort()).on("SIGINT", () => stop.abort());
 await exporter.startServer();
 console.log(`http://${host}:${port}/metrics`);
 
-/** Customers who want the same few things. */
+/** Simulates a customer. All customers compete for a few keys, which creates contention. */
 async function shop(customer: number): Promise<void> {
   while (!stop.signal.aborted) {
     const key = `${customer % 2 === 0 ? "stock" : "invoice"}:${Math.floor(Math.random() * 3)}`;
-    // A customer who has waited for too long goes on without the lock. The dashboard counts them.
+    // Timeouts are ignored here, but they show up on the dashboard.
     await locks.withLock(key, { waitTimeout: 200 }, () => sleep(Math.random() * 50)).catch(() => {});
     await sleep(Math.random() * 100);
   }

@@ -50,11 +50,13 @@ const duplicate = await queue.add("ship", job.data);
 await printState("order-7");
 
 const workers = [1, 2].map(() => new Worker<Shipment, string>(name, ship, { connection }));
-const results = await Promise.all([job, duplicate].map((each) => each.waitUntilFinished(events) as Promise<string>));
+const results = await Promise.all(
+  [job, duplicate].map((queued) => queued.waitUntilFinished(events) as Promise<string>),
+);
 for (const result of results.toSorted()) console.log(result);
 await printState("order-7");
 
-await Promise.all([...workers, events].map((each) => each.close()));
+await Promise.all([...workers, events].map((client) => client.close()));
 await queue.obliterate({ force: true });
 await queue.close();
 await locks.close();

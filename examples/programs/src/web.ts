@@ -1,4 +1,4 @@
-// The same shop behind Express, Fastify and Hono. A buyer who goes away stops waiting for the lock.
+// The same shop in Express, Fastify and Hono. If a client disconnects, its request stops waiting for the lock.
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,15 +12,15 @@ import { lockUrl } from "./lock-url.js";
 const locks = await createLocks(lockUrl);
 let stock = 10;
 
-interface Answer {
+interface Reply {
   readonly status: 200 | 409 | 503;
   readonly text: string;
 }
 
-/** Sells one unit, and returns the answer for the buyer. `gone` ends the wait. */
-async function buy(gone: AbortSignal): Promise<Answer> {
+/** Sells one unit and returns the HTTP response. Aborting `disconnected` cancels the wait for the lock. */
+async function buy(disconnected: AbortSignal): Promise<Reply> {
   try {
-    return await locks.withLock("stock:42", { waitTimeout: 2_000, signal: gone }, async (): Promise<Answer> => {
+    return await locks.withLock("stock:42", { waitTimeout: 2_000, signal: disconnected }, async (): Promise<Reply> => {
       const left = stock;
       await sleep(5);
       if (left === 0) return { status: 409, text: "sold out" };
@@ -28,18 +28,18 @@ async function buy(gone: AbortSignal): Promise<Answer> {
       return { status: 200, text: `bought, ${stock} left` };
     });
   } catch (error) {
-    // The lock was lost, but the sale is done: another try would sell a second unit.
-    if (error instanceof LockLostError && "result" in error) return error.result as Answer;
-    // Too many buyers, or no answer of the backend: both are worth another try later.
-    if (error instanceof LockError || gone.aborted) return { status: 503, text: "try again" };
+    // The lock was lost, but the sale completed. A retry would sell a second unit.
+    if (error instanceof LockLostError && "result" in error) return error.result as Reply;
+    // The lock is contended or the backend is unavailable. In both cases, the client can retry later.
+    if (error instanceof LockError || disconnected.aborted) return { status: 503, text: "try again" };
     throw error;
   }
 }
 
 const app = express().post("/buy", async (_request, response) => {
-  const gone = new AbortController();
-  response.on("close", () => gone.abort());
-  const { status, text } = await buy(gone.signal);
+  const disconnected = new AbortController();
+  response.on("close", () => disconnected.abort());
+  const { status, text } = await buy(disconnected.signal);
   response.status(status).send(text);
 });
 const expressServer = app.listen(0, "127.0.0.1");
@@ -47,9 +47,9 @@ await once(expressServer, "listening");
 
 const fastifyServer = fastify();
 fastifyServer.post("/buy", async (_request, reply) => {
-  const gone = new AbortController();
-  reply.raw.on("close", () => gone.abort());
-  const { status, text } = await buy(gone.signal);
+  const disconnected = new AbortController();
+  reply.raw.on("close", () => disconnected.abort());
+  const { status, text } = await buy(disconnected.signal);
   return reply.code(status).send(text);
 });
 await fastifyServer.listen({ port: 0, host: "127.0.0.1" });
@@ -69,9 +69,9 @@ for (const [name, server] of Object.entries({
   console.log(`${name}: curl -X POST http://127.0.0.1:${(server.address() as AddressInfo).port}/buy`);
 }
 
-// Both listeners stay: a second signal must not end the process before its locks are closed.
+// Use `on` instead of `once`, so that a second signal cannot kill the process before it has closed its locks.
 await new Promise((resolve) => process.on("SIGTERM", resolve).on("SIGINT", resolve));
-// First no new buyers, then no locks.
+// Stop accepting requests first, and then close the locks.
 expressServer.close();
 honoServer.close();
 await fastifyServer.close();

@@ -1,4 +1,5 @@
-// Two workers of BullMQ take jobs at the same time, but never two jobs of one customer. It needs Redis, for BullMQ too.
+// Two BullMQ workers process jobs concurrently, but never two jobs of the same customer. BullMQ and the locks share a
+// Redis server.
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "@dlock/core";
 import { type Job, Queue, QueueEvents, Worker } from "bullmq";
@@ -15,13 +16,13 @@ interface Payment {
   readonly amount: number;
 }
 
-/** Reads, thinks, writes: two at a time would lose a payment. */
+/** This is a read-modify-write, so two concurrent calls for one customer would lose a payment. */
 async function book({ id, data: { customer, amount } }: Job<Payment>): Promise<void> {
-  // BullMQ repeats a job whose worker died or lost the lock, also if its payment was booked by then.
+  // BullMQ retries a job whose worker crashed or lost the lock, even if the payment was already booked.
   if (booked.has(id)) return;
   const balance = balances.get(customer) ?? 0;
   await sleep(10);
-  // A database does both in one transaction.
+  // With a real database, make these two writes in one transaction.
   balances.set(customer, balance + amount);
   booked.add(id);
 }
@@ -30,22 +31,22 @@ const workers = [1, 2].map(
   () =>
     new Worker<Payment>(
       name,
-      // The job waits here for at most 20 s. After that it fails, and BullMQ tries it again.
+      // If the job cannot get the lock within 20 s, it fails and BullMQ retries it.
       (job) => locks.withLock(`customer:${job.data.customer}`, { waitTimeout: 20_000 }, () => book(job)),
       { connection, concurrency: 5 },
     ),
 );
 const queue = new Queue(name, { connection });
-// Each job that is waited for has a listener.
+// Each `waitUntilFinished` call adds a listener.
 queue.setMaxListeners(0);
 const events = new QueueEvents(name, { connection });
 await events.waitUntilReady();
-const data = Array.from({ length: 30 }, (_, n) => ({ customer: ["Ada", "Grace", "Edsger"][n % 3], amount: 10 }));
-const jobs = await queue.addBulk(data.map((each) => ({ name: "pay", data: each, opts: { attempts: 3 } })));
+const payments = Array.from({ length: 30 }, (_, n) => ({ customer: ["Ada", "Grace", "Edsger"][n % 3], amount: 10 }));
+const jobs = await queue.addBulk(payments.map((data) => ({ name: "pay", data, opts: { attempts: 3 } })));
 await Promise.all(jobs.map((job) => job.waitUntilFinished(events)));
 
 for (const [customer, balance] of balances) console.log(`${customer}: ${balance}`);
-await Promise.all([...workers, events].map((each) => each.close()));
+await Promise.all([...workers, events].map((client) => client.close()));
 await queue.obliterate({ force: true });
 await queue.close();
 await locks.close();

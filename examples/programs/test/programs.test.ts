@@ -10,12 +10,12 @@ import { afterAll, describe, expect, test } from "vitest";
 const folder = mkdtempSync(join(tmpdir(), "dlock-programs-"));
 const children: ChildProcess[] = [];
 afterAll(() => {
-  // A test that failed did not end its program.
+  // A failed test leaves its program running.
   for (const child of children) child.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A program as its command starts it, with locks of its own. */
+/** Starts an example with its own lock database. */
 function start(name: string, env: Record<string, string> = {}) {
   const program = fileURLToPath(new URL(`../dist/${name}.js`, import.meta.url));
   const url = `sqlite:${join(folder, `${name}.db`)}`;
@@ -28,12 +28,12 @@ function start(name: string, env: Record<string, string> = {}) {
   const ended = once(child, "close");
   return {
     child,
-    /** Resolves with its first lines, as soon as there are so many. */
+    /** Resolves with the output lines as soon as there are at least `count`. */
     async lines(count: number): Promise<string[]> {
       while (output.split("\n").length <= count) await once(child.stdout, "data");
       return output.trim().split("\n");
     },
-    /** Resolves with its lines when it has ended by itself. */
+    /** Expects the program to exit with status 0, and resolves with its output lines. */
     async end(): Promise<string[]> {
       const [status] = await ended;
       expect(status, errors).toBe(0);
@@ -42,30 +42,31 @@ function start(name: string, env: Record<string, string> = {}) {
   };
 }
 
-describe.concurrent("each program does what its page says", () => {
-  test("cron: one copy runs the job at each tick", async () => {
+describe.concurrent("each example behaves as documented", () => {
+  test("cron: one instance runs the job at each tick", async () => {
     const times = (await start("cron").end()).map((line) => line.split(" ")[0]);
     expect(times.length).toBeGreaterThanOrEqual(3);
     expect(new Set(times).size).toBe(times.length);
   });
 
-  test("leader: another copy follows the one that is killed, with a larger token", async () => {
+  test("leader: another instance replaces the killed leader, with a higher token", async () => {
     const [first = "", , second = ""] = await start("leader").end();
-    const parse = (line: string) => /^(copy \d) leads, with token (\d+)$/.exec(line)?.slice(1) ?? [];
+    const parse = (line: string) =>
+      /^(instance \d) is the leader, with fencing token (\d+)$/.exec(line)?.slice(1) ?? [];
     const [[leader, token], [successor, next]] = [parse(first), parse(second)];
     expect(successor).not.toBe(leader);
     expect(BigInt(next ?? 0)).toBeGreaterThan(BigInt(token ?? 0));
   });
 
-  test("deploy: one copy migrates", async () => {
+  test("deploy: one instance migrates", async () => {
     const applied = (await start("deploy").end()).map((line) => Number(/applied (\d)/.exec(line)?.[1]));
-    expect(applied.toSorted((one, other) => one - other)).toEqual([0, 0, 2]);
+    expect(applied.toSorted((a, b) => a - b)).toEqual([0, 0, 2]);
   });
 
-  test("fenced: the late write is refused", async () => {
+  test("fenced: the stale write is rejected", async () => {
     const lines = await start("fenced").end();
-    expect(lines.slice(0, 3)).toEqual(["slow reads 10", "quick reads 10", "quick writes 9: done"]);
-    expect(lines).toContain("slow writes 9: refused");
+    expect(lines.slice(0, 3)).toEqual(["slow reads 10", "quick reads 10", "quick writes 9: accepted"]);
+    expect(lines).toContain("slow writes 9: rejected");
   });
 
   test("fenced: a signal leaves no database behind", async () => {
@@ -78,7 +79,7 @@ describe.concurrent("each program does what its page says", () => {
     expect(readdirSync(temp)).toEqual([]);
   });
 
-  test("timeout: what takes too long is rolled back", async () => {
+  test("timeout: an order that times out is rolled back", async () => {
     const lines = await start("timeout").end();
     expect(lines[1]).toMatch(/^Grace: rolled back/);
     expect(lines[2]).toBe("Edsger: bought, 8 left");
@@ -95,13 +96,13 @@ describe.concurrent("each program does what its page says", () => {
     await shop.end();
   });
 
-  test("metrics: Prometheus can read what locks do", async ({ expect }) => {
+  test("metrics: the endpoint has the series that the dashboard uses", async ({ expect }) => {
     const shop = start("metrics", { PORT: String(await freePort()) });
     const [url = ""] = await shop.lines(1);
     const read = async () => (await fetch(url)).text();
     const holds = /^dlock_hold_duration_count\{dlock_pattern="stock:\*".*\} [1-9]/m;
     await expect.poll(read, { timeout: 60_000 }).toMatch(holds);
-    // Each series of the dashboard is there, but for calls that gave up: there may be none.
+    // The series of abandoned calls is exempt, because no call may have timed out yet.
     const dashboard = readFileSync(new URL("../dashboard.json", import.meta.url), "utf8");
     const series = [...dashboard.matchAll(/(dlock_(?!abandoned)\w+)\[/g)].map(([, name]) => `\n${name}{`);
     expect(series.length).toBeGreaterThan(5);

@@ -1,4 +1,4 @@
-// Starts three copies of a service for eight seconds. The argument names their scheduler.
+// Runs three instances of a service for eight seconds. The argument selects the scheduler.
 import { fork } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,9 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const schedulers = ["nest", "node-cron", "croner", "node-schedule", "toad-scheduler"];
 const [scheduler = "nest"] = process.argv.slice(2);
-if (!schedulers.includes(scheduler)) throw new Error(`The schedulers are ${schedulers.join(", ")}`);
+if (!schedulers.includes(scheduler))
+  throw new Error(`Unknown scheduler: ${scheduler}. Choose from ${schedulers.join(", ")}.`);
 
 process.env["DLOCK_URL"] ||= `sqlite:${join(tmpdir(), "dlock-examples.db")}`;
-const copies = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url)));
+const instances = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url)));
 await sleep(8_000);
-for (const copy of copies) copy.kill("SIGTERM");
+for (const instance of instances) instance.kill("SIGTERM");

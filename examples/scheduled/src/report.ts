@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** The job: it takes a moment, and says where it runs. */
+/** A sample job that takes a moment and logs which process runs it. */
 export async function sendReport(): Promise<void> {
-  const say = (what: string) => console.log(`${new Date().toISOString()} ${what} in process ${process.pid}`);
-  say("begins");
+  const log = (event: string) => console.log(`${new Date().toISOString()} report ${event} in process ${process.pid}`);
+  log("begins");
   await sleep(300);
-  say("ends");
+  log("ends");
 }

@@ -43,7 +43,7 @@ async function redisQuorum(): Promise<Deployment> {
   return { link, url, servers: group.nodes.map(({ server }) => server), stop: () => group.stop() };
 }
 
-/** `keeps`: what keeps the lock of a finished run. A connection of its own leaves no room for a mark. */
+/** The third column is what keeps the lock of a finished run. A lock with its own connection cannot have a mark. */
 const deployments: readonly [string, Backend, "lease" | "process" | "own connection", () => Promise<Deployment>][] = [
   ["Redis", "redis", "lease", () => linked(startRedis(durable))],
   ["a Redis quorum", "redis", "lease", redisQuorum],
@@ -78,7 +78,7 @@ for (const [name, backend, keeps, start] of deployments) {
     test.for<[string, (link: Deployment["link"]) => void, (deployment: Deployment) => Promise<unknown> | void]>([
       ["the requests are lost", (link) => link.freeze(), ({ link }) => link.cut()],
       ["the replies are lost", (link) => link.dropReplies(), ({ link }) => link.cut()],
-      ["the backend is silent for six seconds", (link) => link.freeze(), () => sleep(5_000)],
+      ["the backend is unresponsive for six seconds", (link) => link.freeze(), () => sleep(5_000)],
       [
         "the backend restarts before it replies",
         (link) => link.dropReplies(),
@@ -171,7 +171,7 @@ for (const [name, backend, keeps, start] of deployments) {
     });
 
     test.runIf(keeps === "lease")("keep nothing of a finished call in memory", async () => {
-      // Compiled code and requests that are under way count too, but not in every round. A leak does.
+      // Compiled code and in-flight requests inflate some rounds, but a leak inflates all of them.
       await expect.poll(() => fleet[0].bytesPerCall(newKey(), { every: day }), { timeout: 200_000 }).toBeLessThan(500);
     });
   });

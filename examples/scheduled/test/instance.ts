@@ -4,7 +4,7 @@ import type { OnceOptions } from "@dlock/core/recipes";
 
 type Task = "succeeds" | "fails" | "waits";
 
-/** A process that runs jobs when the test says so. An outcome is "ran", "skipped", or an error as `code: message`. */
+/** A process that runs jobs on the test's request. An outcome is "ran", "skipped", or an error as `code: message`. */
 export class Instance {
   readonly #child: ChildProcess;
   readonly #pending = new Map<number, (outcome: unknown) => void>();

@@ -1,4 +1,4 @@
-// Uses locks in every way, and ends without close(). Prints how many ms passed between its last line and its end.
+// Uses locks in several ways and never calls close(). Prints the milliseconds between its last line and its exit.
 import { createLocks } from "@dlock/core";
 
 const [url, end] = process.argv.slice(2);
@@ -6,11 +6,11 @@ const locks = await createLocks(url);
 const key = `${end}-${process.pid}`;
 
 const first = await locks.acquire(key);
-// This timer keeps no process alive: only the wait below does.
+// This timer is unref'd, so only the wait below keeps the process alive.
 setTimeout(() => void first.release(), 50).unref();
 await locks.withLock(key, () => {});
 const block = await locks.acquire(key);
-// As at the end of an `await using` block, which Node 20 cannot read.
+// This is what `await using` does, which Node 20 cannot parse.
 await block[Symbol.asyncDispose]();
 if (end === "holds") await locks.acquire(key);
 

@@ -3,10 +3,10 @@ import { createLocks as create } from "@dlock/core";
 export * from "@dlock/core";
 
 export function createLocks(_where, options) {
-  return create(everybodyHolds, options);
+  return create(grantsEverything, options);
 }
 
-const everybodyHolds = {
+const grantsEverything = {
   guarantees: {
     exclusion: "host",
     failover: "none",

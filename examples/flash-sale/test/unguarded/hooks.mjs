@@ -1,5 +1,7 @@
-/** Gives the demo, and only the demo, locks that exclude nobody. */
+/** Replaces core, for the demo only, with a version that grants every lock. */
 export function resolve(specifier, context, next) {
-  const asked = specifier === "@dlock/core" && context.parentURL?.includes("/examples/flash-sale/dist/");
-  return asked ? { url: new URL("core.mjs", import.meta.url).href, shortCircuit: true } : next(specifier, context);
+  const isDemoImport = specifier === "@dlock/core" && context.parentURL?.includes("/examples/flash-sale/dist/");
+  return isDemoImport
+    ? { url: new URL("core.mjs", import.meta.url).href, shortCircuit: true }
+    : next(specifier, context);
 }

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isLockError } from "@dlock/core";
 import { getLocks } from "../../locks.js";
 
-/** Stands for a row in a database. */
+/** Stands in for a row in a database. */
 let stock = 10;
 
-/** Sells one unit. A buyer who goes away stops waiting for the lock. */
+/** Sells one unit. If the client disconnects, the request stops waiting for the lock. */
 export async function POST(request) {
   const locks = await getLocks();
   try {
@@ -17,7 +17,7 @@ export async function POST(request) {
       return new Response(`bought, ${stock} left\n`);
     });
   } catch (error) {
-    // The lock was lost, but the sale is done: another try would sell a second unit.
+    // The lock was lost, but the sale completed. A retry would sell a second unit.
     if (isLockError(error) && "result" in error) return error.result;
     if (isLockError(error) || request.signal.aborted) return new Response("try again\n", { status: 503 });
     throw error;

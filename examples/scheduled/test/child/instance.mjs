@@ -1,4 +1,4 @@
-// An instance of a service that makes the calls which its parent sends, and answers each with its outcome.
+// An instance of a service that runs the calls which its parent sends, and replies with each outcome.
 import { createLocks } from "@dlock/core";
 import { once, runNow } from "@dlock/core/recipes";
 

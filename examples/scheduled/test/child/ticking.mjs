@@ -1,4 +1,4 @@
-// A copy of a service whose ticks come from the test, a line each. Its job lasts until the line "finish".
+// An instance of a service that reads one tick per line from stdin. Its job runs until the line "finish".
 import { createInterface } from "node:readline";
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
@@ -18,7 +18,7 @@ createInterface(process.stdin).on("line", (line) => {
   if (line === "finish") return finish();
   const { period, ttl, stops } = JSON.parse(line);
   void once(locks, "job", { next: new Date(Date.now() + period), ttl }, job);
-  // As a SIGTERM that comes while the request is on its way.
+  // This simulates a SIGTERM that arrives while the request is in flight.
   if (stops) stop();
 });
 console.log("ready");

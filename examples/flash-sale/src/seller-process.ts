@@ -5,17 +5,19 @@ import { SaleError } from "./error.js";
 import type { FromSeller, Order, Served, ToSeller } from "./messages.js";
 
 const program = fileURLToPath(new URL("seller.js", import.meta.url));
-// A ZooKeeper session, and so the lock of a seller who is stopped, lasts for 30 s unless DLOCK_URL says otherwise.
-const answerTimeout = 60_000;
+// This must outlast a ZooKeeper session (30 s by default), because a paused seller keeps its lock for that long.
+const replyTimeoutMs = 60_000;
 
 type Kind = FromSeller["kind"];
 type Message<K extends Kind> = Extract<FromSeller, { kind: K }>;
 
-/** The shop's end of one seller process. Every wait ends: with the message, or with an error that says why there is none. */
-export class Employee {
+/**
+ * The main process's handle for one seller process. Its methods reject if the seller fails, exits or stops replying.
+ */
+export class SellerProcess {
   readonly name: string;
   readonly #process: ChildProcess;
-  readonly #waits = new Map<Kind, (answer: FromSeller | Error) => void>();
+  readonly #pending = new Map<Kind, (reply: FromSeller | Error) => void>();
   #failure: Error | undefined;
 
   constructor(name: string, stockFile: string) {
@@ -23,24 +25,24 @@ export class Employee {
     this.#process = fork(program, [stockFile])
       .on("message", (message: FromSeller) => {
         if (message.kind === "failed") this.fail(new SaleError(`${name}: ${message.message}`));
-        else this.#waits.get(message.kind)?.(message);
+        else this.#pending.get(message.kind)?.(message);
       })
       .on("error", (error) => this.fail(new SaleError(`${name} could not be started: ${error.message}`)))
       .on("exit", (code, signal) => this.fail(new SaleError(`${name} died (${signal ?? `exit status ${code}`})`)));
   }
 
   async ready(): Promise<void> {
-    await this.#hear("ready");
+    await this.#receive("ready");
   }
 
   async serve(order: Order): Promise<Served> {
-    this.#tell(order);
-    return this.#hear("served");
+    this.#send(order);
+    return this.#receive("served");
   }
 
-  /** Resolves with the stock that a seller with a `hold` order has read. */
-  async thinking(): Promise<number> {
-    const { left } = await this.#hear("thinking");
+  /** Waits until a seller with a `waitForResume` order has read the stock. Resolves with the value that it read. */
+  async stockRead(): Promise<number> {
+    const { left } = await this.#receive("stock read");
     return left;
   }
 
@@ -48,46 +50,46 @@ export class Employee {
     this.#process.kill("SIGSTOP");
   }
 
-  goOn(): void {
+  resume(): void {
     this.#process.kill("SIGCONT");
-    this.#tell("go on");
+    this.#send("resume");
   }
 
   fail(reason: Error): void {
     this.#failure ??= reason;
-    for (const answer of this.#waits.values()) answer(this.#failure);
+    for (const settle of this.#pending.values()) settle(this.#failure);
   }
 
-  /** Lets the process give up its locks and end. Kills it if it has not ended after 2 s. */
-  async dismiss(): Promise<void> {
+  /** Lets the process release its locks and exit. Kills it if that takes more than two seconds. */
+  async stop(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;
-    const gone = once(this.#process, "exit");
+    const exited = once(this.#process, "exit");
     this.#process.kill("SIGCONT");
     if (this.#process.connected) this.#process.disconnect();
-    const force = setTimeout(() => this.#process.kill("SIGKILL"), 2_000);
-    await gone;
-    clearTimeout(force);
+    const killTimer = setTimeout(() => this.#process.kill("SIGKILL"), 2_000);
+    await exited;
+    clearTimeout(killTimer);
   }
 
-  #tell(message: ToSeller): void {
-    // An error does not matter: if the message is lost, the process has ended, and `exit` reports that.
+  #send(message: ToSeller): void {
+    // Sending only fails if the process has exited, which the `exit` listener reports.
     if (this.#process.connected) this.#process.send(message, () => {});
   }
 
-  #hear<K extends Kind>(kind: K): Promise<Message<K>> {
+  #receive<K extends Kind>(kind: K): Promise<Message<K>> {
     return new Promise((resolve, reject) => {
-      const answer = (message: FromSeller | Error): void => {
+      const settle = (message: FromSeller | Error): void => {
         clearTimeout(timer);
-        this.#waits.delete(kind);
+        this.#pending.delete(kind);
         if (message instanceof Error) reject(message);
         else resolve(message as Message<K>);
       };
       const timer = setTimeout(
-        () => answer(new SaleError(`${this.name} said nothing for ${answerTimeout} ms`)),
-        answerTimeout,
+        () => settle(new SaleError(`${this.name} did not reply within ${replyTimeoutMs} ms`)),
+        replyTimeoutMs,
       );
-      this.#waits.set(kind, answer);
-      if (this.#failure !== undefined) answer(this.#failure);
+      this.#pending.set(kind, settle);
+      if (this.#failure !== undefined) settle(this.#failure);
     });
   }
 }

@@ -1,24 +1,24 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, test, type TestContext } from "vitest";
-import { fleet } from "./copy.js";
+import { fleet } from "./fleet.js";
 
 const hour = 3_600_000;
 
 async function service(context: TestContext) {
   const { locks, start } = await fleet(context);
-  async function copy(env: Record<string, string> = {}) {
+  async function startInstance(env: Record<string, string> = {}) {
     const started = await start("child/ticking.mjs", env);
     const send = (line: string) => (started.child.stdin.write(`${line}\n`), started.line());
     const tick = (options: { period: number; ttl?: number; stops?: boolean }) => send(JSON.stringify(options));
     return { ...started, tick, finish: () => send("finish") };
   }
-  return { locks, copy };
+  return { locks, startInstance };
 }
 
 describe.concurrent("a job in several processes", () => {
-  test("a run that outlasts its period goes on, and the ticks meanwhile are skipped", async (context) => {
-    const { copy } = await service(context);
-    const [slow, other] = await Promise.all([copy(), copy()]);
+  test("a run that outlasts its period continues, and the ticks during it are skipped", async (context) => {
+    const { startInstance } = await service(context);
+    const [slow, other] = await Promise.all([startInstance(), startInstance()]);
     const tick = { period: 200, ttl: 30_000 };
     context.expect(await slow.tick(tick)).toBe("begins");
     await sleep(3 * tick.period);
@@ -28,8 +28,8 @@ describe.concurrent("a job in several processes", () => {
   });
 
   test("a process that dies in the job has used its tick, and the next tick is free", async (context) => {
-    const { locks, copy } = await service(context);
-    const [dying, other] = await Promise.all([copy({ OWNER: "dying" }), copy()]);
+    const { locks, startInstance } = await service(context);
+    const [dying, other] = await Promise.all([startInstance({ OWNER: "dying" }), startInstance()]);
     context.expect(await dying.tick({ period: hour })).toBe("begins");
     dying.child.kill("SIGKILL");
     await dying.errors();
@@ -41,18 +41,21 @@ describe.concurrent("a job in several processes", () => {
   });
 
   test("clocks that differ by hours do not change how long the lock stays", async (context) => {
-    const { locks, copy } = await service(context);
-    const [ahead, behind] = await Promise.all([copy({ CLOCK: `${5 * hour}` }), copy({ CLOCK: `${-5 * hour}` })]);
+    const { locks, startInstance } = await service(context);
+    const [ahead, behind] = await Promise.all([
+      startInstance({ CLOCK: `${5 * hour}` }),
+      startInstance({ CLOCK: `${-5 * hour}` }),
+    ]);
     context.expect([await behind.tick({ period: hour }), await behind.finish()]).toEqual(["begins", "ran"]);
     context.expect(await ahead.tick({ period: hour })).toBe("skipped");
     context.expect((await locks.inspect("job")).holders[0]!.expiresIn! / hour).toBeCloseTo(0.9, 1);
   });
 
-  test("a copy that is stopped on the tick runs the job, and its successor does not", async (context) => {
-    const { copy } = await service(context);
-    const old = await copy();
+  test("an instance that is stopped on the tick runs the job, and its successor does not", async (context) => {
+    const { startInstance } = await service(context);
+    const old = await startInstance();
     context.expect([await old.tick({ period: hour, stops: true }), await old.finish()]).toEqual(["begins", "ran"]);
     context.expect([await old.errors(), old.child.exitCode]).toEqual(["", 0]);
-    context.expect(await (await copy()).tick({ period: hour })).toBe("skipped");
+    context.expect(await (await startInstance()).tick({ period: hour })).toBe("skipped");
   });
 });

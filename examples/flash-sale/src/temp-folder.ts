@@ -2,16 +2,16 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A folder that is gone when the sale is over. */
-export class Folder {
+/** A temporary folder that is deleted on disposal. */
+export class TempFolder {
   readonly #path: string;
 
   private constructor(path: string) {
     this.#path = path;
   }
 
-  static async create(): Promise<Folder> {
-    return new Folder(await mkdtemp(join(tmpdir(), "flash-sale-")));
+  static async create(): Promise<TempFolder> {
+    return new TempFolder(await mkdtemp(join(tmpdir(), "flash-sale-")));
   }
 
   file(name: string): string {

@@ -8,14 +8,14 @@ import { fileURLToPath } from "node:url";
 import { createLocks } from "@dlock/core";
 import type { TestContext } from "vitest";
 
-/** A backend of the test's own, and a way to start copies of a service on it. All of that ends with the test. */
+/** Creates a backend for one test, and a function that starts instances on it. Both are cleaned up after the test. */
 export async function fleet({ onTestFinished }: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "dlock-scheduled-"));
   const url = `sqlite:${join(folder, "locks.db")}`;
   const locks = await createLocks(url, { connect: true });
   onTestFinished(() => locks.close().finally(() => rmSync(folder, { recursive: true, force: true })));
 
-  /** Resolves when the copy has printed its first line. */
+  /** Resolves when the instance has printed its first line. */
   async function start(program: string, env: Record<string, string> = {}) {
     const path = fileURLToPath(new URL(program, import.meta.url));
     const child = spawn(process.execPath, [path], { env: { ...process.env, ...env, DLOCK_URL: url } });
