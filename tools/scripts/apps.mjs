@@ -1,5 +1,5 @@
-// Installs dlock from its tarballs into small applications, as different teams have them, and uses it there on a real server:
-// `pnpm --filter scripts test:apps`, or `pnpm --filter scripts test:apps pnpm next` for some of them.
+// Installs the tarballs into small applications with different runtimes, package managers and frameworks, and takes
+// locks on real servers. Arguments select applications: `pnpm --filter scripts test:apps pnpm next`.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -14,7 +14,12 @@ const tsc =
 const asEsm = `${tsc} --module es2022 --moduleResolution bundler --outDir esm`;
 const node = (major) => ({ with: { ioredis: "6", node: major }, steps: ["node_modules/.bin/node sell.mjs"] });
 
-/** `with`: what the application installs beside dlock; `files`: its folders, laid over each other; `steps`: commands, the last of which says that a unit was sold; `shows`: its words are printed. */
+/**
+ * - `with`: the dependencies besides dlock.
+ * - `files`: the folders that are merged to form the application.
+ * - `steps`: the commands to run. The output of the last one must contain `says`.
+ * - `shows`: whether to print that output on success too.
+ */
 const apps = {
   "node-redis": { with: { redis: "6" } },
   bullmq: { with: { bullmq: "5" }, files: ["tools/scripts/apps/bullmq"] },
@@ -57,7 +62,7 @@ const apps = {
   croner: jobApp({ croner: "latest" }, [`${asEsm} croner.ts`, "node fleet.mjs esm/croner.js"]),
 };
 
-/** A service of examples/scheduled, whose copies are killed and deployed for fifty ticks. */
+/** A service from examples/scheduled, whose instances are killed and redeployed for fifty ticks. */
 function jobApp(scheduler, steps) {
   return {
     with: { ...scheduler, ioredis: "6", pg: "8", typescript: "5.9", "@types/node": "20" },
@@ -68,20 +73,20 @@ function jobApp(scheduler, steps) {
   };
 }
 
-/** The fleet has copies of both builds, CommonJS and ES modules. */
+/** The fleet mixes instances of the CommonJS build and the ES module build. */
 function nestApp(version, schedule) {
   const nest = ["common", "core", "terminus", "testing"].map((name) => [`@nestjs/${name}`, version]);
   return jobApp({ ...Object.fromEntries(nest), "@nestjs/schedule": schedule, "reflect-metadata": "0.2", rxjs: "7" }, [
     `${tsc} --module nodenext --outDir cjs nest.ts health.ts`,
     `${asEsm} nest.ts health.ts`,
-    // Without this, Node takes the ES modules of dlock, which Jest does not. NestJS 12 has nothing else.
+    // Without the flag, Node would load dlock's ES modules, unlike Jest. NestJS 12 ships only ES modules.
     version === "latest" ? "node cjs/health.js" : "node --no-experimental-require-module cjs/health.js",
     "node esm/health.js",
     "node fleet.mjs cjs/nest.js esm/nest.js",
   ]);
 }
 
-/** The example, and a route with a provider made by hand, which Next.js bundles with its driver. */
+/** The Next.js example, plus a route that imports a provider explicitly, which Next.js bundles with its driver. */
 function nextApp(build) {
   const { dependencies } = JSON.parse(readFileSync(join(root, "examples/next/package.json"), "utf8"));
   return {
@@ -94,13 +99,14 @@ function nextApp(build) {
 
 const names = process.argv.slice(2);
 const unknown = names.filter((name) => !(name in apps));
-if (unknown.length > 0) throw new Error(`there is no ${unknown.join()}; there are ${Object.keys(apps).join(", ")}`);
+if (unknown.length > 0)
+  throw new Error(`Unknown application: ${unknown.join()}. Choose from ${Object.keys(apps).join(", ")}.`);
 const work = mkdtempSync(join(tmpdir(), "dlock-apps-"));
 const [redis, postgres] = await Promise.all([openRedis(), openPostgres()]);
 let failed = 0;
 try {
   const dlock = await packInto(work, ["core", "redis", "sql", "nestjs"]);
-  // One after the other: some need much memory.
+  // Run them sequentially, because some need a lot of memory.
   for (const name of names.length > 0 ? names : Object.keys(apps)) {
     const start = performance.now();
     const problem = await use(name, apps[name], dlock);
@@ -116,7 +122,7 @@ try {
 }
 process.exitCode = failed === 0 ? 0 : 1;
 
-/** Installs, builds and starts an application. Resolves with what it said if that was not what it should say. */
+/** Installs, builds and runs an application. Resolves with its output on failure, and with `undefined` on success. */
 async function use(
   name,
   {
@@ -136,7 +142,7 @@ async function use(
   for (const each of files) cpSync(join(root, each), folder, { recursive: true, filter: isSource });
   const about = { name, private: true, version: "0.0.0", dependencies: { ...others, ...dlock } };
   writeFileSync(join(folder, "package.json"), JSON.stringify(about));
-  let said = "";
+  let printed = "";
   for (const command of [install, ...steps]) {
     const options = {
       show: false,
@@ -146,10 +152,10 @@ async function use(
     };
     const [program, ...args] = command.split(" ");
     const { status, output } = await run(program, args, options);
-    said = output;
+    printed = output;
     if (status !== 0) return `${command}\n${output}`;
   }
   rmSync(folder, { recursive: true, force: true });
-  if (shows) console.log(said.trimEnd());
-  return said.includes(says) ? undefined : said;
+  if (shows) console.log(printed.trimEnd());
+  return printed.includes(says) ? undefined : printed;
 }

@@ -1,16 +1,16 @@
-// Builds the JavaScript of the package in the working directory: few files, because every module that is loaded costs about a millisecond.
+// Bundles the package in the working directory into a few files, because loading each module costs about a millisecond.
 import { rolldown } from "rolldown";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeCommonJs } from "./commonjs.mjs";
 import { reachableDeclarations } from "./declarations.mjs";
 
-// The doors of the package, and the programs that it starts in processes of their own.
+// The inputs are the package's entry points and the programs that it runs as child processes.
 const inputs = readdirSync("src", { recursive: true }).filter((file) => /^[\w-]+\.ts$|-program\.ts$/.test(file));
 const { name } = JSON.parse(readFileSync("package.json", "utf8"));
 if (inputs.length === 0) throw new Error(`${name} has no src/*.ts`);
 
-// The declarations are built before, where there are any. Those of internal modules are of no use to anybody.
+// tsc has already emitted the declarations, if the package has any. Keep only those that users can reach.
 const built = existsSync("dist") ? readdirSync("dist", { recursive: true }) : [];
 const doors = inputs.map((file) => file.replace(/ts$/, "d.ts")).filter((file) => built.includes(file));
 const declarations = reachableDeclarations("dist", doors);
@@ -21,18 +21,18 @@ for (const old of built) {
 }
 const bundle = await rolldown({
   input: Object.fromEntries(inputs.map((file) => [basename(file, ".ts"), join("src", file)])),
-  // Other packages stay what the application has installed.
+  // Other packages are not bundled, so that the application's installed versions are used.
   external: /^(?!\.|\/)/,
   platform: "node",
-  // It would take away calls that are made for what they throw, and reads that notice something.
+  // Tree shaking would remove calls that exist only to throw, and property reads that have side effects.
   treeshake: false,
   resolve: { extensionAlias: { ".js": [".ts"] } },
 });
 const options = {
   minify: false,
-  // The declarations have those that users read.
+  // Users read the doc comments in the declarations.
   comments: { jsdoc: false },
-  // What several doors share is in one file, not in one for each set of doors. With `--split`, a door loads only what it needs itself.
+  // Code that entry points share goes into one chunk. With `--split`, each entry point loads only what it needs.
   codeSplitting: process.argv.includes("--split") || { groups: [{ name: "shared", minShareCount: 2 }] },
   chunkFileNames: "[name]-[hash].js",
 };
@@ -43,8 +43,8 @@ removeHelpers();
 if (output.length === 0) throw new Error(`nothing was built for ${name}`);
 
 /**
- * Removes the bundler's own helpers. No package needs one, CommonJS tests of Jest cannot load them, and the bundler of an application would
- * warn of their import. The lines stay, because source maps count them.
+ * Removes rolldown's runtime helpers. No package needs them, Jest cannot load them in CommonJS tests, and an
+ * application's bundler would warn about their import. Blank lines remain, so that source maps stay valid.
  */
 function removeHelpers() {
   const helpers =

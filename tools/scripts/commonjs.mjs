@@ -1,5 +1,6 @@
-// Writes the CommonJS build of the package in the working directory to dist/cjs, with its declarations. Node itself does not use it where it can
-// `require` ES modules: the condition `module-sync` leads it to them, so that a process has one copy of the package, however it is loaded. esbuild does not know that condition: `module` leads it there.
+// Writes the CommonJS build and its declarations to dist/cjs. A Node version that can `require` ES modules does not use
+// this build: the `module-sync` export condition selects the ES modules, so that a process loads the package only once.
+// The `module` condition does the same for esbuild, which does not know `module-sync`.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { reachableDeclarations } from "./declarations.mjs";
@@ -7,23 +8,23 @@ import { reachableDeclarations } from "./declarations.mjs";
 const source = "dist";
 const target = join(source, "cjs");
 
-/** `bundle`: what was built of the package. */
+/** `bundle` is the package's rolldown bundle. */
 export async function writeCommonJs(bundle, options) {
   rmSync(target, { recursive: true, force: true });
   const { exports = {} } = JSON.parse(readFileSync("package.json", "utf8"));
-  const doors = Object.values(exports).flatMap(({ require: file }) => (file === undefined ? [] : [file]));
-  if (doors.length === 0) return;
+  const entryFiles = Object.values(exports).flatMap(({ require: file }) => (file === undefined ? [] : [file]));
+  if (entryFiles.length === 0) return;
   await bundle.write({ ...options, dir: target, format: "cjs", sourcemap: false, exports: "named" });
   writeFileSync(join(target, "package.json"), '{ "type": "commonjs" }\n');
-  for (const door of doors) {
-    const code = readFileSync(door, "utf8");
-    // `require` of such a door gives the class itself, with all exports on it.
+  for (const entry of entryFiles) {
+    const code = readFileSync(entry, "utf8");
+    // If there is a default export, `require` returns that class, with the named exports as properties.
     if (/^exports\.default = /m.test(code)) {
-      writeFileSync(door, `${code}\nmodule.exports = Object.assign(exports.default, exports);\n`);
+      writeFileSync(entry, `${code}\nmodule.exports = Object.assign(exports.default, exports);\n`);
     }
   }
-  // TypeScript takes them for CommonJS there.
-  const declarations = doors.map((file) => file.replace(/^.*\/(.+)\.js$/, "$1.d.ts"));
+  // TypeScript treats the declarations in this folder as CommonJS.
+  const declarations = entryFiles.map((file) => file.replace(/^.*\/(.+)\.js$/, "$1.d.ts"));
   for (const file of reachableDeclarations(source, declarations)) {
     const text = readFileSync(join(source, file), "utf8").replace(/^\/\/# sourceMappingURL=.*$/m, "");
     mkdirSync(dirname(join(target, file)), { recursive: true });

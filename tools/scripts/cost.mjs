@@ -1,9 +1,10 @@
-// Checks what one uncontended lock costs, by figures that do not depend on the machine: objects in this process, commands and bytes at the server.
+// Checks the cost of an uncontended lock with machine-independent figures: allocations in this process, and commands
+// and bytes on the server.
 import { createHook } from "node:async_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** The most of each for one pair of `acquire` and `release`. Whoever raises a bound says why in the commit. */
+/** The limits for one `acquire` and `release`. If you raise one, explain why in the commit. */
 const bounds = {
   "memory: AbortControllers": 0,
   "memory: timers": 2,
@@ -16,13 +17,14 @@ const bounds = {
 };
 const pairs = 1_000;
 
-// As in a process that has just started. There V8 decides for good whether the objects of a lock are worth the old generation.
+// Run unoptimized, like a new process. That is when V8 decides permanently whether to allocate a lock's objects in the
+// old generation.
 setFlagsFromString("--no-opt");
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc");
 
 const created = { AbortControllers: 0, timers: 0, promises: 0, "async resources": 0 };
-// Before dlock is loaded, which may keep a reference to it.
+// Replace the class before dlock loads, because dlock may keep a reference to it.
 globalThis.AbortController = class extends AbortController {
   constructor() {
     super();
@@ -68,7 +70,7 @@ async function use(locks, times) {
   for (let pair = 0; pair < times; pair++) await (await locks.acquire("a key of usual length")).release();
 }
 
-/** Returns the bytes that only a full collection frees. Counts in parts, between which none is due. */
+/** Returns the bytes that only a full collection frees. It measures in batches that are too short to trigger one. */
 async function bytesPromoted(locks) {
   const old = () => getHeapSpaceStatistics().find((space) => space.space_name === "old_space").space_used_size;
   let bytes = 0;
@@ -76,14 +78,14 @@ async function bytesPromoted(locks) {
     collect();
     bytes -= old();
     await use(locks, pairs / 5);
-    // An object moves there when it survives the second time.
+    // An object is promoted when it survives its second minor collection.
     for (let time = 0; time < 2; time++) collect({ type: "minor" });
     bytes += old();
   }
   return bytes;
 }
 
-/** The counters of the server, which count a script and each command in it. */
+/** Reads the server's counters, which count a script and each command in it. */
 async function counters(client) {
   const stats = await client.info("stats");
   const read = (name) => Number(new RegExp(`^${name}:(\\d+)`, "m").exec(stats)?.[1]);
@@ -94,10 +96,10 @@ async function counters(client) {
   };
 }
 
-/** Prints each figure for one pair. Returns those beyond their bounds. */
+/** Prints each figure per lock, and returns the figures that exceed their limits. */
 function judge(where, totals) {
   const found = Object.entries(totals).map(([name, total]) => ({ name: `${where}: ${name}`, value: total / pairs }));
   for (const { name, value } of found) console.log(`${name} ${value.toFixed(1)}, at most ${bounds[name]}`);
-  // The few that come once, such as a renewed timer, do not count.
+  // The tolerance allows for one-time costs, such as a renewed timer.
   return found.filter(({ name, value }) => !(value <= bounds[name] + 0.5));
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Returns the declarations in a folder that users of these files can reach, those included. */
+/** Returns these declaration files and all that they import, directly or indirectly. */
 export function reachableDeclarations(folder, files, found = new Set()) {
   for (const file of files) {
     if (found.has(file)) continue;

@@ -10,13 +10,15 @@ export function runExample([name, ...args]) {
   if (name === "next") return startNext();
   const file = programs().get(name);
   if (file === undefined) {
-    throw new PreparationError(`npm run example -- NAME: ${[...programs().keys(), "next"].join(", ")}`);
+    throw new PreparationError(
+      `Choose an example with npm run example -- NAME: ${[...programs().keys(), "next"].join(", ")}`,
+    );
   }
   const start = (env) => run(process.execPath, [file, ...args], { env });
   return ["worker", "ticket"].includes(name) ? withRedis(start) : start();
 }
 
-/** The programs by their names: each file in examples/programs, and the main program of each other folder. */
+/** Returns the examples by name: each file in examples/programs, and the main program of each other folder. */
 function programs() {
   const small = readdirSync("examples/programs/src").map((file) => file.replace(/\.ts$/, ""));
   const folders = readdirSync("examples").filter((folder) => existsSync(`examples/${folder}/src/main.ts`));
@@ -26,7 +28,7 @@ function programs() {
   ]);
 }
 
-/** BullMQ works on Redis only. Without `REDIS_URL` it gets a server of its own, as the tests do. */
+/** BullMQ needs Redis. Without `REDIS_URL`, this starts a temporary server, as the tests do. */
 async function withRedis(start) {
   if (process.env.REDIS_URL) return start();
   const { openRedis } = await import("@dlock/testbed");
@@ -38,7 +40,9 @@ async function withRedis(start) {
   }
 }
 
-/** Next.js is large, so this example is no part of the workspace: it is installed when somebody wants it, with dlock as it was built here. */
+/**
+ * Next.js is large, so this example is outside the workspace. It is installed on demand, with the local build of dlock.
+ */
 async function startNext() {
   const cwd = join(root, "examples/next");
   const packed = mkdtempSync(join(tmpdir(), "dlock-next-"));
@@ -47,7 +51,7 @@ async function startNext() {
   const { status } = await run("npm", ["install", ...options, ...files], { cwd });
   rmSync(packed, { recursive: true });
   if (status !== 0) {
-    throw new PreparationError("Next.js could not be installed: correct what npm says above and try again.");
+    throw new PreparationError("Next.js could not be installed. Fix the npm error above and try again.");
   }
   const env = { NEXT_TELEMETRY_DISABLED: "1" };
   return run(process.execPath, ["node_modules/next/dist/bin/next", "dev", "--hostname", "127.0.0.1"], { cwd, env });

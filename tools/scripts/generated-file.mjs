@@ -3,7 +3,7 @@ import { format } from "oxfmt";
 
 const check = process.argv.includes("--check");
 
-/** Changes a file. With `--check` it writes nothing, and the process fails if the file would change. */
+/** Rewrites and formats a file. With `--check`, it writes nothing and fails the process if the file would change. */
 export async function update(file, change) {
   const before = await readFile(file, "utf8").catch(() => "");
   const { code } = await format(file, change(before), { printWidth: 120 });
@@ -14,9 +14,9 @@ export async function update(file, change) {
   } else await writeFile(file, code);
 }
 
-/** Returns a function that puts lines between the marks of that name. */
+/** Returns a function that replaces the text between the `begin` and `end` comments with this name. */
 export function between(name, lines) {
   const marks = new RegExp(`(<!-- ${name}: begin[^]*?-->\\n)[^]*?(<!-- ${name}: end -->)`);
-  // A function, because `$` has a meaning in text.
+  // In a replacement string, `$` would be special.
   return (text) => text.replace(marks, (_, begin, end) => `${begin}\n${lines.join("\n")}\n\n${end}`);
 }

@@ -1,4 +1,4 @@
-// Installs the packages from their tarballs into empty projects, with plain npm (for Jest: pnpm), and uses them in each way they promise to work.
+// Installs the tarballs into empty projects with npm (or pnpm, for Jest), and uses them in every supported way.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ function verify(title, holds, found) {
   if (!holds) throw new Error(`${title}:\n${found}`);
 }
 
-/** Returns the folder of a project that has the programs of a consumer, and no package yet. */
+/** Creates a project with the consumer programs but no packages, and returns its folder. */
 function emptyProject(name) {
   const folder = join(work, name);
   mkdirSync(folder);
@@ -30,7 +30,7 @@ function emptyProject(name) {
   return folder;
 }
 
-/** An empty project with these packages; returns what npm installed for them. */
+/** Creates a project with these packages. Returns its folder and the names of everything that npm installed. */
 async function project(name, specs) {
   const folder = emptyProject(name);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
@@ -52,7 +52,9 @@ async function installsLittle({ core, sql, nestjs }) {
   verify(`core and sql install ${installed.length} packages, no driver among them`, unwanted.length === 0, unwanted);
 }
 
-/** Resolves with the path of a Node from the registry. npx needs a second to find it, so it is asked once. */
+/**
+ * Resolves with the path of a Node binary from the registry. Callers reuse it, because npx takes a second each time.
+ */
 async function registryNode(major) {
   const command = ["node", "-p", "`${process.version} ${process.execPath}`"];
   const { output } = await npx(`node@${major}`, command, { show: false, timeout: 600_000, cwd: work });
@@ -80,7 +82,7 @@ async function runs(tarballs) {
   return folder;
 }
 
-/** On a machine with only Node. Core is a peer, which npx would fetch from the registry. */
+/** Runs the CLI without installing it. Core is listed because npx would fetch that peer from the registry. */
 async function runsByNpx({ core, redis, cli }) {
   const { code: url, stop } = await onServer("redis://localhost:6379");
   const folder = join(work, "npx");
@@ -120,21 +122,21 @@ async function servesJest({ core, sql }) {
   const folder = emptyProject("jest");
   writeFileSync(join(folder, "package.json"), "{}");
   const tools = ["jest@30", "jest-29@npm:jest@29", "ts-jest@29", "@types/jest@30", "typescript@5.9.3"];
-  // pnpm, with npm's flat layout: npm takes four times as long for these hundreds of packages.
+  // Use pnpm with npm's flat layout, because npm takes four times as long for these hundreds of packages.
   const add = ["pnpm", "add", "--config.node-linker=hoisted", "--ignore-scripts", "--prefer-offline"];
   await step("pnpm add: jest", folder, [...add, core, sql, "libsql@0.5", ...tools]);
   const [jest, jest29] = ["jest", "jest-29"].map((name) => [
     "node",
     `node_modules/${name}/bin/jest.js`,
     "--ci",
-    // Jest compiles what a test loads, and on a busy machine that takes longer than its own five seconds.
+    // Jest compiles what a test loads, which can exceed its five-second default on a busy machine.
     "--testTimeout=120000",
     "--config",
   ]);
   const modules = { NODE_OPTIONS: "--experimental-vm-modules" };
   await step("Jest runs a test that imports it", folder, [...jest, "jest.import.config.cjs"], modules);
   await step("Jest runs a test that requires it", folder, [...jest, "jest.require.config.cjs"]);
-  // It loads adapters outside of the test, where `Error` is another class.
+  // Jest 29 loads adapters outside of the test's sandbox, where `Error` is a different class.
   await step("Jest 29 runs a test that requires it", folder, [...jest29, "jest.require.config.cjs"]);
 }
 

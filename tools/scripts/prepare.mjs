@@ -4,10 +4,10 @@ import { root, run } from "./run.mjs";
 
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
-/** Names the folder of pnpm. npx needs three seconds to find it, also when it was fetched before. */
-const pnpmNote = join(root, "node_modules", ".cache", manifest.packageManager);
+/** This file caches the path of pnpm's folder, which npx takes three seconds to find even without a download. */
+const pnpmPathCache = join(root, "node_modules", ".cache", manifest.packageManager);
 
-/** One sentence that says what went wrong and what to do about it. */
+/** An error whose message is printed without a stack trace. It says what went wrong and what to do. */
 export class PreparationError extends Error {}
 
 export function say(step) {
@@ -16,16 +16,16 @@ export function say(step) {
 
 export function checkNode() {
   const [major, minor] = process.versions.node.split(".").map(Number);
-  const [wantedMajor, wantedMinor] = manifest.engines.node.match(/\d+/g).map(Number);
-  if (major > wantedMajor || (major === wantedMajor && minor >= wantedMinor)) return;
+  const [minMajor, minMinor] = manifest.engines.node.match(/\d+/g).map(Number);
+  if (major > minMajor || (major === minMajor && minor >= minMinor)) return;
   throw new PreparationError(
-    `Node ${manifest.engines.node} is needed, and this is ${process.versions.node}: install a newer one (https://nodejs.org) and try again.`,
+    `Node ${process.versions.node} is too old. Install Node ${manifest.engines.node} (https://nodejs.org) and try again.`,
   );
 }
 
-/** Puts pnpm, at the version pinned in package.json, and the tools of the repository on the PATH of all that follows. Resolves with the folder of pnpm. */
+/** Adds the pinned pnpm and the repository's tools to the PATH of later commands. Resolves with pnpm's folder. */
 export async function getPnpm() {
-  const noted = existsSync(pnpmNote) ? readFileSync(pnpmNote, "utf8") : "";
+  const noted = existsSync(pnpmPathCache) ? readFileSync(pnpmPathCache, "utf8") : "";
   const folder = hasPnpm(noted) ? noted : await fetchPnpm();
   process.env.PATH = [join(root, "node_modules", ".bin"), folder, process.env.PATH].join(delimiter);
   process.env.TURBO_TELEMETRY_DISABLED = "1";
@@ -49,7 +49,7 @@ async function fetchPnpm() {
   return folder;
 }
 
-/** Runs a command with a package of the registry on its PATH; asks the network only for what was never fetched before. */
+/** Runs a command with a registry package on its PATH. It uses the network only if the package is not cached. */
 export function npx(spec, command, options = {}) {
   const env = {
     npm_config_prefer_offline: "true",
@@ -60,10 +60,10 @@ export function npx(spec, command, options = {}) {
   return run("npx", ["--yes", `--package=${spec}`, "--", ...command], { ...options, env });
 }
 
-/** Installs the dependencies, and notes the folder of pnpm beside them. */
+/** Installs the dependencies, and caches the path of pnpm's folder. */
 export async function install(pnpmFolder) {
   say("installing dependencies");
-  // The lockfile is what was reviewed: asking the registry for the age of each package again would cost the offline run.
+  // The lockfile has been reviewed, and checking each package's age at the registry would break offline runs.
   const config = {
     minimumReleaseAge: 0,
     confirmModulesPurge: false,
@@ -73,15 +73,15 @@ export async function install(pnpmFolder) {
   const options = Object.entries(config).map(([name, value]) => `--config.${name}=${value}`);
   const { status, output } = await run("pnpm", ["install", "--frozen-lockfile", "--prefer-offline", ...options], {
     show: false,
-    // The launcher builds by itself, if its command needs that.
+    // The launcher builds in a separate step, if its command needs a build.
     env: { DLOCK_PREPARED: "true" },
   });
   if (status !== 0) throw new PreparationError(explain("the dependencies could not be installed", output));
   try {
-    mkdirSync(dirname(pnpmNote), { recursive: true });
-    writeFileSync(pnpmNote, pnpmFolder);
+    mkdirSync(dirname(pnpmPathCache), { recursive: true });
+    writeFileSync(pnpmPathCache, pnpmFolder);
   } catch {
-    // The note only saves time.
+    // The cache only saves time.
   }
 }
 
@@ -91,7 +91,7 @@ export async function build() {
   if (status === 0) return;
   if (denied.test(output)) throw new PreparationError(explain("the packages could not be built", output));
   process.stderr.write(output);
-  throw new PreparationError("the packages could not be built: correct what the compiler says above and try again.");
+  throw new PreparationError("the packages could not be built. Fix the compiler errors above and try again.");
 }
 
 const unreachable =
@@ -104,7 +104,7 @@ function explain(what, output) {
   }
   if (denied.test(output)) {
     const folder = /^npm (?:error|ERR!) path (.+)$/m.exec(output)?.[1] ?? root;
-    return `${what}: this user may not write in ${folder}; give it to them (sudo chown -R "$USER" "${folder}") and try again.`;
+    return `${what}: this user cannot write to ${folder}. Run sudo chown -R "$USER" "${folder}" and try again.`;
   }
   if (/ENOSPC|no space left/i.test(output)) return `${what}: the disk is full; free some space and try again.`;
   if (/OUTDATED_LOCKFILE/.test(output)) {
@@ -112,5 +112,5 @@ function explain(what, output) {
   }
   const lines = output.split("\n").filter((line) => line.trim() !== "" && !/^npm (warn|notice)/.test(line));
   const reason = lines.find((line) => /error|ERR_/i.test(line)) ?? lines.at(-1) ?? "no reason was given";
-  return `${what} (${reason.trim()}): correct that, or remove node_modules, and try again.`;
+  return `${what} (${reason.trim()}). Fix that, or remove node_modules, and try again.`;
 }

@@ -1,4 +1,4 @@
-// Fails if a sentence stands in two pages: each fact of the manual has one place.
+// Fails if a sentence appears on two pages, because the manual states each fact once.
 import { readFileSync } from "node:fs";
 import { writtenPages } from "./snippets/printed.mjs";
 
@@ -7,7 +7,7 @@ const minWords = 10;
 
 const wordsOf = (text) => text.split(/\s+/).filter((word) => word !== "");
 
-/** Returns the sentences of paragraphs, lists and cells, without marks. Code is left out: each example has to be complete. */
+/** Returns the sentences of a page without markup. It skips code blocks, because each example must be complete. */
 function sentencesOf(text) {
   return text
     .replaceAll(/^ *```[^]*?^ *```$|<!--[^]*?-->/gm, "")

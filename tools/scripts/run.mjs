@@ -6,7 +6,7 @@ export const root = resolvePath(fileURLToPath(new URL("../..", import.meta.url))
 
 let interrupted = false;
 
-/** Runs a program to its end. With `show: false` its output is kept for the caller, who shows it only when there is something to see in it. */
+/** Runs a program until it exits. With `show: false`, its output is returned instead of printed. */
 export function run(program, args, { show = true, env = {}, cwd = root, timeout } = {}) {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
@@ -19,8 +19,10 @@ export function run(program, args, { show = true, env = {}, cwd = root, timeout 
     child.stderr?.on("data", (chunk) => output.push(chunk));
     const terminate = () => child.kill();
     const limit = timeout === undefined ? undefined : setTimeout(terminate, timeout);
-    // The terminal interrupts the child as well: stay until it has cleaned up.
-    const interrupt = () => void (interrupted = true);
+    // Ctrl-C also reaches the child, so wait until the child has cleaned up.
+    const interrupt = () => {
+      interrupted = true;
+    };
     process.on("SIGTERM", terminate).on("SIGINT", interrupt);
     const end = (status, problem) => {
       clearTimeout(limit);

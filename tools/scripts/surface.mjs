@@ -1,5 +1,6 @@
-// Fails if something is gone or narrower that a release offered: `released.txt` lists all of it. Each line is the name of a thing that programs rest
-// on, and what it may be or accepts. `--write` adds what the built packages offer now, for a release; a folder names another working copy.
+// Fails if a released API was removed or narrowed. Each line of `released.txt` has a name and the types or values that
+// it allows. For a release, `--write` adds the API of the built packages. A folder argument selects another working
+// copy.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
@@ -7,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { root } from "./run.mjs";
 
-// The compiler of the root has no API.
+// The root's TypeScript version has no compiler API.
 const ts = createRequire(join(root, "docs", "package.json"))("typescript");
 const record = join(root, "tools/scripts/released.txt");
 const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "conformance"];
@@ -27,7 +28,7 @@ function entryPoints(home) {
   });
 }
 
-/** What may be said of each name. */
+/** Maps each public name to the types and values that it allows. */
 class Surface {
   lines = new Map();
   /** The required members of interfaces and type aliases, each with the path of its type. */
@@ -46,21 +47,24 @@ function defaultIn(comment) {
   return value?.replaceAll(/(?<=\d)[ ,_](?=\d{3})/g, "");
 }
 
-/** Adds the exported names with their types. An exported type is named, and described once; any other is described where it is used. */
+/**
+ * Adds the exported names with their types. An exported type is described once and then referred to by name. Other
+ * types are described inline.
+ */
 function addTypes(surface, home) {
-  const doors = entryPoints(home);
-  const files = doors.map(([, file]) => file);
+  const entryFiles = entryPoints(home);
+  const files = entryFiles.map(([, file]) => file);
   const module = ts.ModuleKind.NodeNext;
   const program = ts.createProgram(files, { strict: true, exactOptionalPropertyTypes: true, module, types: [] });
   const types = program.getTypeChecker();
   const original = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? types.getAliasedSymbol(symbol) : symbol);
   const isOwn = ({ declarations = [] }) => declarations.some((node) => ownFile.test(node.getSourceFile().fileName));
-  const exported = doors.flatMap(([door, file]) =>
+  const exported = entryFiles.flatMap(([entry, file]) =>
     types
       .getExportsOfModule(types.getSymbolAtLocation(program.getSourceFile(file)))
-      .map((symbol) => ({ door, name: symbol.name, symbol: original(symbol) })),
+      .map((symbol) => ({ entry, name: symbol.name, symbol: original(symbol) })),
   );
-  /** The names of each exported type: those that were given up stand for it too. */
+  /** All names of each exported type, including deprecated aliases. */
   const names = new Map();
   for (const { name, symbol } of exported) {
     const declared = symbol.flags & ts.SymbolFlags.Type ? types.getDeclaredTypeOfSymbol(symbol).symbol : undefined;
@@ -71,7 +75,7 @@ function addTypes(surface, home) {
 
   function describe(type, path, inside) {
     if (type.isUnionOrIntersection()) return type.types.forEach((each) => describe(each, path, inside));
-    // Its name is of no account.
+    // The name of a type parameter does not affect compatibility.
     if (type.isTypeParameter()) return surface.add(path, "any type");
     const { symbol } = type;
     if (!(type.flags & ts.TypeFlags.Object) || symbol === undefined) return surface.add(path, types.typeToString(type));
@@ -111,9 +115,9 @@ function addTypes(surface, home) {
     describe(call.getReturnType(), `${path}()`, inside);
   }
 
-  for (const { door, name, symbol } of exported) {
-    surface.add(`${door} exports`, name);
-    const path = `${door.split("/", 2).join("/")} ${name}`;
+  for (const { entry, name, symbol } of exported) {
+    surface.add(`${entry} exports`, name);
+    const path = `${entry.split("/", 2).join("/")} ${name}`;
     if (symbol.flags & ts.SymbolFlags.Value) members(types.getTypeOfSymbol(symbol), path, [symbol]);
     if (!(symbol.flags & ts.SymbolFlags.Type)) continue;
     const type = types.getDeclaredTypeOfSymbol(symbol);
@@ -122,7 +126,7 @@ function addTypes(surface, home) {
   }
 }
 
-/** Adds the options of a configuration, from its generated reference: their types, defaults and places. */
+/** Adds the configuration options from the generated reference, with their types, defaults and locations. */
 function addConfiguration(surface, page) {
   let section = "";
   for (const line of page.split("\n")) {
@@ -189,7 +193,7 @@ function addedRequirements(now, released) {
     .map(([member]) => `new required member: ${member}; make it optional, or export a function instead`);
 }
 
-const byText = (one, other) => (one < other ? -1 : 1);
+const byText = (a, b) => (a < b ? -1 : 1);
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: "boolean" } } });
 const [now, released] = [await surfaceOf(resolve(positionals[0] ?? root)), recorded()];
 if (values.write) {
@@ -205,7 +209,7 @@ if (values.write) {
   });
   problems.push(...addedRequirements(now, released));
   for (const problem of problems) console.log(problem);
-  // A compiler that finds no types finds nothing wrong.
+  // The minimum size prevents a truncated record from passing the check.
   if (released.lines.size < 1_000) console.log(`${record} has only ${released.lines.size} lines`);
   process.exitCode = problems.length === 0 && released.lines.size >= 1_000 ? 0 : 1;
 }

@@ -1,10 +1,10 @@
-// Gives all packages the next version, moves what the changesets say to the top of CHANGELOG.md, and records what it offers.
+// Bumps the version of all packages, moves the changesets to the top of CHANGELOG.md, and records the released API.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { run } from "./run.mjs";
 
 const headings = { major: "Changes that break code", minor: "New", patch: "Fixed" };
 
-/** Returns what a changeset tells users, and the largest step that it asks for. */
+/** Returns the changelog entry of a changeset, and the largest version bump that it requests. */
 function read(file) {
   const [, packages, text] = /^---\n([^]*?)\n---\n([^]*)$/.exec(readFileSync(`.changeset/${file}`, "utf8"));
   const step = Object.keys(headings).find((name) => packages.includes(`: ${name}`));
@@ -15,7 +15,7 @@ const changes = readdirSync(".changeset")
   .filter((name) => name.endsWith(".md") && name !== "README.md")
   .map(read);
 if (changes.length === 0) {
-  console.error("there are no changesets: npx changeset writes one");
+  console.error("There are no changesets. Add one with: npx changeset");
   process.exit(1);
 }
 for (const [program, ...args] of [

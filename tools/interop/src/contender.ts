@@ -11,7 +11,7 @@ export interface Side {
   readonly language: Language;
   /** The arguments of the contender, without the ttl: see the README. */
   readonly args: readonly [kind: string, address: string, name: string];
-  /** True if the library lets a hold end after its ttl although the holder lives. */
+  /** True if the library does not renew, so that its locks expire after the ttl. */
   readonly neverRenews?: boolean;
 }
 
@@ -20,11 +20,11 @@ export interface Load {
   readonly threads: number;
   /** Number of critical sections for each thread. */
   readonly sections: number;
-  /** ms between a release and the next acquire of a thread. */
+  /** The milliseconds between a thread's release and its next acquire. */
   readonly rest: number;
 }
 
-/** ms of every lease and every session. */
+/** The duration of every lease and session, in milliseconds. */
 export const ttl = 3_000;
 
 /** Returns the ms of the monotonic clock that all processes of a machine share. */
@@ -32,12 +32,12 @@ export function now(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }
 
-/** Returns the side of dlock. `where`: the argument of `createLocks`. */
+/** Returns dlock's side of a pair. `where` is the argument of `createLocks`. */
 export function dlock(where: object, key: string, mode = "exclusive", title = "dlock"): Side {
   return { title, language: "node", args: [mode, JSON.stringify(where), key] };
 }
 
-/** Resolves with a process that is connected, and ends with the test. Skips the test if a tool is missing. */
+/** Starts a connected process, which is killed after the test. Skips the test if a tool is missing. */
 export async function start(side: Side, { skip }: TestContext): Promise<Contender> {
   const program = await programIn(side.language).catch((error: unknown) => {
     if (!(error instanceof MissingToolError)) throw error;
@@ -50,7 +50,7 @@ export async function start(side: Side, { skip }: TestContext): Promise<Contende
   return contender;
 }
 
-/** A process that takes one lock when it is told to. */
+/** A process that acquires and releases one lock on command. */
 export class Contender {
   readonly side: Side;
   readonly ready: Promise<unknown>;
@@ -66,23 +66,23 @@ export class Contender {
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
     this.#child.stderr.on("data", (text) => (this.#stderr += String(text)));
     this.#child.on("error", (error) => (this.#stderr += error.message));
-    // `#answer` reports the end of the process.
+    // `#readReply` reports that the process has exited.
     this.#child.stdin.on("error", () => {});
-    this.ready = this.#answer();
+    this.ready = this.#readReply();
   }
 
   /** Resolves when the process holds the lock. */
   async acquire(): Promise<Omit<Section, "to">> {
     const asked = now();
     this.#child.stdin.write("acquire\n");
-    const [, from, token] = await this.#answer();
+    const [, from, token] = await this.#readReply();
     return { side: this.side.title, asked, from: Number(from) / 1e6, token: tokenIn(token) };
   }
 
   /** Resolves also if the hold was lost. */
   async release(): Promise<void> {
     this.#child.stdin.write("release\n");
-    await this.#answer();
+    await this.#readReply();
   }
 
   /** Adds one to the number in a file, in each critical section. */
@@ -90,7 +90,7 @@ export class Contender {
     this.#child.stdin.write(`count ${counter} ${threads} ${sections} ${rest}\n`);
     const done: Section[] = [];
     for (;;) {
-      const [word, ...values] = await this.#answer();
+      const [word, ...values] = await this.#readReply();
       if (word !== "section") return done;
       const [asked = 0, from = 0, to = 0] = values.slice(0, 3).map((ns) => Number(ns) / 1e6);
       done.push({ side: this.side.title, asked, from, to, token: tokenIn(values[3]), found: Number(values[4]) });
@@ -102,7 +102,7 @@ export class Contender {
   }
 
   /** Resolves with the words of the next line. Rejects if the process has ended. */
-  async #answer(): Promise<readonly string[]> {
+  async #readReply(): Promise<readonly string[]> {
     for (;;) {
       const { value } = await this.#lines.next();
       if (value === undefined) throw new Error(`${this.side.title} has ended:\n${this.#stderr}`);

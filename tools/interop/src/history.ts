@@ -9,17 +9,17 @@ export interface Section {
   readonly token: bigint | undefined;
   /** The number that the shared counter had, if the holder counted. */
   readonly found?: number;
-  /** For a holder that was killed or stopped: the time by which the next one has to hold the lock. */
-  readonly passedBy?: number;
+  /** For a holder that was killed or paused: the deadline for the next holder to acquire the lock. */
+  readonly takeoverDeadline?: number;
 }
 
-/** Returns what is wrong in the history of one lock: overlaps, lost updates, tokens that do not grow, and dead holders that keep the lock. */
+/** Returns the overlaps, lost updates, non-increasing tokens and late takeovers in the history of one lock. */
 export function violations(history: readonly Section[]): readonly string[] {
   const found: string[] = [];
   let [latest, lastToken, count] = [{ side: "", to: 0 }, 0n, 0];
   const sections = inOrder(history);
   for (const [index, section] of sections.entries()) {
-    const { side, from, token, passedBy } = section;
+    const { side, from, token, takeoverDeadline } = section;
     if (from < latest.to) found.push(`overlap: ${side} entered ${ms(latest.to - from)} before ${latest.side} left`);
     if (section.to > latest.to) latest = section;
     if (section.found !== undefined && section.found !== count++) {
@@ -28,14 +28,14 @@ export function violations(history: readonly Section[]): readonly string[] {
     if (token !== undefined && token <= lastToken) found.push(`token: ${side} got ${token} after ${lastToken}`);
     lastToken = token ?? lastToken;
     const next = sections[index + 1]?.from ?? Number.POSITIVE_INFINITY;
-    if (passedBy !== undefined && next > passedBy) {
-      found.push(`a dead ${side} kept the lock ${ms(next - passedBy)} too long`);
+    if (takeoverDeadline !== undefined && next > takeoverDeadline) {
+      found.push(`a dead ${side} kept the lock ${ms(next - takeoverDeadline)} too long`);
     }
   }
   return found;
 }
 
-/** Returns for each side its part of the sections, from 0 to 1, in the time in which all sides had work left. */
+/** Returns each side's fraction of the sections during the time in which all sides were competing. */
 export function shares(history: readonly Section[]): ReadonlyMap<string, number> {
   const sections = inOrder(history);
   const sides = [...new Set(sections.map(({ side }) => side))];
@@ -44,7 +44,7 @@ export function shares(history: readonly Section[]): ReadonlyMap<string, number>
   return new Map(sides.map((side) => [side, contended.filter((one) => one.side === side).length / contended.length]));
 }
 
-/** Returns the largest number of sections that other sides began one after the other while this side waited. */
+/** Returns the largest number of consecutive sections that other sides began while this side waited. */
 function passedOver(history: readonly Section[], side: string): number {
   const own = history.filter((one) => one.side === side);
   let [most, row] = [0, 0];
@@ -71,5 +71,5 @@ export function ms(time: number): string {
 }
 
 function inOrder(history: readonly Section[]): readonly Section[] {
-  return history.toSorted((one, other) => one.from - other.from);
+  return history.toSorted((a, b) => a.from - b.from);
 }

@@ -6,12 +6,12 @@ import { onTestFinished } from "vitest";
 import { type Contender, type Load, now, ttl } from "./contender.js";
 import type { Section } from "./history.js";
 
-/** ms that a waiter may need after the end of a ttl: it may poll, and the machine may be busy. */
-const slack = 2_000;
-/** ms in which a waiter would enter if nothing kept it out. */
-const chance = 600;
+/** The extra time that a waiter may take after a lease expires, because of polling or a busy machine. */
+const slackMs = 2_000;
+/** Long enough for a waiter to enter if the lock did not exclude it. */
+const observationMs = 600;
 
-/** Resolves with the path of a file that has the number 0, and goes with the test. */
+/** Creates a counter file that is deleted after the test, and resolves with its path. */
 export async function newCounter(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "dlock-interop-"));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -19,14 +19,18 @@ export async function newCounter(): Promise<string> {
   return join(folder, "counter");
 }
 
-/** All processes count up one number at the same time. */
+/** All processes increment one counter concurrently. */
 export async function count(all: readonly Contender[], load: Load, counter?: string): Promise<readonly Section[]> {
   const file = counter ?? (await newCounter());
   return (await Promise.all(all.map((one) => one.count(file, load)))).flat();
 }
 
-/** The waiter asks while the holder has the lock, and gets it when the holder releases it after `time` ms. */
-export async function handOver(holder: Contender, waiter: Contender, time = chance): Promise<readonly Section[]> {
+/** The waiter requests a held lock, and acquires it when the holder releases it after `time` milliseconds. */
+export async function handOver(
+  holder: Contender,
+  waiter: Contender,
+  time = observationMs,
+): Promise<readonly Section[]> {
   const held = await holder.acquire();
   const next = waiter.acquire();
   await sleep(time);
@@ -39,15 +43,17 @@ export async function kill(holder: Contender, waiter: Contender): Promise<readon
   return [dead, await leave(waiter, next)];
 }
 
-/** The holder is stopped until the waiter has the lock. Then it goes on and releases: that must not let the third one in. */
+/**
+ * Pauses the holder until the waiter has the lock. The holder's stale release must then not admit the third process.
+ */
 export async function stop(holder: Contender, waiter: Contender, third: Contender): Promise<readonly Section[]> {
   const [stopped, next] = await strike(holder, waiter, "SIGSTOP");
   const last = third.acquire();
   holder.signal("SIGCONT");
   const released = holder.release();
-  // A library that never renews has no time to wait for a holder that has to connect again.
+  // Without renewal, the waiter's lease could expire while the old holder reconnects.
   if (!waiter.side.neverRenews) await released;
-  await sleep(chance);
+  await sleep(observationMs);
   const sections = [stopped, await leave(waiter, next), await leave(third, await last)];
   await released;
   return sections;
@@ -60,9 +66,9 @@ async function strike(
 ): Promise<readonly [Section, Omit<Section, "to">]> {
   const held = await holder.acquire();
   const next = waiter.acquire();
-  await sleep(chance);
+  await sleep(observationMs);
   holder.signal(signal);
-  return [{ ...held, to: held.asked + ttl, passedBy: now() + ttl + slack }, await next];
+  return [{ ...held, to: held.asked + ttl, takeoverDeadline: now() + ttl + slackMs }, await next];
 }
 
 async function leave(holder: Contender, held: Omit<Section, "to">): Promise<Section> {

@@ -14,7 +14,7 @@ test.each([
   ["overlap", [section("a", 10, { to: 40 }), section("b", 20)]],
   ["lost update", [section("a", 10, { found: 0 }), section("b", 20, { found: 0 })]],
   ["token", [section("a", 10, { token: 2n }), section("b", 20), section("a", 30, { token: 2n })]],
-  ["a dead a", [section("a", 10, { passedBy: 19 }), section("b", 20)]],
+  ["a dead a", [section("a", 10, { takeoverDeadline: 19 }), section("b", 20)]],
 ])("the checker finds: %s", (start, history) => {
   expect(violations(history.toReversed())).toEqual([expect.stringMatching(`^${start}`)]);
 });

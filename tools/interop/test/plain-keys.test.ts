@@ -5,7 +5,7 @@ import { violations } from "../src/history.js";
 import { checkPair } from "../src/pair.js";
 import { count } from "../src/scenes.js";
 
-/** Nobody is notified, and the libraries pause for up to 250 ms. So they get their share only of a lock that is sometimes free. */
+/** These libraries poll with delays of up to 250 ms, so they only get a fair share if the lock is sometimes free. */
 const polling = { rest: 10, share: 0.05, wakeUp: 1_000 };
 
 const redisPy = (url: string): Side => ({

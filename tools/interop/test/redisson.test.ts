@@ -5,7 +5,7 @@ import { type Section, summary, violations } from "../src/history.js";
 import { checkPair } from "../src/pair.js";
 import { newCounter } from "../src/scenes.js";
 
-/** Nobody rests. Without a message, a waiter would sleep until the end of a lease, which is more than a second away. */
+/** Without a notification, a waiter would sleep until the lease expires, which takes more than a second. */
 const notified = { rest: 0, share: 0.1, wakeUp: 500 };
 const key = "stock:42";
 

@@ -5,7 +5,7 @@ import { shares, violations } from "../src/history.js";
 import { checkPair } from "../src/pair.js";
 import { count, handOver } from "../src/scenes.js";
 
-/** All stand in one queue. */
+/** Both sides wait in the same queue. */
 const fifo = { rest: 0, share: 0.25, wakeUp: 1_000 };
 const short = { threads: 2, sections: 50, rest: 0 };
 const chroot = "/shop";
@@ -41,12 +41,12 @@ describe.runIf(isSelected("zookeeper"))("libraries that lock in ZooKeeper", () =
     expect(both[1]?.warnings).toEqual(["MIXED_NODE_NAMES"]);
   });
 
-  test("a key that cannot be the name of a node as it is means the same lock", async (context) => {
+  test("a key that must be escaped in a node name maps to the same lock", async (context) => {
     const both = [await start(theirs("curator", "stock%2F42"), context), await start(ours("stock/42"), context)];
     expect(violations(await count(both, short))).toEqual([]);
   });
 
-  // They go last: they get the lock only while nobody stands in the queue.
+  // These have the lowest priority: they get the lock only while the queue is empty.
   test("processes of dlock without a queue are excluded too", async (context) => {
     const sides = [theirs("curator", "door"), ours("door"), ours("door", { order: "none" }, undefined, "no queue")];
     const all = [];

@@ -10,7 +10,7 @@ test.each(["memory:", "sqlite:./locks.db", "./dlock.config.js"])(
   },
 );
 
-test("an error of an adapter, which Jest loads outside of the test, is one of dlock", async () => {
+test("isLockError recognizes an error from an adapter that Jest loads outside of the sandbox", async () => {
   const error: unknown = await createLocks("sqlite:./x.db?nonsense=1").catch((reason: unknown) => reason);
   expect(String(error)).toContain("nonsense");
   expect(isLockError(error)).toBe(true);

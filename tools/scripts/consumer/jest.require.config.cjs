@@ -1,4 +1,4 @@
-// What a project has that was begun with Jest and ts-jest, as those of NestJS.
+// The typical setup of a project with Jest and ts-jest, such as a NestJS project.
 const tsconfig = { module: "commonjs", moduleResolution: "node", target: "es2022", strict: true, types: ["jest"] };
 
 module.exports = { testMatch: ["**/jest-require.test.ts"], transform: { "\\.ts$": ["ts-jest", { tsconfig }] } };

@@ -19,16 +19,16 @@ export interface Entry {
   readonly [option: string]: unknown;
 }
 
-/** One way to come to a server. */
+/** One way to connect to a server. */
 export interface Case {
   readonly column: Column;
   readonly what: string;
   readonly entry: Entry;
-  /** True if Node trusts the servers' authority by itself. Default: false. */
+  /** True if the servers' CA is in Node's trust store. Default: false. */
   readonly trusting?: boolean;
 }
 
-/** All ways to come to the servers of one backend. */
+/** All cases for one backend. */
 export interface Backend {
   readonly name: string;
   readonly cases: readonly Case[];
@@ -40,7 +40,7 @@ export interface Servers {
   stop(): Promise<void>;
 }
 
-/** The certificates of a run. All names but `localhost` are right, so that one is the wrong host. */
+/** The certificates of a run. None covers `localhost`, which therefore serves as the wrong host name. */
 export interface Certificates {
   readonly authority: CertificateAuthority;
   readonly valid: Certificate;
@@ -50,41 +50,41 @@ export interface Certificates {
   readonly foreign: Certificate;
 }
 
-/** URLs of servers by what they demand or lack; all name a user and a password but `anonymous`. */
+/** The URLs to test. All except `anonymous` include a user and a password. */
 export interface ServerUrls {
   readonly secure: string;
-  /** The same, where a URL asks for TLS in a way that goes with no options; default: `secure`. */
+  /** For backends whose URL needs a parameter to enable TLS without the `tls` option. Default: `secure`. */
   readonly byUrl?: string;
-  /** A server, or a user, for whom a client's certificate is a must. */
-  readonly demanding?: string;
+  /** A server or user that requires a client certificate. */
+  readonly mutualTls?: string;
   readonly expired: string;
   /** A port that does not speak TLS. */
   readonly plain: string;
-  /** A port that speaks TLS, asked without. */
+  /** A TLS port, in a URL that does not enable TLS. */
   readonly inClear: string;
   readonly anonymous: string;
   readonly wrongPassword?: string;
-  /** A user who may come, and do nothing that matters. */
-  readonly powerless?: string;
+  /** A user that can log in but has no permission to use the locks. */
+  readonly unprivileged?: string;
 }
 
-/** The same cases for whoever speaks TLS. `rights`: options beside the URL of whoever lacks rights. */
+/** Returns the cases that all backends share. `unprivilegedOptions` has extra options for the user without permissions. */
 export function casesOf(
   servers: ServerUrls,
   { authority, client, foreign }: Certificates,
-  rights: object = {},
+  unprivilegedOptions: object = {},
 ): Case[] {
   const { ca } = authority;
   const at = (url: string, tls: NonNullable<Entry["tls"]>): Entry => ({ url, tls });
-  const { secure, byUrl = secure, demanding, wrongPassword, powerless } = servers;
+  const { secure, byUrl = secure, mutualTls, wrongPassword, unprivileged } = servers;
   const cases: (Case | undefined)[] = [
     { column: "TLS verified", what: "an authority that Node trusts", entry: { url: byUrl }, trusting: true },
     { column: "private CA", what: "named", entry: at(secure, { ca }) },
     { column: "private CA", what: "not named", entry: { url: byUrl } },
-    demanding ? { column: "client certificate", what: "shown", entry: at(demanding, { ca, ...client }) } : undefined,
-    demanding ? { column: "client certificate", what: "missing", entry: at(demanding, { ca }) } : undefined,
-    demanding
-      ? { column: "client certificate", what: "of another authority", entry: at(demanding, { ca, ...foreign }) }
+    mutualTls ? { column: "client certificate", what: "shown", entry: at(mutualTls, { ca, ...client }) } : undefined,
+    mutualTls ? { column: "client certificate", what: "missing", entry: at(mutualTls, { ca }) } : undefined,
+    mutualTls
+      ? { column: "client certificate", what: "of another authority", entry: at(mutualTls, { ca, ...foreign }) }
       : undefined,
     { column: "wrong host", what: "another name", entry: at(secure.replaceAll("127.0.0.1", "localhost"), { ca }) },
     { column: "expired", what: "a minute ago", entry: at(servers.expired, { ca }) },
@@ -92,8 +92,8 @@ export function casesOf(
     { column: "plain port", what: "no TLS to a port with", entry: { url: servers.inClear } },
     { column: "password", what: "missing", entry: at(servers.anonymous, { ca }) },
     wrongPassword ? { column: "password", what: "wrong", entry: at(wrongPassword, { ca }) } : undefined,
-    powerless
-      ? { column: "ACL", what: "no right to the locks", entry: { ...at(powerless, { ca }), ...rights } }
+    unprivileged
+      ? { column: "ACL", what: "no right to the locks", entry: { ...at(unprivileged, { ca }), ...unprivilegedOptions } }
       : undefined,
   ];
   return cases.filter((each) => each !== undefined);

@@ -20,7 +20,7 @@ export interface Clients {
   readonly trusting: Client;
 }
 
-/** One case after the other: clients of the same server are not to wait for each other. */
+/** Runs the cases sequentially, so that they do not contend for the lock. */
 export async function measure({ cases }: Backend, clients: Clients): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   for (const each of cases) outcomes.push(await measureCase(each, clients));
@@ -34,11 +34,11 @@ async function measureCase({ column, what, entry, trusting }: Case, clients: Cli
   }
   try {
     const url = entry.url.replaceAll(/:(\d+)(?=[/,?]|$)/g, (all, port: string) => `:${relays.get(port)?.port ?? all}`);
-    const { printed, everything, ms } = await clients[trusting ? "trusting" : "usual"].ask({ ...entry, url });
-    const heard = [...relays.values()].map((relay) => relay.heard()).join("");
+    const { printed, everything, ms } = await clients[trusting ? "trusting" : "usual"].tryLock({ ...entry, url });
+    const recorded = [...relays.values()].map((relay) => relay.recorded()).join("");
     const leaks = secretsOf(entry).flatMap((secret) => [
-      // Who asks for no TLS says the password to anybody.
-      ...(what !== "no TLS to a port with" && heard.includes(secret) ? ["sent in clear"] : []),
+      // A client that does not use TLS is expected to send its password in plaintext.
+      ...(what !== "no TLS to a port with" && recorded.includes(secret) ? ["sent in clear"] : []),
       ...(`${printed}${everything}`.includes(secret) ? ["told in an error"] : []),
     ]);
     return { column, what, typed: describe(entry), printed: normalize(printed), ms, leaks };

@@ -3,7 +3,10 @@ import { addMysqlUser, mysqlTls, startMariadb, startMysql } from "@dlock/testbed
 import { type Backend, casesOf, type Certificates, type Servers } from "./case.js";
 import { as } from "./url.js";
 
-/** Servers with a good certificate, with one that has expired, and one without TLS; a user says whether a client's certificate is needed. */
+/**
+ * Starts servers with a valid certificate, with an expired one, and without TLS. Client certificates are required per
+ * user.
+ */
 export async function startMysqlRow(family: "mariadb" | "mysql", certificates: Certificates): Promise<Servers> {
   const { authority, valid, expired } = certificates;
   const start = family === "mysql" ? startMysql : startMariadb;
@@ -11,7 +14,7 @@ export async function startMysqlRow(family: "mariadb" | "mysql", certificates: C
   const [secure, outdated, plain] = await Promise.all([
     start(good.config, good),
     start(bad.config, bad),
-    // Each has a word of its own for it.
+    // MySQL and MariaDB have different options for disabling TLS.
     start(family === "mysql" ? { "tls-version": "" } : { "skip-ssl": "ON" }),
   ]);
   const [app, certified, late, clear] = await Promise.all([
@@ -30,13 +33,13 @@ export async function startMysqlRow(family: "mariadb" | "mysql", certificates: C
       {
         secure: at(app),
         byUrl: `${at(app)}&ssl={}`,
-        demanding: at(certified),
+        mutualTls: at(certified),
         expired: at(late),
         plain: at(clear),
         inClear: at(app),
         anonymous: at(as("app", app)),
         wrongPassword: at(as(`app:${randomUUID()}`, app)),
-        powerless: at(as(`guest:${password}`, app)),
+        unprivileged: at(as(`guest:${password}`, app)),
       },
       certificates,
     );

@@ -3,10 +3,13 @@ import { type Certificate, startPgbouncer, startPostgres } from "@dlock/testbed"
 import { casesOf, type Certificates, type Servers } from "./case.js";
 import { as } from "./url.js";
 
-/** Users must come over TLS; the testbed's look from the side need not. */
+/** Users must connect with TLS, except for the testbed's admin connection. */
 const rules = ["host pgbouncer console 127.0.0.1/32 password", "hostssl all all 127.0.0.1/32 password", ""].join("\n");
 
-/** Poolers with a good certificate, with one that has expired, and without TLS. One that demands a client's would demand it of the look from the side as well; rights are the database's. */
+/**
+ * Starts poolers with a valid certificate, with an expired one, and without TLS. Requiring client certificates would
+ * lock out the testbed's admin connection, and permissions belong to the database, so neither is tested here.
+ */
 export async function startPgbouncerRow(certificates: Certificates): Promise<Servers> {
   const { authority, valid, expired } = certificates;
   const database = await startPostgres();

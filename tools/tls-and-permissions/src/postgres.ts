@@ -3,10 +3,12 @@ import { addPostgresUser, postgresTls, type StartedDatabase, startPostgres } fro
 import { type Backend, casesOf, type Certificates, type Servers } from "./case.js";
 import { as } from "./url.js";
 
-/** Servers with a good certificate, with one that has expired, one that demands a client's, and one without TLS. */
+/**
+ * Starts four servers: with a valid certificate, requiring a client certificate, with an expired one, and without TLS.
+ */
 export async function startPostgresRow(certificates: Certificates): Promise<Servers> {
   const { authority, valid, expired } = certificates;
-  const [secure, demanding, outdated, plain] = await Promise.all(
+  const [secure, mutualTls, outdated, plain] = await Promise.all(
     [
       postgresTls(authority, valid),
       postgresTls(authority, valid, { clientCert: true }),
@@ -17,7 +19,7 @@ export async function startPostgresRow(certificates: Certificates): Promise<Serv
       return { database, url: await addPostgresUser(database) };
     }),
   );
-  if (!secure || !demanding || !outdated || !plain) throw new Error("four were started");
+  if (!secure || !mutualTls || !outdated || !plain) throw new Error("four were started");
   const password = await addGuest(secure.database);
   const backendsOf = (strategy: string): Backend => {
     const at = (url: string): string => `${url}?strategy=${strategy}`;
@@ -25,19 +27,19 @@ export async function startPostgresRow(certificates: Certificates): Promise<Serv
       {
         secure: at(secure.url),
         byUrl: `${at(secure.url)}&sslmode=verify-full`,
-        demanding: at(demanding.url),
+        mutualTls: at(mutualTls.url),
         expired: at(outdated.url),
         plain: at(plain.url),
         inClear: at(secure.url),
         anonymous: at(as("app", secure.url)),
         wrongPassword: at(as(`app:${randomUUID()}`, secure.url)),
-        powerless: at(as(`guest:${password}`, secure.url)),
+        unprivileged: at(as(`guest:${password}`, secure.url)),
       },
       certificates,
     );
     return { name: `postgres ${strategy}`, cases };
   };
-  const all = [secure, demanding, outdated, plain];
+  const all = [secure, mutualTls, outdated, plain];
   return {
     backends: [backendsOf("version"), backendsOf("advisory")],
     stop: async () => void (await Promise.all(all.map(({ database }) => database.stop()))),

@@ -44,7 +44,9 @@ const deployments: Readonly<Record<string, (tls: RedisTls) => Promise<Deployment
 
 export const redisDeployments: readonly string[] = Object.keys(deployments);
 
-/** Servers of one deployment: with a good certificate, with one that has expired, and those that demand a client's. */
+/**
+ * Starts a deployment three times: with a valid certificate, requiring a client certificate, and with an expired one.
+ */
 export async function startRedisRow(name: string, certificates: Certificates): Promise<Servers> {
   const start = deployments[name];
   if (!start) throw new Error(`there is no deployment ${name}`);
@@ -57,8 +59,8 @@ export async function startRedisRow(name: string, certificates: Certificates): P
     await admit(deployment, password);
     return deployment;
   };
-  const [secure, demanding, outdated] = await Promise.all([started(false), started(true), started(false)]);
-  // Servers that speak to each other would not get that far with such a certificate.
+  const [secure, mutualTls, outdated] = await Promise.all([started(false), started(true), started(false)]);
+  // Swap the certificate after startup, because the servers could not connect to each other with an expired one.
   for (const { client } of outdated.data) {
     await client.config("SET", "tls-cert-file", "expired.crt", "tls-key-file", "expired.key");
   }
@@ -67,21 +69,21 @@ export async function startRedisRow(name: string, certificates: Certificates): P
   const cases = casesOf(
     {
       secure: as(app, secure.secureUrl),
-      demanding: as(app, demanding.secureUrl),
+      mutualTls: as(app, mutualTls.secureUrl),
       expired: as(app, outdated.secureUrl),
       plain: as(app, `${secure.url}?tls=true`),
       inClear: as(app, inClear),
       anonymous: secure.secureUrl,
       wrongPassword: as(`app:${randomUUID()}`, secure.secureUrl),
-      powerless: as(`guest:${password}`, secure.secureUrl),
+      unprivileged: as(`guest:${password}`, secure.secureUrl),
     },
     certificates,
   );
-  const stop = async (): Promise<void> => void (await Promise.all([secure.stop(), demanding.stop(), outdated.stop()]));
+  const stop = async (): Promise<void> => void (await Promise.all([secure.stop(), mutualTls.stop(), outdated.stop()]));
   return { backends: [{ name, cases }], stop };
 }
 
-/** Makes the users: `app`, who may do everything, `guest`, who may do so elsewhere; nobody comes without a password. */
+/** Requires a password, and creates the users `app`, with all permissions, and `guest`, limited to other keys. */
 async function admit({ data, sentinel }: Deployment, password: string): Promise<void> {
   for (const { client } of data) {
     await client.call("ACL", "SETUSER", "app", "on", `>${password}`, "~*", "&*", "+@all");

@@ -1,26 +1,26 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
-/** Stands in front of a server, and keeps what clients send as whoever listens in would see it. */
+/** A proxy that records what clients send, as an eavesdropper would see it. */
 export class Relay {
   readonly port: number;
   readonly #server: Server;
   readonly #sockets: Set<Socket>;
-  readonly #heard: Buffer[];
+  readonly #recorded: Buffer[];
 
-  private constructor(server: Server, sockets: Set<Socket>, heard: Buffer[]) {
+  private constructor(server: Server, sockets: Set<Socket>, recorded: Buffer[]) {
     this.port = (server.address() as AddressInfo).port;
     this.#server = server;
     this.#sockets = sockets;
-    this.#heard = heard;
+    this.#recorded = recorded;
   }
 
   static async start(target: number): Promise<Relay> {
-    const heard: Buffer[] = [];
+    const recorded: Buffer[] = [];
     const sockets = new Set<Socket>();
     const server = createServer((client) => {
       const upstream = connect(target, "127.0.0.1");
-      client.on("data", (data: Buffer) => void heard.push(data));
+      client.on("data", (data: Buffer) => void recorded.push(data));
       for (const [one, other] of [
         [client, upstream],
         [upstream, client],
@@ -32,11 +32,11 @@ export class Relay {
     });
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
-    return new Relay(server, sockets, heard);
+    return new Relay(server, sockets, recorded);
   }
 
-  heard(): string {
-    return Buffer.concat(this.#heard).toString("latin1");
+  recorded(): string {
+    return Buffer.concat(this.#recorded).toString("latin1");
   }
 
   close(): void {

@@ -39,7 +39,7 @@ export interface Result {
   readonly outcomes: readonly Outcome[];
 }
 
-/** Starts the servers, comes to them in every way, and stops them. Rejects when a client's process ends by itself. */
+/** Starts the servers, runs every case, and stops the servers. Rejects if a client process exits unexpectedly. */
 export async function runRow({ start }: Row): Promise<readonly Result[]> {
   const certificates = await issue();
   const folder = await mkdtemp(join(tmpdir(), "dlock-access-"));

@@ -1,4 +1,4 @@
-/** The same place for another user: `name` or `name:password`. */
+/** Returns the URL with other credentials. `user` is `name` or `name:password`. */
 export function as(user: string, url: string): string {
   return url.replace(/\/\/(?:[^/@]*@)?/, `//${user}@`);
 }

@@ -6,7 +6,10 @@ import { as } from "./url.js";
 
 const digestOnly = { "enforce.auth.enabled": "true", "enforce.auth.schemes": "digest" };
 
-/** Servers that demand a user and password: with a good certificate, with one that has expired, and one that demands a client's. */
+/**
+ * Starts servers that require a login: with a valid certificate, requiring a client certificate, and with an expired
+ * one.
+ */
 export async function startZooKeeperRow(certificates: Certificates): Promise<Servers> {
   const { authority, valid, expired } = certificates;
   const start = async (certificate: Certificate, demandsCertificate = false) => {
@@ -15,10 +18,10 @@ export async function startZooKeeperRow(certificates: Certificates): Promise<Ser
     return { server, url: tls.url };
   };
   const all = await Promise.all([start(valid), start(valid, true), start(expired)]);
-  const [secure, demanding, outdated] = all;
+  const [secure, mutualTls, outdated] = all;
   const password = randomUUID();
   const asked = (url: string): string => `${as(`app:${password}`, url)}/locks?tls=true`;
-  // Held as long as the servers run: what nobody uses goes after a while.
+  // Hold a lock while the servers run, because unused nodes are removed after a while.
   const creator = await createLocks({
     url: `${as(`app:${password}`, secure.url)}/private`,
     tls: { ca: authority.ca },
@@ -28,12 +31,12 @@ export async function startZooKeeperRow(certificates: Certificates): Promise<Ser
   const cases = casesOf(
     {
       secure: asked(secure.url),
-      demanding: asked(demanding.url),
+      mutualTls: asked(mutualTls.url),
       expired: asked(outdated.url),
       plain: asked(secure.server.url),
       inClear: `${as(`app:${password}`, secure.url)}/locks`,
       anonymous: `${secure.url}/locks?tls=true`,
-      powerless: `${as(`guest:${password}`, secure.url)}/private?tls=true`,
+      unprivileged: `${as(`guest:${password}`, secure.url)}/private?tls=true`,
     },
     certificates,
     { acl: "creator" },

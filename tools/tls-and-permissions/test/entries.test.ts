@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 const { ca } = await CertificateAuthority.create();
 const { cert, key } = await (await CertificateAuthority.create()).issue();
 
-/** What an entry with wrong words about TLS is told, and how many connections were made for it. */
+/** Returns the error for invalid TLS settings, and the number of connections that dlock opened. */
 async function refusalOf(entryAt: (host: string) => { readonly url: string; readonly tls?: object }) {
   let connections = 0;
   const server = createServer((socket) => {
@@ -56,14 +56,14 @@ test.each([
   "zookeeper://HOST/locks/tls=true",
   "zookeeper://HOST/locks&acl=creator",
   "zk://HOST/locks?order=fifo?tls=true",
-])("an option that nobody would read is refused before anything is sent: %s", async (url) => {
+])("a misplaced option is rejected before anything is sent: %s", async (url) => {
   const { error, connections } = await refusalOf((host) => ({ url: url.replace("HOST", host) }));
   expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining("%23") });
   expect(String(error)).not.toContain("Sn1ffMe");
   expect(connections).toBe(0);
 });
 
-test("nor does a file get the name of an option", async () => {
+test("a misplaced option does not become part of an SQLite file name", async () => {
   for (const url of [
     "sqlite:./never.db&table=t",
     "sqlite:./never.db;table=t",
@@ -73,7 +73,7 @@ test("nor does a file get the name of an option", async () => {
   }
 });
 
-test("an adapter of a third party, which reads the query by itself, is told as well", () => {
+test("queryOf rejects a misplaced option for third-party adapters too", () => {
   for (const query of ["a=b?tls=true", "a=b;tls=true", "a=b#ssl=1"]) {
     expect(() => queryOf(query)).toThrow(expect.objectContaining({ code: "LOCK_CONFIG" }));
   }
@@ -86,7 +86,7 @@ test.each([
   "redis://u:p#w&x=1@h?namespace=a%3Btls%3Dtrue",
   "zookeeper://u:p&x=1@h/a%26tls=true",
   "sqlite:./a%23b=c.db",
-])("what is percent-encoded, or in a password, means itself: %s", async (url) => {
+])("percent-encoded text and passwords are taken literally: %s", async (url) => {
   await (await createLocks(url)).close();
 });
 
@@ -115,7 +115,7 @@ test.each<readonly [string, object, string]>([
   }
 });
 
-test("tls says how a server is spoken to, not which one", async () => {
+test("the tls option cannot change the host", async () => {
   for (const place of places) {
     const { error, connections } = await refusalOf((host) => ({
       url: place.replace("HOST", host),

@@ -1,4 +1,4 @@
-// A job sells one unit under a lock, over connections like the one of BullMQ, which brings ioredis 5.
+// A job takes a lock through BullMQ's own client, which is ioredis 5.
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { Queue, QueueEvents, Worker } from "bullmq";

@@ -1,5 +1,5 @@
-// Runs three copies of a service on Redis, and three on PostgreSQL, while they are killed and deployed. Fails unless each tick had one run.
-// The arguments are the builds of the service, which take turns. Its job is that of examples/scheduled.
+// Runs three instances of a service on Redis and three on PostgreSQL, while killing and redeploying them. Fails unless
+// every tick ran exactly once. The arguments are builds of a service from examples/scheduled, which are used in turn.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -11,7 +11,7 @@ const tickOf = (time) => Math.floor(time / period);
 const until = (time) => sleep(Math.max(0, time - Date.now()));
 
 class Fleet {
-  copies = new Set();
+  instances = new Set();
   runs = [];
   problems = [];
   #url;
@@ -22,61 +22,61 @@ class Fleet {
     this.#url = url;
   }
 
-  /** Starts copies until there are three, and resolves when they are ready. */
+  /** Starts instances until there are three, and resolves when they are ready. */
   fill() {
-    return Promise.all(Array.from({ length: 3 - this.copies.size }, () => this.#start()));
+    return Promise.all(Array.from({ length: 3 - this.instances.size }, () => this.#start()));
   }
 
-  /** Resolves with the copy that begins the next run; with any copy if no run begins. */
+  /** Resolves with the instance that begins the next run, or with any instance if no run begins. */
   nextRunner() {
-    const none = sleep(2 * period).then(() => [...this.copies][0]);
+    const none = sleep(2 * period).then(() => [...this.instances][0]);
     return Promise.race([new Promise((resolve) => (this.#onRun = resolve)), none]);
   }
 
-  async stop(copy, signal) {
-    this.copies.delete(copy);
-    const closed = once(copy, "close");
-    copy.kill(signal);
-    const limit = setTimeout(() => copy.kill("SIGKILL"), 15_000);
+  async stop(instance, signal) {
+    this.instances.delete(instance);
+    const closed = once(instance, "close");
+    instance.kill(signal);
+    const limit = setTimeout(() => instance.kill("SIGKILL"), 15_000);
     const [status, endedBy] = await closed;
     clearTimeout(limit);
     // After its shutdown, Nest sends itself the signal again.
     if (status !== 0 && endedBy !== signal) {
-      this.problems.push(`after ${signal} a copy ended with ${status ?? endedBy}`);
+      this.problems.push(`after ${signal}, an instance exited with ${status ?? endedBy}`);
     }
-    for (const run of this.runs) if (run.copy === copy && signal === "SIGKILL") run.mayBeCut = true;
+    for (const run of this.runs) if (run.instance === instance && signal === "SIGKILL") run.mayBeCut = true;
   }
 
   #start() {
     const build = builds[this.#started++ % builds.length];
-    const copy = spawn(process.execPath, [build], { env: { ...process.env, DLOCK_URL: this.#url } });
-    this.copies.add(copy);
-    copy.stderr.on("data", (text) => this.problems.push(`${build}: ${text}`));
+    const instance = spawn(process.execPath, [build], { env: { ...process.env, DLOCK_URL: this.#url } });
+    this.instances.add(instance);
+    instance.stderr.on("data", (text) => this.problems.push(`${build}: ${text}`));
     return new Promise((ready, reject) => {
-      copy.on("close", () => {
-        if (this.copies.delete(copy)) this.problems.push(`${build} ended by itself`);
+      instance.on("close", () => {
+        if (this.instances.delete(instance)) this.problems.push(`${build} exited unexpectedly`);
         reject(new Error(this.problems.join("\n")));
       });
-      createInterface(copy.stdout).on("line", (line) => {
-        const [time, what] = line.split(" ");
+      createInterface(instance.stdout).on("line", (line) => {
+        const [time, , event] = line.split(" ");
         if (line.endsWith("is ready")) ready();
-        else if (what === "ends") this.runs.findLast((run) => run.copy === copy).hasEnded = true;
-        else if (what !== "begins") this.problems.push(`${build}: ${line}`);
+        else if (event === "ends") this.runs.findLast((run) => run.instance === instance).hasEnded = true;
+        else if (event !== "begins") this.problems.push(`${build}: ${line}`);
         else {
-          this.runs.push({ copy, tick: tickOf(Date.parse(time)) });
-          this.#onRun(copy);
+          this.runs.push({ instance, tick: tickOf(Date.parse(time)) });
+          this.#onRun(instance);
         }
       });
     });
   }
 }
 
-const mishaps = {
+const faults = {
   "killed in the job": async (fleet) => fleet.stop(await fleet.nextRunner(), "SIGKILL"),
   "stopped in the job": async (fleet) => fleet.stop(await fleet.nextRunner(), "SIGTERM"),
   "two stopped on the tick": async (fleet) => {
     await until((tickOf(Date.now()) + 1) * period + Math.random() * 6 - 2);
-    await Promise.all([...fleet.copies].slice(0, 2).map((copy) => fleet.stop(copy, "SIGTERM")));
+    await Promise.all([...fleet.instances].slice(0, 2).map((instance) => fleet.stop(instance, "SIGTERM")));
   },
   "killed after the job": async (fleet) => {
     const runner = await fleet.nextRunner();
@@ -91,18 +91,18 @@ async function disturb(name, url) {
   let first;
   try {
     await fleet.fill();
-    // The first tick opens the connections, and makes the tables.
+    // Skip the first tick, which opens the connections and creates the tables.
     first = tickOf(Date.now()) + 2;
     await until(first * period - 100);
     for (let round = 0; tickOf(Date.now()) < first + ticks - 2; round++) {
-      const [what, mishap] = Object.entries(mishaps)[round % Object.keys(mishaps).length];
-      await mishap(fleet);
+      const [what, injectFault] = Object.entries(faults)[round % Object.keys(faults).length];
+      await injectFault(fleet);
       counts[what] = (counts[what] ?? 0) + 1;
       await fleet.fill();
     }
     await until((first + ticks) * period);
   } finally {
-    await Promise.all([...fleet.copies].map((copy) => fleet.stop(copy, "SIGTERM")));
+    await Promise.all([...fleet.instances].map((instance) => fleet.stop(instance, "SIGTERM")));
   }
   const runs = Array.from({ length: ticks }, (_, n) => fleet.runs.filter(({ tick }) => tick === first + n).length);
   const wrong = runs.flatMap((count, n) => (count === 1 ? [] : [`tick ${n} had ${count} runs`]));

@@ -1,4 +1,4 @@
-// Terminus tells a backend that is down in another way in each version.
+// Each version of Terminus reports an unavailable backend differently.
 import assert from "node:assert/strict";
 import { DlockHealthIndicator, DlockModule, Locks } from "@dlock/nestjs";
 import { HealthCheckService, TerminusModule } from "@nestjs/terminus";

@@ -7,10 +7,13 @@ import { expect, onTestFinished, test } from "vitest";
 
 export type Entry = string | { readonly url: string; readonly [option: string]: unknown };
 
-/** How a mistake is told. `config`: LockConfigError. `final`: a LockBackendError that no waiting mends. `passing`: one that others may mend. */
+/**
+ * The expected error. `config` is a LockConfigError, `final` a non-retryable LockBackendError, and `passing` a
+ * retryable one.
+ */
 export type Kind = "config" | "final" | "passing";
 
-/** What is wrong, and where to connect to. What is said stands in the snapshots beside the tests. */
+/** A misconfiguration. The expected messages are in the snapshots. */
 export type Mistake = readonly [what: string, entry: Entry, kind: Kind];
 
 const kinds = {
@@ -18,19 +21,19 @@ const kinds = {
   final: { code: "LOCK_BACKEND", retryable: false },
   passing: { code: "LOCK_BACKEND", retryable: true },
 } as const;
-/** ms that each answer may take, by a clock that stands still while the machine is busy. */
+/** The time limit for each error in milliseconds, excluding stalls of the machine. */
 const soon = 1_000;
-/** ms after which a backend that is away is given up: longer, so that what is ridden out is not soon. */
+/** This exceeds the time limit, so the test fails if dlock retries instead of reporting the error. */
 const backendTimeout = 2 * soon;
 
-/** One test for each: every way to ask tells the same, at once where no waiting mends it. */
+/** Defines one test per mistake. `tryAcquire`, `connect` and `acquire` must all report the same error promptly. */
 export function testMistakes(mistakes: readonly Mistake[]): void {
   test.for(mistakes)("%s", async ([, entry, kind]) => {
     const once = await told(entry, (locks) => locks.tryAcquire("TASKS"));
     expect(once).toEqual({ ...kinds[kind], message: expect.any(String), isSoon: true });
     expect(once.message).toMatchSnapshot();
     const connected = await told(entry, () => Promise.resolve("connected"), { connect: true });
-    // Rights to keys and tables are seen only when they are used.
+    // Missing permissions on keys and tables only show when those are used.
     if (connected.message !== "connected") expect(connected).toMatchObject({ ...kinds[kind], isSoon: true });
     const waited = await told(entry, (locks) =>
       locks.acquire("TASKS", { waitTimeout: kind === "passing" ? 200 : 30_000 }),
@@ -55,7 +58,7 @@ async function told(entry: Entry, ask: (locks: Locks) => Promise<unknown>, optio
   return { code, retryable, message: plain(String(message)), isSoon };
 }
 
-/** Ports, folders and ids are others each time, and what ends a handshake is said by each version of OpenSSL in its own words. */
+/** Masks the parts that vary: ports, folders, ids, and OpenSSL's wording of a failed handshake. */
 function plain(message: string): string {
   return message
     .replaceAll(/127\.0\.0\.1:\d+/g, "host:port")
@@ -64,12 +67,12 @@ function plain(message: string): string {
     .replaceAll(/(the handshake ended with: )[^)]*/g, "$1…");
 }
 
-/** What dlock itself was told. */
+/** Returns the underlying cause at the end of a message. */
 function reasonIn(message: string): string {
   return message.replace(/^.*: /, "");
 }
 
-/** The address of a web server, which many a port turns out to be. */
+/** Starts a web server, to simulate a wrong port, and resolves with its address. */
 export async function webServer(): Promise<string> {
   const server = createServer((_, response) => response.end("hello"));
   await once(server.listen(0, "127.0.0.1"), "listening");
