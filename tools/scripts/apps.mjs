@@ -99,8 +99,9 @@ function nextApp(build) {
 
 const names = process.argv.slice(2);
 const unknown = names.filter((name) => !(name in apps));
-if (unknown.length > 0)
+if (unknown.length > 0) {
   throw new Error(`Unknown application: ${unknown.join()}. Choose from ${Object.keys(apps).join(", ")}.`);
+}
 const work = mkdtempSync(join(tmpdir(), "dlock-apps-"));
 const [redis, postgres] = await Promise.all([openRedis(), openPostgres()]);
 let failed = 0;

@@ -60,8 +60,9 @@ async function pauseOne(
   record: (served: Served) => void,
 ): Promise<LateSale> {
   const [pausedSeller, ...others] = pool.sellers;
-  if (first === undefined || pausedSeller === undefined)
+  if (first === undefined || pausedSeller === undefined) {
     throw new SaleError("a pause needs at least one buyer and one seller");
+  }
 
   const pause = async () => {
     const read = await pausedSeller.stockRead();

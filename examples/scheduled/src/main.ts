@@ -6,8 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const schedulers = ["nest", "node-cron", "croner", "node-schedule", "toad-scheduler"];
 const [scheduler = "nest"] = process.argv.slice(2);
-if (!schedulers.includes(scheduler))
+if (!schedulers.includes(scheduler)) {
   throw new Error(`Unknown scheduler: ${scheduler}. Choose from ${schedulers.join(", ")}.`);
+}
 
 process.env["DLOCK_URL"] ||= `sqlite:${join(tmpdir(), "dlock-examples.db")}`;
 const instances = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url)));
